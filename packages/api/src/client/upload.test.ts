@@ -80,7 +80,27 @@ test('regression: a node that falls silent is left, and the upload begins again 
   expect(await sending).toBe('f_t')
   expect({ nodes, breaks }).toEqual({ nodes: [first, second], breaks: 1 })
   expect(asked.map(([method, url]) => `${method} ${new URL(url).origin}`)).toEqual([
-    ...[`POST ${first}`, `PATCH ${first}`],
+    ...[`POST ${first}`, `PATCH ${first}`, `GET ${first}`],
     ...[`POST ${second}`, `PATCH ${second}`],
   ])
+})
+
+test('regression: an upload that shows no progress on a narrow line goes on while the node is there', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const { asked, httpStack } = network((method) =>
+    method === 'GET' ? { status: 200, headers: {} } : 'silence',
+  )
+  const end = new AbortController()
+  const sending = upload(Buffer.alloc(250_000), {
+    ...about,
+    urls: [first],
+    httpStack,
+    signal: end.signal,
+  }).catch(String)
+  while (asked.length < 1) await turn()
+  await vi.advanceTimersByTimeAsync(300_000)
+  expect(asked.filter(([method]) => method === 'POST')).toHaveLength(1)
+  end.abort('enough')
+  expect(await sending).toBe('enough')
 })

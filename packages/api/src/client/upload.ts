@@ -50,10 +50,14 @@ export type Content = ConstructorParameters<typeof Upload>[0]
 const retryDelaysMs = [0, 500, 1000, 2000, 4000, 8000]
 /** Nodes that an upload is tried at, without a byte more at any of them, before it is given up. */
 const attempts = 4
-/** A node that is silent for so long is away, also when nobody has said so, ms. */
+/** A node that is silent for so long is asked whether it is there, ms. */
 const silenceMs = 20_000
 /** The same for one that has the whole file, and may look into it first. */
 const checkMs = 5 * 60_000
+/** One that does not say so within this time is away, ms. */
+const answerMs = 5_000
+/** Questions in a row. Kernels take megabytes at once, which a line of 64 kbit/s needs a quarter of an hour for. */
+const mostQuestions = 60
 
 /**
  * @returns the file's id, to be named in `send`
@@ -98,19 +102,27 @@ const bytesOf = (content: Content, size?: number): number => {
   return ArrayBuffer.isView(content) ? content.byteLength : Number.POSITIVE_INFINITY
 }
 
-/** Calls `onSilence` when nothing was heard for the time that was given last. */
+/** Calls `onSilence` when nothing was heard for the time that was given last, and `ask` does not resolve either. */
 class Silence {
+  readonly #ask: () => Promise<unknown>
   readonly #onSilence: () => void
   #timer: ReturnType<typeof setTimeout> | undefined
   #isOver = false
 
-  constructor(onSilence: () => void) {
+  constructor(ask: () => Promise<unknown>, onSilence: () => void) {
+    this.#ask = ask
     this.#onSilence = onSilence
   }
 
-  heard(patienceMs: number): void {
+  heard(patienceMs: number, questions = 0): void {
     clearTimeout(this.#timer)
-    if (!this.#isOver) this.#timer = setTimeout(this.#onSilence, patienceMs)
+    if (this.#isOver) return
+    this.#timer = setTimeout(() => {
+      const late = setTimeout(this.#onSilence, answerMs)
+      this.#timer = late
+      const answered = () => this.#timer === late && this.heard(silenceMs, questions + 1)
+      if (questions < mostQuestions) this.#ask().then(answered, () => {})
+    }, patienceMs)
   }
 
   end(): void {
@@ -122,6 +134,7 @@ class Silence {
 function uploadTo(node: string, content: Content, options: UploadOptions): Promise<string> {
   const { token, deviceKey, name, type, preview, size, signal, begun, httpStack } = options
   const { onProgress, onBreak, onBegun } = options
+  const requests = httpStack ?? new DefaultHttpStack({})
   const sign = async (request: HttpRequest) => {
     if (token !== undefined) request.setHeader('Authorization', `${deviceKey ? 'DPoP' : 'Bearer'} ${token}`)
     if (deviceKey === undefined) return
@@ -135,7 +148,7 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
   }
   /** All of it is at the node: asks, by a part without content, whether it is taken too. @throws HoldfastError why not */
   const demandTaken = async (address: string, size: string) => {
-    const question = (httpStack ?? new DefaultHttpStack({})).createRequest('PATCH', address)
+    const question = requests.createRequest('PATCH', address)
     question.setHeader('Tus-Resumable', '1.0.0')
     question.setHeader('Upload-Offset', size)
     question.setHeader('Content-Type', 'application/offset+octet-stream')
@@ -144,7 +157,11 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
     if (answer.getStatus() !== 204) throw refusalIn(answer) ?? new Error(`status ${answer.getStatus()}`)
   }
   const { promise, resolve, reject } = Promise.withResolvers<string>()
-  const silence = new Silence(() => {
+  const isThere = async () => {
+    const answer = await requests.createRequest('GET', `${node}/healthz`).send(null)
+    if (answer.getStatus() !== 200) throw new Error(`status ${answer.getStatus()}`)
+  }
+  const silence = new Silence(isThere, () => {
     void running.abort()
     reject(new UnreachableError(`${node} does not answer.`))
   })
