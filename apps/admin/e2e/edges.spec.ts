@@ -92,6 +92,21 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await page.getByRole('button', { name: 'quay' }).click()
   await home.stop()
   await expect(page.getByText(/cut off|disconnected/i).first()).toBeVisible()
+  // A file is given up after a minute of tries; with this answer at once.
+  await page.route(
+    '**/files/uploads',
+    (route) => route.fulfill({ status: 507, headers: { 'Holdfast-Error': 'disk-full' } }),
+    { times: 1 },
+  )
+  const file = { name: 'crane.dat', mimeType: 'application/octet-stream', buffer: Buffer.from('log') }
+  await page.locator('input[type=file][multiple]').setInputFiles(file)
+  await expect(page.getByRole('button', { name: 'Try again' })).toBeVisible()
+  await home.start()
+  await expect(page.getByRole('button', { name: 'Try again' })).toHaveCount(0)
+  await page.getByRole('button', { name: 'Send', exact: true }).click()
+  await expect(page.locator('article')).toContainText('crane.dat')
+  await home.stop()
+  await expect(page.getByText(/cut off|disconnected/i).first()).toBeVisible()
   await page.reload()
   await page.getByRole('textbox', { name: /^Message / }).fill('the crane is down')
   await page.keyboard.press('Enter')
