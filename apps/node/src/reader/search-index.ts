@@ -1,4 +1,5 @@
 import type Database from 'better-sqlite3'
+import { currentBranch, sharedWith } from '../state/branches.ts'
 import { messageKey } from '../state/keys.ts'
 import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
 import type { SearchAnswer, SearchQuestion } from './protocol.ts'
@@ -45,6 +46,7 @@ export class SearchIndex {
     this.index.exec(`
       CREATE VIRTUAL TABLE IF NOT EXISTS entry USING fts5(terms, content='', contentless_delete=1, tokenize='ascii');
       CREATE TABLE IF NOT EXISTS position (channelNo INTEGER PRIMARY KEY, seq INTEGER NOT NULL, floor INTEGER NOT NULL) STRICT;
+      CREATE TABLE IF NOT EXISTS branch (one INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
       CREATE TABLE IF NOT EXISTS compound (id INTEGER PRIMARY KEY, word TEXT NOT NULL UNIQUE) STRICT;
       CREATE VIRTUAL TABLE IF NOT EXISTS inside USING fts5(word, content='compound', content_rowid='id', tokenize='trigram', detail=none);
       PRAGMA user_version = ${format};
@@ -62,10 +64,32 @@ export class SearchIndex {
 
   /** Indexes up to chunkEntries entries; false when there was nothing to do. */
   step(): boolean {
+    this.followBranch()
     const [position] = this.behind()
     if (position === undefined) return false
     this.stored = this.index.transaction(() => this.advance(position))()
     return true
+  }
+
+  /** The state of an edge node goes back with that of its home, and gets other entries at the same places. */
+  private followBranch(): void {
+    const { cluster, index } = this
+    const known = index.prepare('SELECT id FROM branch').pluck().get() as string | undefined
+    const current = currentBranch(cluster)
+    if (known === current) return
+    const shared = sharedWith(cluster, known ?? current)
+    const positions = index.prepare('SELECT channelNo, seq FROM position').raw().all() as [number, number][]
+    index.transaction(() => {
+      for (const [no, seq] of positions) {
+        const head = shared?.(no) ?? seq
+        if (head >= seq) continue
+        index
+          .prepare('DELETE FROM entry WHERE rowid > ? AND rowid <= ?')
+          .run(messageKey(no, head), messageKey(no, seq))
+        index.prepare('UPDATE position SET seq = ? WHERE channelNo = ?').run(head, no)
+      }
+      index.prepare('INSERT OR REPLACE INTO branch (one, id) VALUES (1, ?)').run(current)
+    })()
   }
 
   private behind(): Position[] {
