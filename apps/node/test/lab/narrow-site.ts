@@ -10,7 +10,11 @@ const program = join(import.meta.dirname, 'site-client.ts')
 const person = { name: 'olga', password: 'correct-horse-battery' }
 
 /** A site whose line to home carries so much, and what becomes of urgent messages there while a file crosses it. */
-export async function urgentBesideFile(plan: { kbits: number; bytes: number }): Promise<SiteReport> {
+export async function urgentBesideFile(plan: {
+  kbits: number
+  bytes: number
+  delayMs?: number
+}): Promise<SiteReport> {
   await using lab = await Lab.create({ nodes: 2 })
   const [home, site] = [new LabNode(lab, 'hf1'), new LabNode(lab, 'hf2')]
   await home.initialize({ facility: 'Testbed', admin: person.name, password: person.password })
@@ -31,6 +35,7 @@ export async function urgentBesideFile(plan: { kbits: number; bytes: number }): 
   const { code } = JSON.parse(await said(home, 'edge', 'invite', 'pier', '--json')) as { code: string }
   const words = ['--code-file', file('code', code), '--data', site.dataDir, '--node', 'pier']
   await said(site, 'edge', 'join', ...words)
+  if (plan.delayMs) await lab.delay(site.host, home.host, plan.delayMs, [7443])
   await site.start()
   const client = lab.spawn(site.host, [pinnedNode, program])
   const lines = createInterface({ input: client.stdout! })[Symbol.asyncIterator]()
