@@ -35,12 +35,19 @@ export class CutLine implements AsyncDisposable {
     for (const socket of this.#sockets) socket.resetAndDestroy()
   }
 
+  /** As a cable that is pulled: nothing arrives, and nobody is told. */
+  pull(): void {
+    this.#isCut = true
+    for (const socket of this.#sockets) socket.pause()
+  }
+
   cutAfter(bytes: number): void {
     this.#bytesLeft = bytes
   }
 
   repair(): void {
     this.#isCut = false
+    for (const socket of this.#sockets) socket.resume()
     this.#bytesLeft = Number.POSITIVE_INFINITY
   }
 

@@ -2,9 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { expect } from 'vitest'
 import { decodeEdgeCode, encodeEdgeCode } from '../src/cluster/join-code.ts'
 import { CutLine } from './cut-line.ts'
-import { type NodeOptions, type Person, startNode, type TestNode } from './harness.ts'
+import { eventually, type NodeOptions, ownerName, type Person, startNode, type TestNode } from './harness.ts'
 import { holdfast } from './node-process.ts'
 
 export interface TestEdge extends AsyncDisposable {
@@ -63,3 +64,30 @@ export async function bodiesAt(node: TestNode, person: Person, channel: string):
     after = entries.at(-1)?.seq ?? after
   }
 }
+
+/** What holds after every fault: both sides have the same in the same order, and the audit log verifies when asked at either. */
+export async function expectMerged(home: TestNode, { node }: TestEdge, channel: string): Promise<void> {
+  await eventually(
+    'the line is back',
+    async () => node.log.lastIndexOf('follows home') > node.log.lastIndexOf('is cut'),
+  )
+  const there = await eventually('the owner signs in at the site', () =>
+    node.signIn(ownerName).catch(() => null),
+  )
+  const stored = await bodiesAt(home, there, channel)
+  await eventually(
+    'the edge has the same',
+    async () => String(await bodiesAt(node, there, channel)) === String(stored),
+  )
+  for (const api of [home.api(there.token), there.api])
+    expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
+}
+
+/** Runs `holdfast courier` at a node with this file, and gives what it printed. */
+export const courierWith =
+  (file: string) =>
+  async (verb: 'export' | 'import', { dataDir, port }: TestNode) => {
+    const done = await holdfast(['courier', verb, file, '--data', dataDir, '--port', String(port), '--json'])
+    expect(done).toMatchObject({ code: 0 })
+    return JSON.parse(done.stdout) as unknown
+  }

@@ -3,6 +3,7 @@ import { createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { httpsUrl } from '../platform/addresses.ts'
 import { fingerprint } from '../trust/certificates.ts'
+import { refuseEdge } from '../trust/edge-mark.ts'
 import type { FacilityCode } from './join-code.ts'
 
 /**
@@ -12,11 +13,12 @@ import type { FacilityCode } from './join-code.ts'
 export async function askFacility<T>(
   { members, caFingerprint }: FacilityCode,
   ask: (api: Api) => Promise<T>,
+  { connectMs }: { connectMs?: number } = {},
 ): Promise<T> {
   let failure: unknown = null
   for (const { address, httpsPort } of members) {
     const origin = httpsUrl(address, httpsPort)
-    const ca = await fetchUntrustedCa(origin).catch((error: unknown) => {
+    const ca = await fetchUntrustedCa(origin, connectMs).catch((error: unknown) => {
       failure ??= error
       return null
     })
@@ -25,7 +27,7 @@ export async function askFacility<T>(
       failure = stranger(ca, origin)
       continue
     }
-    using fetch = createNodeFetch({ ca, anyNode: true })
+    using fetch = createNodeFetch({ ca, checkNode: refuseEdge, ...(connectMs && { connectMs }) })
     return await ask(createApi({ urls: [origin], fetch }))
   }
   throw failure

@@ -5,6 +5,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { keepHomePlace } from '../data/home-place.ts'
 import { NodeValues } from '../data/node-values.ts'
 import { ownNames } from '../data/own-names.ts'
+import { lineBounds } from '../log/follow/home-line.ts'
 import { httpsUrl } from '../platform/addresses.ts'
 import { systemClock } from '../platform/clock.ts'
 import { version } from '../platform/version.ts'
@@ -51,8 +52,10 @@ export async function joinEdge(
     const key = await makeEdgeKey(folder.path)
     const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
     const { request, webKey } = certificateRequest({ nodeName, ...names })
-    const { edgeId, facility, ca, own } = await askFacility(home, ({ edges }) =>
-      edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
+    const { edgeId, facility, ca, own } = await askFacility(
+      home,
+      ({ edges }) => edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
+      lineBounds,
     )
     if (fingerprint(ca).hex !== home.caFingerprint)
       throw new HoldfastError(

@@ -96,6 +96,7 @@ export class Gateway implements Part {
         for (const { marks } of all) for (const mark of marks) this.marked(mark)
       },
       pending: (all) => {
+        this.flush() // Senders first: their answer may ask for a signature.
         for (const entry of all) this.fanOut.toChannel(entry.channelNo, pendingText(options.directory, entry))
       },
       stored: (all) => {

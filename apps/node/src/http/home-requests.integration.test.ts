@@ -14,7 +14,8 @@ test('regression: a call that an edge node does not hand on is refused as every 
       throw busy
     },
     isOpen: () => true,
-    onSignIn: () => {},
+    whenSilent: () => () => {},
+    onSignIn: async () => {},
   })
   await using server = await startHttp({ home })
   const file = await server.call('/files/f_1')
@@ -35,7 +36,8 @@ test('regression: a client of an edge node that leaves in the middle of an answe
   const home = new HomeRequests({
     connect: () => connect(port, '127.0.0.1'),
     isOpen: () => true,
-    onSignIn: () => {},
+    whenSilent: () => () => {},
+    onSignIn: async () => {},
   })
   const logger = createLogger({ level: 'silent' })
   const error = vi.spyOn(logger, 'error')

@@ -32,12 +32,22 @@ export interface HomeRequestsOptions {
   connect: (about: { from: string; isFile: boolean }) => Duplex | null
   /** Whether the line is there. */
   isOpen: () => boolean
-  /** Home has accepted somebody's password. */
-  onSignIn: (signedIn: { personId: string; password: string }) => void
+  /** Tells when nothing comes from home, until what is returned is called. */
+  whenSilent: (onSilence: () => void) => () => void
+  /** Home has accepted somebody's password; their answer ends when this does. */
+  onSignIn: (signedIn: SignedIn) => Promise<void>
+}
+
+interface SignedIn {
+  personId: string
+  password: string
+  /** Absent: a browser has it in its cookie, and shows it at once. */
+  token: string | undefined
 }
 
 export class HomeRequests {
   readonly #o: HomeRequestsOptions
+  readonly #uploading = new WeakSet<Duplex>()
 
   constructor(options: HomeRequestsOptions) {
     this.#o = options
@@ -51,39 +61,59 @@ export class HomeRequests {
     return [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
   }
 
+  /** Whether a file goes home over a connection. That may take long; home cuts it when nothing comes any more. */
+  isUploading(socket: Duplex): boolean {
+    return this.#uploading.has(socket)
+  }
+
   /** Why a call is not carried out at an edge that is cut off; null: this edge can answer it. */
   refusalOf(path: string): HoldfastError | null {
     const procedures = decodePath(path.slice(trpcPrefix.length)).split(',')
     return procedures.every((procedure) => answeredAtEdge.has(procedure)) ? null : cutOff()
   }
 
-  /** @returns why home does not answer; null: the request is answered */
-  async handOn(request: IncomingMessage, response: ServerResponse): Promise<HoldfastError | null> {
+  /** @returns why home does not answer; null: the request is answered; undefined: it is to be answered here after all */
+  async handOn(
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<HoldfastError | null | undefined> {
+    const path = pathOf(request)
+    const isKnownHere =
+      request.method === 'GET' && path.startsWith(trpcPrefix) && this.refusalOf(path) === null
     let asked: ClientRequest
     try {
       asked = this.#ask(request)
     } catch (error) {
-      if (error instanceof HoldfastError) return error
+      if (error instanceof HoldfastError) return isKnownHere ? undefined : error
       throw error
     }
-    const question = pathOf(request) === signInPath ? gather(request) : null
+    const question = path === signInPath ? gather(request) : null
     response.once('close', () => {
       if (!response.writableFinished) asked.destroy()
     })
+    const { socket } = request
+    if (path.startsWith(filesPrefix)) this.#uploading.add(socket)
+    const endWait = isKnownHere ? this.#o.whenSilent(() => asked.destroy()) : null
     const answer = await new Promise<IncomingMessage | null>((resolve) => {
       asked.once('response', resolve)
       asked.once('error', () => resolve(null))
-      request.pipe(asked)
+      if (isKnownHere) asked.end()
+      else request.pipe(asked)
     })
-    if (answer === null) return cutOff()
+    endWait?.()
+    this.#uploading.delete(socket)
+    if (answer === null) return isKnownHere ? undefined : cutOff()
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
+    // With it the client would not wait for the end.
+    if (question !== null) delete headers['content-length']
     response.writeHead(answer.statusCode ?? 502, headers)
     // A client may leave in the middle.
-    await pipeline(answer, response).catch(() => response.destroy())
+    await pipeline(answer, response, { end: question === null }).catch(() => response.destroy())
     const signedIn = question && said && signInOf(question(), said())
-    if (signedIn) this.#o.onSignIn(signedIn)
+    if (signedIn) await this.#o.onSignIn(signedIn)
+    response.end()
     return null
   }
 
@@ -136,14 +166,17 @@ function gather(stream: Readable): () => string {
 
 const questionSchema = z.object({ password: z.string() })
 const answerSchema = z.object({
-  result: z.object({ data: z.object({ person: z.object({ id: z.string() }) }) }),
+  result: z.object({
+    data: z.object({ person: z.object({ id: z.string() }), token: z.string().optional() }),
+  }),
 })
 
 /** Who has signed in with which password; null: nobody. */
-function signInOf(question: string, answer: string): { personId: string; password: string } | null {
+function signInOf(question: string, answer: string): SignedIn | null {
   const [asked, said] = [questionSchema.safeParse(firstOf(question)), answerSchema.safeParse(firstOf(answer))]
   if (!asked.success || !said.success) return null
-  return { personId: said.data.result.data.person.id, password: asked.data.password }
+  const { person, token } = said.data.result.data
+  return { personId: person.id, password: asked.data.password, token }
 }
 
 /** The value, or the first of a batch of calls. */

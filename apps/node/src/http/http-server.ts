@@ -229,7 +229,8 @@ export class HttpServer implements AsyncDisposable {
   /** A request that is broken, or takes too long. Uploads may take long; they are cut when nothing comes any more. */
   #clientFailed({ code }: NodeJS.ErrnoException, socket: Socket): void {
     const isLate = code === 'ERR_HTTP_REQUEST_TIMEOUT'
-    if (isLate && this.#transfers.isUploading(socket)) return
+    if (isLate && (this.#transfers.isUploading(socket) || this.#dependencies.home?.isUploading(socket)))
+      return
     const isHttp = isLate || code?.startsWith('HPE_')
     // Nobody reads an answer before TLS stands, and the connection would stay for it.
     if (!socket.writable || !isHttp) return void socket.destroy()

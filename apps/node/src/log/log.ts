@@ -13,9 +13,10 @@ export interface Log {
   /**
    * Offers one encoded command (state/commands.ts) of somebody: a person's id, or that of an actor who is none. What waits
    * is taken in turns, one command of each.
+   * @param sessionId in which an entry is written, for a log that lets it wait
    * @throws HoldfastError `busy` when too many commands wait already, `shutting-down` after stop.
    */
-  propose(command: string, settle: Settle, who?: string): void
+  propose(command: string, settle: Settle, who?: string, sessionId?: string): void
   /** Throws if `propose` would refuse somebody who signs in now, which is costly before anything is proposed. */
   admit(who?: string): void
   /** Index of the newest applied batch. */

@@ -12,6 +12,7 @@ import { version } from '../platform/version.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { caChangeOf } from '../state/ca-change.ts'
 import { loadEdgeKey } from '../trust/edge-key.ts'
+import { hashToken } from '../trust/tokens.ts'
 import { nodeParts } from './node-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { quorumNotice } from './quorum-notice.ts'
@@ -54,8 +55,12 @@ export async function edge(
   const requests = new HomeRequests({
     connect: (about) => log.stream(about),
     isOpen: () => log.state.isLive,
-    onSignIn: ({ personId, password }) => {
-      if (isGateway || core.directory.people.get(personId)?.role !== 'member') return
+    whenSilent: (onSilence) => log.whenSilent(onSilence),
+    onSignIn: async ({ personId, password, token }) => {
+      if (isGateway) return
+      // The line may be cut before the session is first used.
+      if (token !== undefined) await log.find(hashToken(token))
+      if (core.directory.people.get(personId)?.role !== 'member') return
       void core.passwords
         .hash(password, personId)
         .then((hash) => log.keepPassword({ personId, hash }), ignore)

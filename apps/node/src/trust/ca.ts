@@ -77,6 +77,8 @@ export interface NodeRequest {
   nowMs: number
   /** Only for other nodes, which do not mind how long a certificate lasts. */
   isInternal?: boolean
+  /** Organizational unit of the subject. */
+  unit?: string
 }
 
 export interface DeviceRequest {
@@ -205,7 +207,7 @@ export async function issueNodeCertificate(
   const x509 = await loadX509()
   const names = alternativeNames(request)
   return issue(authority, {
-    subject: [{ CN: [subjectText(request.nodeName)] }],
+    subject: [...(request.unit ? [{ OU: [request.unit] }] : []), { CN: [subjectText(request.nodeName)] }],
     publicKey: request.publicKey,
     ...life(
       request.isInternal ? longAgo : request.nowMs - certificateLimits.nodeDaysBefore * dayMs,

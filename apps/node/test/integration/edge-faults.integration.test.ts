@@ -1,12 +1,14 @@
 /** What becomes of an edge node when more than its line fails. */
-import { cpSync, mkdtempSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
-import { expect, test } from 'vitest'
-import { bodiesAt, startEdge, type TestEdge } from '../edge-harness.ts'
-import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
+import { expect, onTestFinished, test } from 'vitest'
+import { newRecoveryKey } from '../../src/services/backup/recovery-key.ts'
+import { bodiesAt, expectMerged, startEdge, type TestEdge } from '../edge-harness.ts'
+import { eventually, ownerName, type Person, startNode, type TestNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
+import { holdfast } from '../node-process.ts'
 import type { RawClient } from '../raw-client.ts'
 import { Volume } from '../volume.ts'
 
@@ -21,10 +23,29 @@ async function cutOff(edge: TestEdge, name: string): Promise<RawClient> {
   return client
 }
 
+/** Writes a message that waits at the site. */
+async function leave(client: RawClient, channel: string, body: string): Promise<void> {
+  client.send({ t: 'send', channel, id: body.replaceAll(' ', '-'), body })
+  await client.next('pending', (pending) => pending.body === body)
+}
+
+/** The texts, sorted, as soon as there are so many. */
+const setAsideOf = ({ api }: Person, many: number): Promise<string[]> =>
+  eventually('messages are set aside', async () => {
+    const all = await api.messages.setAside.query()
+    return all.length >= many && all.map(({ body }) => body).toSorted()
+  })
+
+function folder(): string {
+  const path = mkdtempSync(join(tmpdir(), 'holdfast-faults-'))
+  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
+  return path
+}
+
 const allAt = async (node: TestNode, person: Person, channel: string): Promise<string[]> =>
   (await bodiesAt(node, person, channel)).map((each) => each.split(' ').slice(1).join(' '))
 
-test('one message among thousands that home refuses is kept for its sender, and holds up no other', async () => {
+test('one message among thousands that home refuses is kept for its sender, and holds up no other; nor does a kill in the middle', async () => {
   await using home = await startNode()
   const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
   const [kept, left] = [await home.newChannel([anna, ben]), await home.newChannel([anna, ben])]
@@ -45,8 +66,13 @@ test('one message among thousands that home refuses is kept for its sender, and 
   await home.owner.api.channels.removeMembers.mutate({ id: left, members: [anna.id] })
   edge.line.repair()
   expect(await client.next('error', ({ id }) => id === 'refused')).toMatchObject({ code: 'not-member' })
-  await client.next('entry', ({ body }) => body === String(many - 1))
-  expect((await home.connect(ben).then((each) => each.history(kept))).head).toBe(many)
+  await edge.node.kill('SIGKILL')
+  await edge.node.startAgain()
+  const atHome = await home.connect(ben)
+  await eventually('all are at home', async () => (await atHome.history(kept)).head === many)
+  const written = Array.from({ length: many }, (_, n) => String(n)).toSpliced(many / 2, 1)
+  expect(await allAt(home, ben, kept)).toEqual(['connected', ...written])
+  await expectMerged(home, edge, kept)
   expect(await anna.api.messages.setAside.query()).toMatchObject([{ body: 'refused', node: 'pier' }])
 })
 
@@ -83,6 +109,7 @@ test('an edge node with a full disk says so, and keeps what it has acknowledged'
     const bodies = await allAt(home, anna, channel)
     return bodies.length === kept.length && bodies.every((body, i) => body.startsWith(`${kept[i]} `))
   })
+  await expectMerged(home, edge, channel)
 })
 
 test('a copy of an edge node doubles nothing, and is found', async () => {
@@ -96,22 +123,24 @@ test('a copy of an edge node doubles nothing, and is found', async () => {
     await client.next('pending', (pending) => pending.id === id)
   }
   await edge.node.stop()
-  const copy = mkdtempSync(join(tmpdir(), 'holdfast-copy-'))
+  const copy = folder()
   cpSync(edge.node.dataDir, copy, { recursive: true })
   edge.line.repair()
   await edge.node.startAgain()
-  await using _other = await startNode({ dataDir: copy, setUp: false })
+  await using other = await startNode({ dataDir: copy, setUp: false })
   await eventually('the copy is found', async () =>
     (await home.status()).alerts.some(({ code }) => code === 'edge-copy'),
   )
   expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
+  await other.stop()
+  await expectMerged(home, edge, channel)
 })
 
 test('an edge node whose clock is ninety days ahead changes no time at home, and goes on', async () => {
   await using home = await startNode()
   const anna = await home.newPerson({ name: 'anna' })
   const channel = await home.newChannel([anna])
-  const clock = new Clock(join(mkdtempSync(join(tmpdir(), 'holdfast-clock-')), 'clock'))
+  const clock = new Clock(join(folder(), 'clock'))
   await using edge = await startEdge(home, { env: clock.env })
   const client = await cutOff(edge, 'anna')
   clock.jump(90 * dayMs)
@@ -125,6 +154,103 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
   expect(entry.at).toBeLessThan(Date.now() + dayMs)
   expect(entry.writtenAt).toBeLessThanOrEqual(entry.at)
   expect(await client.say(channel, 'on time')).toMatchObject({ seq: 2 })
+  await expectMerged(home, edge, channel)
+})
+
+test('after ninety days away an edge node goes on, and what waited in a session that has run out is set aside', async () => {
+  const clock = new Clock(join(folder(), 'clock'))
+  await using home = await startNode({ env: clock.env })
+  const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])
+  await using edge = await startEdge(home, { env: clock.env })
+  await leave(await cutOff(edge, 'anna'), channel, 'long ago')
+  clock.jump(90 * dayMs)
+  await eventually('the time has passed', () =>
+    home.owner.api.time.confirm.mutate({ at: Date.now() + 90 * dayMs }).catch(() => null),
+  )
+  const anna = await home.signIn('anna')
+  await anna.api.messages.post.mutate({ channel, text: 'meanwhile' })
+  edge.line.repair()
+  expect(await setAsideOf(anna, 1)).toEqual(['long ago'])
+  await expectMerged(home, edge, channel)
+})
+
+test('regression: a home that is restored from a backup gives back what a site wrote since, and none of it reaches another channel', async () => {
+  await using home = await startNode()
+  const anna = await home.newPerson({ name: 'anna' })
+  const channel = await home.newChannel([anna])
+  await using edge = await startEdge(home)
+  const client = await edge.node.connect(await edge.node.signIn('anna'))
+  await client.say(channel, 'in the backup')
+  const { backups } = home.owner.api
+  const { recipient, secret } = await newRecoveryKey()
+  await backups.setKey.mutate({ version: 0, recipient })
+  await backups.create.mutate()
+  const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
+  const later = await home.newChannel([anna, await home.newPerson({ name: 'ben' })])
+  await client.say(channel, 'after the backup')
+  await client.say(later, 'in a later channel')
+  edge.line.cut()
+  await client.next('notice', ({ code }) => code === 'home')
+  await leave(client, later, 'waiting')
+  await home.stop()
+  const [dataDir, keyFile] = [folder(), join(folder(), 'key')]
+  writeFileSync(keyFile, secret, { mode: 0o600 })
+  const words = [
+    'backup',
+    'restore',
+    join(home.dataDir, 'backups', file),
+    '--data',
+    dataDir,
+    '--key-file',
+    keyFile,
+  ]
+  expect(await holdfast(words)).toMatchObject({ code: 0 })
+  await using restored = await startNode({ dataDir, port: home.port, setUp: false })
+  await restored.start({ signInOwner: true })
+  // These get the numbers of the person and the channel that are no more.
+  const members = [anna.id, (await restored.newPerson({ name: 'carl' })).id]
+  const { id: other } = await restored.owner.api.channels.create.mutate({
+    name: 'other',
+    kind: 'group',
+    members,
+  })
+  await restored.owner.api.messages.post.mutate({ channel, text: 'restored' })
+  edge.line.repair()
+  expect(await setAsideOf(await restored.signIn('anna'), 3)).toEqual([
+    'after the backup',
+    'in a later channel',
+    'waiting',
+  ])
+  await expectMerged(restored, edge, channel)
+  const there = await edge.node.signIn(ownerName)
+  expect(await allAt(edge.node, there, other)).toEqual([])
+  await cutOff(edge, 'carl')
+  await eventually(
+    'the site finds what is there now',
+    async () => (await there.api.messages.search.query({ text: 'restored' })).hits.length === 1,
+  )
+})
+
+test('regression: what home has revoked meanwhile wins over what waits, also when its person has another session there', async () => {
+  await using home = await startNode()
+  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
+  const channel = await home.newChannel([anna, ben])
+  await using edge = await startEdge(home)
+  const stolen = await edge.node.signIn('anna')
+  const thief = await edge.node.connect(stolen)
+  const suspended = await edge.node.connect(await edge.node.signIn('ben'))
+  const own = await cutOff(edge, 'anna')
+  await leave(thief, channel, 'of a thief')
+  await leave(suspended, channel, 'of ben')
+  await leave(own, channel, 'of anna')
+  await home.api(stolen.token).auth.logout.mutate()
+  await home.owner.api.people.suspend.mutate({ id: ben.id })
+  edge.line.repair()
+  await own.next('entry', ({ body }) => body === 'of anna')
+  expect(await allAt(home, anna, channel)).toEqual(['of anna'])
+  expect(await setAsideOf(anna, 1)).toEqual(['of a thief'])
+  await own.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
+  expect((await home.owner.api.audit.search.query({ action: 'message.set-aside' })).rows).toHaveLength(2)
 })
 
 test("somebody's wrong passwords at an edge node hold up nobody else there", async () => {

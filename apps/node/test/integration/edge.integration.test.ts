@@ -18,7 +18,7 @@ import { edgePath } from '../../src/log/follow/protocol.ts'
 import { randomFrom } from '../../src/state/simulation-fixture.ts'
 import { createKeyPair } from '../../src/trust/ca.ts'
 import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
-import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.ts'
 import { effort } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
@@ -197,21 +197,15 @@ test('while the line is cut messages wait at the edge, also when it is killed, a
   })
 })
 
-/** Runs `holdfast courier` at a node with this file, and gives what it printed. */
-const courierWith =
-  (file: string) =>
-  async (verb: 'export' | 'import', { dataDir, port }: TestNode) => {
-    const done = await holdfast(['courier', verb, file, '--data', dataDir, '--port', String(port), '--json'])
-    expect(done).toMatchObject({ code: 0 })
-    return JSON.parse(done.stdout) as unknown
-  }
-
-test('a courier carries messages both ways in a file, twice as well as once', async () => {
+test('a courier carries messages both ways in a file, twice as well as once, and in any order', async () => {
   await using home = await startNode()
   const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
-  const channel = await home.newChannel([anna, ben])
+  const carl = await home.newPerson({ name: 'carl' })
+  const channel = await home.newChannel([anna, ben, carl])
   await using edge = await startEdge(home)
-  const client = await edge.node.connect(await edge.node.signIn('anna'))
+  const there = await edge.node.signIn('anna')
+  const client = await edge.node.connect(there)
+  const reader = await edge.node.connect(await edge.node.signIn('carl'))
   await client.say(channel, 'connected')
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
@@ -219,6 +213,11 @@ test('a courier carries messages both ways in a file, twice as well as once', as
   await client.next('pending', ({ id }) => id === 'carried')
   const atHome = await home.connect(ben)
   await atHome.say(channel, 'from home')
+  const author = await home.connect(anna)
+  for (const each of [reader, atHome]) {
+    each.send({ t: 'mark', channel, delivered: 1, read: 1 })
+    await each.next('marks')
+  }
   const file = join(edge.node.dataDir, 'stick')
   const courier = courierWith(file)
   expect(await courier('export', edge.node)).toEqual({ entries: 1 })
@@ -229,7 +228,17 @@ test('a courier carries messages both ways in a file, twice as well as once', as
   await client.next('entry', ({ body }) => body === 'carried')
   copyFileSync(`${file}.first`, file)
   await courier('import', home)
+  copyFileSync(file, `${file}.older`)
+  // A later answer to the same file takes somebody out of the channel; the older one comes after it.
+  await home.owner.api.channels.removeMembers.mutate({ id: channel, members: [carl.id] })
+  copyFileSync(`${file}.first`, file)
+  await courier('import', home)
   await courier('import', edge.node)
+  await courierWith(`${file}.older`)('import', edge.node)
+  expect(JSON.stringify(await there.api.channels.get.query({ id: channel }))).not.toContain(carl.id)
+  // Marks have crossed both ways.
+  expect(await client.next('marks', ({ person }) => person === ben.id)).toMatchObject({ read: 1 })
+  await author.next('marks', ({ person }) => person === carl.id)
   edge.line.repair()
   await client.next('notice', ({ code, level }) => code === 'home' && level === 'info')
   const expected = ['1 connected', '2 from home', '3 carried']
@@ -341,10 +350,10 @@ test('while the line is cut a member signs in on a device that home knows, and w
     (await atHome.history(channel)).entries.some(({ body }) => body === text)
   await eventually('the message is at home', () => isAtHome('written while cut off'))
   await eventually('the session of the site ends', async () => client.state === 'stopped')
+  await eventually('the other one is set aside', async () =>
+    (await anna.api.messages.setAside.query()).some(({ body }) => body === 'unsigned'),
+  )
   expect(await isAtHome('unsigned')).toBe(false)
-  const again = await signIn(true)
-  await edge.node.sdk({ ...anna, token: again.token }, { deviceKey }).live()
-  await eventually('the other one is at home', () => isAtHome('unsigned'))
 })
 
 test('with the line cut at any byte and both sides killed meanwhile, nothing is lost or doubled, in one order for all', async () => {
@@ -394,15 +403,7 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
     expect(stored.filter(([sender]) => sender === who).map(([, i]) => i)).toEqual(
       Array.from({ length: count }, (_, i) => i),
     )
-  const there = await edge.node.signIn(second!.name)
-  await eventually('the edge has the same', async () => {
-    const [a, b] = [await bodiesAt(home, first!, channel), await bodiesAt(edge.node, there, channel)]
-    return JSON.stringify(a) === JSON.stringify(b)
-  })
-  // Also as somebody at the site asks for it.
-  const atSite = await edge.node.signIn(home.owner.name)
-  for (const { api } of [home.owner, atSite])
-    expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
+  await expectMerged(home, edge, channel)
 })
 
 test('regression: a line that has not shown whose it is gets little: few of an address, and few bytes', async () => {
@@ -447,5 +448,5 @@ test('who asks for a place as an edge node needs a code first, and gets nobody e
   const { own } = await join(decodeEdgeCode(code).secret)
   const certificate = own?.certificate ?? ''
   expect(hostnamesOf(certificate)).toEqual(['localhost'])
-  expect(new X509Certificate(certificate).subject).toBe('CN=pier')
+  expect(new X509Certificate(certificate).subject).toBe('OU=edge node\nCN=pier')
 })

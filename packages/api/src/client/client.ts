@@ -21,7 +21,7 @@ import { OutboxPump } from './outbox-pump.ts'
 import { faultOf, messageFrame } from './outgoing.ts'
 import { type BranchOf, Places } from './places.ts'
 import { type HistoryPage, type HistoryRange, Requests } from './requests.ts'
-import { signed } from './signed.ts'
+import { Signatures } from './signed.ts'
 import { syncFrames } from './sync-frames.ts'
 import { Waiters } from './waiters.ts'
 
@@ -63,6 +63,7 @@ export class Client {
   readonly #places: Places
   readonly #pump: OutboxPump
   readonly #liveWaiters = new Waiters()
+  readonly signatures = new Signatures((frame) => this.#tell(frame))
   #person: ReadyFrame['person'] | null = null
   #device: string | null = null
   #syncsUnanswered = 0
@@ -356,11 +357,7 @@ export class Client {
       }
       case 'pending':
         if (frame.from === this.#person?.id) this.#outbox.wait(frame.id)
-        if (frame.sign)
-          signed(frame, this.#options.deviceKey, this.#outbox).then(
-            (proof) => proof && this.#tell(proof),
-            this.#failed,
-          )
+        if (frame.sign) this.signatures.add(frame, this.#options.deviceKey, this.#outbox).catch(this.#failed)
         this.#emit('pending', frame)
         return
       case 'ack':

@@ -18,7 +18,7 @@ export interface Waiting {
  * @throws HoldfastError as `submit`
  */
 export async function handOver(
-  client: Pick<Client, 'on' | 'person'>,
+  client: Pick<Client, 'on' | 'person' | 'signatures'>,
   id: string,
   submit: (id: string) => Promise<Acknowledgement>,
   onRefused: (error: Error) => void = () => {},
@@ -35,5 +35,6 @@ export async function handOver(
       // The end of the connection refuses nothing.
       if (!(error instanceof ConnectionStoppedError)) onRefused(error)
     })
+  await client.signatures.given
   return done
 }

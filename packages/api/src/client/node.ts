@@ -3,7 +3,7 @@ import type { X509Certificate } from 'node:crypto'
 import type { ClientRequest } from 'node:http'
 import { Agent, request as httpsRequest } from 'node:https'
 import type { Socket } from 'node:net'
-import { TLSSocket } from 'node:tls'
+import { type PeerCertificate, TLSSocket } from 'node:tls'
 import { WebSocket } from 'ws'
 import type { Fetch } from './api.ts'
 import { type Client, type ClientOptions, connect } from './client.ts'
@@ -24,8 +24,10 @@ export interface NodeTrust {
   userAgent?: string
   /** PEM of the facility's CA; Node's own list of public authorities when absent. */
   ca?: string
-  /** Any node of the facility will do, by whatever name or address it was found. Only together with `ca`. */
-  anyNode?: boolean
+  /** Decides, instead of its name, whether a node of the facility will do. Only together with `ca`. */
+  checkNode?: (host: string, certificate: PeerCertificate) => Error | undefined
+  /** Time for setting up TLS, ms; by default what is plenty on a LAN. */
+  connectMs?: number
   /** Told of the authority that issued the node's certificate, once for each connection. */
   onIssuer?: (authority: X509Certificate) => void
 }
@@ -76,7 +78,7 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
     keepAlive: true,
     minVersion: 'TLSv1.3',
     ...(trust.ca === undefined ? {} : { ca: trust.ca }),
-    ...(trust.ca !== undefined && trust.anyNode ? { checkServerIdentity: () => undefined } : {}),
+    ...(trust.ca !== undefined && trust.checkNode ? { checkServerIdentity: trust.checkNode } : {}),
   })
   const send: Fetch = (url, init) =>
     new Promise((resolve, reject) => {
@@ -124,7 +126,7 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
           })
         },
       )
-      onceConnected(request, (socket) => {
+      onceConnected(request, trust.connectMs ?? connectTimeoutMs, (socket) => {
         isConnected = true
         const issuer = trust.onIssuer && socket?.getPeerX509Certificate()?.issuerCertificate
         if (issuer) trust.onIssuer?.(issuer)
@@ -137,15 +139,19 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
 }
 
 /** Bounds the time for setting up TLS, and calls `connected` when it is done, with its socket, or was for a request before. */
-function onceConnected(request: ClientRequest, connected: (socket?: TLSSocket) => void): void {
+function onceConnected(
+  request: ClientRequest,
+  connectMs: number,
+  connected: (socket?: TLSSocket) => void,
+): void {
   request.on('socket', (socket) => {
     if (request.reusedSocket || !(socket instanceof TLSSocket)) {
       connected()
       return
     }
     const timer = setTimeout(
-      () => request.destroy(new Error(`no connection in ${connectTimeoutMs / 1000} s`)),
-      connectTimeoutMs,
+      () => request.destroy(new Error(`no connection in ${connectMs / 1000} s`)),
+      connectMs,
     )
     socket.once('secureConnect', () => {
       clearTimeout(timer)
@@ -170,7 +176,7 @@ const hintOf = ({ code = '' }: NodeJS.ErrnoException): string => hints[code] ?? 
  * Fetches the CA that a node offers, over a connection that trusts nobody yet. Nothing secret goes over it. Before
  * the CA is used, a person must compare its fingerprint with the one on the node's console.
  */
-export function fetchUntrustedCa(origin: string): Promise<string> {
+export function fetchUntrustedCa(origin: string, connectMs = connectTimeoutMs): Promise<string> {
   return new Promise((resolve, reject) => {
     const fail = (message: string, cause?: unknown): void =>
       reject(new UnreachableError(`${origin} cannot be reached: ${message}`, { cause }))
@@ -196,7 +202,7 @@ export function fetchUntrustedCa(origin: string): Promise<string> {
         })
       },
     )
-    onceConnected(request, () => {})
+    onceConnected(request, connectMs, () => {})
     request.on('timeout', () => request.destroy(new Error(`no answer in ${requestTimeoutMs / 1000} s`)))
     request.on('error', (error) => fail(error.message, error))
     request.end()

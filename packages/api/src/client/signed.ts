@@ -3,8 +3,25 @@ import type { DeviceKey } from './device-key.ts'
 import type { Outbox, Submission } from './outbox.ts'
 import { clientProofTarget } from './urls.ts'
 
+/** Signatures that a site has asked for. */
+export class Signatures {
+  /** Resolves when all have left: who closes the connection before leaves entries that home does not take. */
+  given: Promise<unknown> = Promise.resolve()
+  readonly #tell: (frame: ClientFrame) => void
+
+  constructor(tell: (frame: ClientFrame) => void) {
+    this.#tell = tell
+  }
+
+  add(...asked: Parameters<typeof signed>): Promise<unknown> {
+    const told = signed(...asked).then((frame) => frame && this.#tell(frame))
+    this.given = Promise.allSettled([this.given, told]).then(() => {})
+    return told
+  }
+}
+
 /** The device's signature over an entry that waits at a site; null when there is no key, or the entry is not of this client. */
-export async function signed(
+async function signed(
   { id, at: atMs }: { id: string; at: number },
   deviceKey: DeviceKey | undefined,
   outbox: Pick<Outbox, 'find'>,

@@ -106,3 +106,60 @@ test('regression: who signs in while the site is cut off learns until when, and 
   await client.next('notice', ({ code, level }) => code === 'home' && level === 'info')
   expect(await run(['send', channel, 'after'])).toBe('2\n')
 })
+
+test('regression: after a cable is pulled commands do not wait until the line counts as cut', async () => {
+  await using home = await startNode()
+  const anna = await home.newPerson({ name: 'anna' })
+  const channel = await home.newChannel([anna])
+  await using edge = await startEdge(home)
+  const { file, run } = terminal()
+  const who = ['--user', 'anna', '--password-file', file('password', testPassword), '--no-device']
+  // Nothing but this has told the site of her session.
+  await run(['login', '--url', edge.node.url, '--ca', file('ca.pem', edge.node.ca), ...who])
+  edge.line.pull()
+  const { at, pending } = JSON.parse(await run(['send', channel, 'one', '--json']))
+  expect(pending).toBe(true)
+  await run(['send', channel, 'two'])
+  expect(await run(['tail', channel, '--no-follow'])).toMatch(/anna \(waits\) +one\n.*two/)
+  expect(edge.node.log).not.toContain('is cut')
+  edge.line.cut()
+  edge.line.repair()
+  const atHome = await home.connect(anna)
+  await eventually('home has both', async () => (await atHome.history(channel)).head === 2)
+  expect((await atHome.history(channel)).entries).toMatchObject([
+    { body: 'one', writtenAt: at },
+    { body: 'two' },
+  ])
+})
+
+test('regression: the command signs what it sends in a session of the site, which a new password at home makes worthless', async () => {
+  await using home = await startNode({ policy: { deviceApproval: 'auto' } })
+  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
+  const channel = await home.newChannel([anna, ben])
+  await using edge = await startEdge(home)
+  const { file, run } = terminal()
+  const where = ['--url', edge.node.url, '--ca', file('ca.pem', edge.node.ca)]
+  const write = async (name: string, text: string) => {
+    await run([
+      'login',
+      ...where,
+      '--profile',
+      name,
+      '--user',
+      name,
+      '--password-file',
+      file('password', testPassword),
+    ])
+    await run(['send', channel, text, '--profile', name])
+    await run(['logout', '--profile', name])
+  }
+  for (const { name } of [anna, ben]) await write(name, 'before')
+  const client = await edge.node.connect(await edge.node.signIn(home.owner.name))
+  edge.line.cut()
+  await client.next('notice', ({ code }) => code === 'home')
+  await home.owner.api.people.setPassword.mutate({ id: ben.id, password: `another ${testPassword}` })
+  for (const { name } of [anna, ben]) await write(name, `of ${name}`)
+  edge.line.repair()
+  await client.next('entry', ({ body }) => body === 'of anna')
+  await client.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
+})

@@ -14,7 +14,7 @@ const { privateKey } = createKeyPair()
 const key = courierKey(privateKey, 'e_1')
 const header: CourierHeader = {
   ...{ holdfastCourier: 1, id: 'f_1', edge: 'e_1', to: 'home' },
-  since: { index: 7, branch: 'r1' },
+  since: { at: 1, index: 7, branch: 'r1' },
 }
 const sent = Array.from({ length: 5 }, (_, n) => ({ t: 'say', said: [[n, `message ${n}`, 1000 + n]] }))
 

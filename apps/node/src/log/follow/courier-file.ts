@@ -18,7 +18,7 @@ const headerSchema = z.object({
   edge: z.string(),
   to: z.enum(['home', 'edge']),
   /** What the edge node had when it made the file; home's answer repeats it. */
-  since: z.object({ index: z.int(), branch: z.string() }),
+  since: z.object({ index: z.int(), branch: z.string(), at: z.int() }),
 })
 export type CourierHeader = z.output<typeof headerSchema>
 
@@ -31,7 +31,8 @@ export const courierFile = (dataDir: string): string => join(dataDir, 'courier')
 export const courierKey = (authorityKey: string, edgeId: string): Buffer =>
   sealingKeyOf(authorityKey, `courier ${edgeId}`)
 
-const placeOf = ({ id, edge, to }: CourierHeader, line: number): string => `${id} ${edge} ${to} ${line}`
+const placeOf = ({ id, edge, to, since }: CourierHeader, line: number): string =>
+  `${id} ${edge} ${to} ${since.index} ${since.branch} ${since.at} ${line}`
 
 export async function writeCourier(
   file: string,

@@ -24,12 +24,11 @@ export function edgeCourier({
   return {
     courierExport: async ({ proof }) => {
       demand(proof)
-      const { place, frames } = await log.carriedHome()
-      const { index, branch } = place
+      const { since, frames } = await log.carried.toHome()
       await writeCourier(
         file,
         {
-          header: { holdfastCourier: 1, id: newId('f'), edge: edgeId, to: 'home', since: { index, branch } },
+          header: { holdfastCourier: 1, id: newId('f'), edge: edgeId, to: 'home', since },
           key: readCourierKey(dataDir),
         },
         frames,
@@ -42,8 +41,8 @@ export function edgeCourier({
       if (header.to !== 'edge' || header.edge !== edgeId)
         throw new HoldfastError('conflict', 'This file is not for this edge node: import it at home first.')
       const before = log.state.waiting
-      const refused = await log.broughtBack(header.since.branch, frames as AsyncIterable<StateFrame>)
-      return { isHome: false, entries: before - log.state.waiting, refused }
+      const refused = await log.carried.fromHome(header.since, frames as AsyncIterable<StateFrame>)
+      return { isHome: false, entries: Math.max(0, before - log.state.waiting), refused }
     },
   }
 }

@@ -28,8 +28,14 @@ export type FollowCalls = {
   open: { question: null; answer: KeptState }
   place: { question: null; answer: Place }
   refuse: { question: string | null; answer: null }
-  store: { question: StateFrame[]; answer: Followed }
-  keep: { question: { entries: NewEntry[]; voices: Voice[] }; answer: Kept[] }
+  /** When home had the state that is here. */
+  at: { question: null; answer: number }
+  /** `writers` has a person's number for each entry that waits again, because home has lost it. */
+  store: { question: StateFrame[]; answer: Followed & { writers: number[] } }
+  keep: {
+    question: { entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]; voices: Voice[] }
+    answer: Kept[]
+  }
   sign: { question: Signed; answer: null }
   waiting: { question: { after: number; limit: number; isUrgent?: boolean }; answer: WaitingEntry[] }
   /** The newest entries that have not come back from home either. */
@@ -43,5 +49,5 @@ export type FollowCalls = {
   toEnd: { question: null; answer: string[] }
   hasEnded: { question: string; answer: null }
   forgetPasswords: { question: null; answer: null }
-  takeMoved: { question: null; answer: MarkRow[] }
+  takeMoved: { question: { isKept: boolean }; answer: MarkRow[] }
 }

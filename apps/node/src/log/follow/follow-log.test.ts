@@ -13,6 +13,7 @@ import { WebSocketServer } from 'ws'
 import { createLogger } from '../../platform/logger.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../trust/ca.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
+import { edgeUnit } from '../../trust/edge-mark.ts'
 import { FacilityTime } from '../facility-time.ts'
 import { FollowLog } from './follow-log.ts'
 
@@ -20,18 +21,18 @@ const nowMs = Date.now()
 const nowhere = 'https://127.0.0.1:1'
 
 /** A home that knows no edge node. */
-async function startHome() {
+async function startHome(subject: { unit?: string } = {}) {
   const authority = await createAuthority({ facility: 'Test', permitted: null, nowMs })
   const { publicKey, privateKey } = createKeyPair()
   const names = { nodeName: 'node1', hostnames: ['localhost'], ipAddresses: ['127.0.0.1'] }
-  const { certificate } = await issueNodeCertificate(authority, { ...names, publicKey, nowMs })
+  const { certificate } = await issueNodeCertificate(authority, { ...names, ...subject, publicKey, nowMs })
   const server = createServer({ cert: certificate, key: privateKey })
   const sockets = new WebSocketServer({ server })
   sockets.on('connection', (socket) => socket.close(closeCodes.revoked, 'this edge node was removed'))
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close())
-  return { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, authority }
+  return { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, authority, server }
 }
 
 /** An edge node that has a copy, and follows the nodes at these addresses. */
@@ -62,13 +63,29 @@ async function site(folder: string, urls: string[], authorities = '') {
   return { log, send, told: told.promise }
 }
 
-test('regression: an edge node that home has removed takes nothing more, says why, and keeps what waits', async () => {
+function folderWithCopy(): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-follow-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const db = openDatabase(join(folder, 'cluster.db'), { role: 'writer' })
   migrate(db, clusterMigrations)
   db.exec(`INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, 5, x'', 5, 0, x'')`)
   db.close()
+  return folder
+}
+
+test('regression: an edge node does not take another one for home', async () => {
+  const { url, authority, server } = await startHome({ unit: edgeUnit })
+  const first = new Promise((resolve) => {
+    server.once('upgrade', () => resolve('followed'))
+    server.once('connection', (socket) => socket.once('close', () => resolve('left')))
+  })
+  const { log } = await site(folderWithCopy(), [url], authority.certificate)
+  onTestFinished(() => log.stop())
+  expect(await first).toBe('left')
+})
+
+test('regression: an edge node that home has removed takes nothing more, says why, and keeps what waits', async () => {
+  const folder = folderWithCopy()
   const cut = await site(folder, [nowhere])
   expect(await cut.send('before')).toContain('pending')
   await cut.log.stop()

@@ -10,32 +10,25 @@ import type { FacilityTime } from '../facility-time.ts'
 import type { Commit, Log, Settle } from '../log.ts'
 import { noChanges, shuttingDown } from '../settle.ts'
 import { StageTimes } from '../stage-times.ts'
+import { CarriedFrames } from './carried-frames.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import { HomeLine, type HomeLineOptions } from './home-line.ts'
 import { LinePeers } from './line-peers.ts'
 import type { LineStream } from './line-stream.ts'
 import type { StreamAbout } from './line-streams.ts'
 import type { Signed } from './outbox.ts'
-import {
-  type Answer,
-  type EdgeFrame,
-  isRefusal,
-  type Place,
-  type StateFrame,
-  type Voice,
-} from './protocol.ts'
+import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
 import {
   type Answered,
   failureOf,
   isUrgent,
+  type Unanswered,
   type Waited,
   WaitingEntries,
   type Written,
 } from './waiting-entries.ts'
 
-/** Entries in one frame of a courier. */
-const carriedAtOnce = 20
 /** How often it is looked whether people can still sign in here. */
 const watchMs = 60_000
 /** Sessions of one person that this edge can show; of more than that, the newest. */
@@ -79,6 +72,7 @@ export class FollowLog implements Log {
   readonly peers = new LinePeers((kind, payload) => {
     if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
   })
+  readonly carried: CarriedFrames
   readonly #o: FollowLogOptions
   readonly #store: ThreadCalls<FollowCalls>
   readonly #line: HomeLine
@@ -129,6 +123,11 @@ export class FollowLog implements Log {
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
       tell,
     })
+    this.carried = new CarriedFrames({
+      ...{ store: this.#store, waiting: this.#waiting, voices: this.#voices },
+      isLive: () => this.#isLive,
+      take: async (frames) => tell(await this.#take(frames), clock.now()),
+    })
     this.#line = new HomeLine({
       ...options,
       clock,
@@ -161,7 +160,7 @@ export class FollowLog implements Log {
     this.index = index
     this.#refused = refused
     this.#since = at === 0 ? null : at
-    this.#waiting.begin(waiting)
+    this.#waiting.found(waiting)
     for (const voice of voices) this.#learn(voice)
     this.#sessions.begin(own)
     this.#line.start()
@@ -195,7 +194,7 @@ export class FollowLog implements Log {
 
   holdCheckpoints(): void {}
 
-  propose(text: string, settle: Settle): void {
+  propose(text: string, settle: Settle, _who?: string, sessionId?: string): void {
     const command = JSON.parse(text) as Command
     if (command[0] === commandTypes.marks || command[0] === commandTypes.seen) {
       if (command[0] === commandTypes.marks) this.#mark(command[1])
@@ -204,7 +203,7 @@ export class FollowLog implements Log {
     }
     if (command[0] !== commandTypes.control) {
       this.admit()
-      this.#write(command, settle)
+      this.#write({ entry: command, at: this.#o.clock.now(), sessionId, settle })
       return
     }
     const [, name, , payload] = command
@@ -249,45 +248,9 @@ export class FollowLog implements Log {
     return answer === null || isRefusal(answer) ? null : (answer[1] as EdgeCertificate)
   }
 
-  /** What a line would carry home, with the numbers of the entries in the outbox. */
-  async carriedHome(): Promise<{ place: Place; frames: AsyncGenerator<EdgeFrame> }> {
-    const place = await this.#store.ask('place', null)
-    const store = this.#store
-    const voices = [...this.#voices].flatMap(([no, all]) => (this.#waiting.has(no) ? all : []))
-    async function* frames(): AsyncGenerator<EdgeFrame> {
-      yield { t: 'place', place }
-      for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
-      for (let after = 0; ; ) {
-        const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
-        const last = rows.at(-1)
-        if (last === undefined) return
-        yield { t: 'say', said: rows.map(({ n, command, at, proof }) => [n, JSON.parse(command), at, proof]) }
-        after = last.n
-      }
-    }
-    return { place, frames: frames() }
-  }
-
-  /**
-   * Takes in what home answered to `carriedHome`, when this edge had `branch`; nothing that it knows better since.
-   * @returns how many entries home has refused
-   */
-  async broughtBack(branch: string, frames: AsyncIterable<StateFrame>): Promise<number> {
-    let refused = 0
-    const isSame = (await this.#store.ask('place', null)).branch === branch
-    let parts: StateFrame[] = []
-    for await (const frame of frames) {
-      parts.push(frame)
-      if (frame.index === undefined) continue
-      if (isSame && !this.#isLive && frame.index >= this.index) {
-        const { index, effects } = await this.#store.ask('store', parts)
-        this.index = index
-        this.#tell(effects, frame)
-      }
-      parts = []
-      refused += await this.#waiting.decide(frame.answers ?? [])
-    }
-    return refused
+  /** Tells when nothing comes from home, until what is returned is called. */
+  whenSilent(onSilence: () => void): () => void {
+    return this.#line.silence.wait(onSilence)
   }
 
   /** Somebody has signed in here, so this edge can speak for them. */
@@ -321,29 +284,36 @@ export class FollowLog implements Log {
     this.#voices.set(voice.personNo, [...others, voice].slice(-voicesPerPerson))
   }
 
-  #write(entry: Written, settle: Settle): void {
-    const personNo = entry[2]
-    if (!this.#isLive && !this.#o.keepsEntries) return void settle(noLine(), null, 0)
-    const isHeld = this.#o.keepsEntries && !isUrgent(entry) && this.#line.usage.isUsedUp('text')
+  #write(written: Unanswered): void {
+    const { entry, settle } = written
+    const { keepsEntries, clock } = this.#o
+    if (!this.#isLive && !keepsEntries) return void settle(noLine(), null, 0)
+    const isHeld = keepsEntries && !isUrgent(entry) && this.#line.usage.isUsedUp('text')
     // Nobody's later words overtake their earlier ones.
-    if (!this.#isLive || isHeld || this.#waiting.has(personNo)) this.#waiting.keep(entry, settle)
-    else
-      this.#say(entry, null, (answer) => {
-        if (answer !== null) {
-          if (isRefusal(answer)) settle(errorOf(answer), null, this.#o.clock.now())
-          else settle(null, answer[1], answer[2])
-          // What is not acknowledged when this node stops, its sender sends again.
-        } else if (this.#isStopping) settle(shuttingDown(), null, 0)
-        else if (this.#refused !== null) settle(noChanges(this.#refused), null, 0)
-        else if (!this.#o.keepsEntries) settle(noLine(), null, 0)
-        else this.#waiting.keep(entry, settle)
-      })
+    if (!this.#isLive || isHeld || this.#waiting.has(entry[2])) return void this.#waiting.keep(written)
+    let isAnswered = false
+    const answered: Answered = (answer) => {
+      if (isAnswered) return
+      isAnswered = true
+      endWait?.()
+      if (answer !== null) {
+        if (isRefusal(answer)) settle(errorOf(answer), null, clock.now())
+        else settle(null, answer[1], answer[2])
+        // What is not acknowledged when this node stops, its sender sends again.
+      } else if (this.#isStopping) settle(shuttingDown(), null, 0)
+      else if (this.#refused !== null) settle(noChanges(this.#refused), null, 0)
+      else if (!keepsEntries) settle(noLine(), null, 0)
+      else this.#waiting.keep(written)
+    }
+    // If it arrives after all, home hears it twice and stores it once.
+    const endWait = keepsEntries ? this.whenSilent(() => answered(null)) : null
+    this.#say(entry, null, answered)
   }
 
   #say(entry: Written, waited: Waited | null, answered: Answered): void {
     this.#show(entry[2])
     const n = this.#question(answered)
-    this.#line.said.say(waited === null ? [n, entry, null] : [n, entry, waited.at, waited.proof])
+    this.#line.said.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
   }
 
   /** Once on each line, before the first word of somebody. */
@@ -378,8 +348,7 @@ export class FollowLog implements Log {
     const frames = this.#parts
     this.#parts = []
     try {
-      const { index, effects } = await this.#store.ask('store', frames)
-      this.index = index
+      const effects = await this.#take(frames)
       clock.heard(frame.at)
       // The entries are here, whatever has become of the line.
       if (line === this.#lineNo) this.#answer(frame.answers ?? [])
@@ -389,6 +358,13 @@ export class FollowLog implements Log {
       this.#o.onFailure(...failureOf(error))
       this.#line.cut()
     }
+  }
+
+  async #take(frames: StateFrame[]): Promise<Effect[]> {
+    const { index, effects, writers } = await this.#store.ask('store', frames)
+    this.index = index
+    this.#waiting.found(writers.map((personNo) => [personNo, 1]))
+    return effects
   }
 
   #tell(effects: Effect[], { at, answers }: Pick<StateFrame, 'at' | 'answers'>): void {
@@ -471,7 +447,7 @@ export class FollowLog implements Log {
   }
 
   async #sendMoved(): Promise<void> {
-    this.#sendMarks(await this.#store.ask('takeMoved', null).catch(() => []))
+    this.#sendMarks(await this.#store.ask('takeMoved', { isKept: false }).catch(() => []))
   }
 }
 

@@ -5,6 +5,7 @@ import { answerCalls } from '../../platform/thread-calls.ts'
 import type { FollowCalls, FollowData } from './follow-calls.ts'
 import { FollowedState } from './followed-state.ts'
 import { Outbox } from './outbox.ts'
+import { asShown, undoneBy, writerOf } from './writers.ts'
 
 const { databaseFile, outboxFile, edgeId } = workerData as FollowData
 // What a power cut takes of it is asked for again, because the index goes back with the rows.
@@ -28,8 +29,20 @@ answerCalls<FollowCalls>({
       state.refused = reason
       return null
     },
-    store: (frames) => state.store(frames),
-    keep: ({ entries, voices }) => outbox.keep(entries, voices, (each) => state.placeOf(each)),
+    store: (frames) => {
+      // On the disk before the state loses them.
+      const undone = frames.flatMap((frame) => undoneBy(state, frame))
+      const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
+      const writers = undone.filter((_, i) => kept[i] === 'new').map(({ personNo }) => personNo)
+      return { ...state.store(frames), writers }
+    },
+    at: () => state.at,
+    keep: ({ entries, voices }) =>
+      outbox.keep(
+        entries.map((entry) => ({ ...entry, writer: writerOf(state, entry, entry.sessionId) })),
+        voices,
+        (each) => state.placeOf(each),
+      ),
     sign: (signed) => {
       outbox.sign(signed)
       return null
@@ -37,8 +50,11 @@ answerCalls<FollowCalls>({
     waiting: ({ after, limit, isUrgent }) =>
       isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit),
     unstored: (limit) =>
-      outbox.newest(limit).filter(({ personNo, clientId }) => state.placeOf({ personNo, clientId }) === null),
-    answered: (entries) => outbox.answered(entries),
+      outbox
+        .newest(limit)
+        .filter(({ personNo, clientId }) => state.placeOf({ personNo, clientId }) === null)
+        .map((entry) => asShown(state, entry)),
+    answered: (entries) => outbox.answered(entries).map((entry) => asShown(state, entry)),
     move: (marks) => {
       outbox.moved(marks)
       return state.move(marks)
@@ -63,7 +79,7 @@ answerCalls<FollowCalls>({
       state.forgetPasswords()
       return null
     },
-    takeMoved: () => state.marksOf(outbox.takeMoved()),
+    takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),
   },
   close: () => {
     stateDb.close()

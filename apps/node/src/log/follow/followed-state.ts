@@ -18,7 +18,7 @@ import {
   type WireRecord,
 } from './protocol.ts'
 
-/** Kinds whose records can be gone; people and channels stay for ever. */
+/** Kinds whose records can be gone; people and channels only when home is set back. */
 const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
 /** What no two records of a kind have at the same time. */
 const unique: { readonly [Kind in FollowedKind]?: string } = {
@@ -88,6 +88,7 @@ export class FollowedState implements RowReader {
   store(frames: readonly StateFrame[]): Followed {
     const changes = new Changed()
     this.#db.transaction(() => {
+      if (frames.some(({ all }) => all !== undefined)) this.#forgetPeople(frames, changes)
       for (const frame of frames) this.#store(frame, changes)
     })()
     this.#index = frames.at(-1)?.index ?? this.#index
@@ -200,10 +201,18 @@ export class FollowedState implements RowReader {
   /** All records come, and those that do not are gone. */
   #forgetRecords(changed: Changed): void {
     for (const kind of transient) {
-      for (const { id } of this.all<{ id: string }>(`SELECT ${idSql(kind)} AS id FROM "${kind}"`))
-        changed.note(kind, id)
+      changed.noteAll(kind, this.all(`SELECT ${idSql(kind)} AS id FROM "${kind}"`))
       this.#run(`DELETE FROM "${kind}"`)
     }
+  }
+
+  /** Of all people, those who do not come. The others keep their passwords. */
+  #forgetPeople(frames: readonly StateFrame[], changed: Changed): void {
+    const ids = frames.flatMap(({ records = [] }) =>
+      records.flatMap((each) => (each[0] === 'person' ? [each[1][0]] : [])),
+    )
+    const sql = 'DELETE FROM person WHERE id NOT IN (SELECT value FROM json_each(?)) RETURNING id'
+    changed.noteAll('person', this.all(sql, JSON.stringify(ids)))
   }
 
   #storeBranches({ rows, heads }: WireBranches, changed: Changed): void {
@@ -232,11 +241,16 @@ export class FollowedState implements RowReader {
       head,
       channelNo,
     )
-    for (const { id } of this.all<{ id: string }>('SELECT id FROM channel WHERE no = ?', channelNo))
-      changed.note('channel', id)
+    changed.noteAll('channel', this.all('SELECT id FROM channel WHERE no = ?', channelNo))
   }
 
   #storeRecord(record: WireRecord, changed: Changed): void {
+    if (record[0] === 'left') {
+      const sql =
+        'DELETE FROM channel_member WHERE channelId = (SELECT id FROM channel WHERE no = ?) RETURNING channelId AS id'
+      changed.noteAll('channel', this.all(sql, record[1]))
+      return
+    }
     if (record[0] === 'gone') {
       const [, kind, id] = record
       this.#run(`DELETE FROM "${kind}" WHERE ${hasKeySql(kind)}`, ...keyOf(kind, id))
@@ -247,16 +261,28 @@ export class FollowedState implements RowReader {
     const names: readonly string[] = columns[kind]
     const id = recordId(kind, names, values)
     this.#makeRoom(kind, id, values)
-    // The password may be another one.
-    if (kind === 'person')
-      this.#run(
-        'UPDATE person SET passwordHash = NULL WHERE id = ? AND updatedAt <> ?',
-        id,
-        values[names.indexOf('updatedAt')],
+    if (kind === 'person') this.#distrust(id, values[names.indexOf('updatedAt')], changed)
+    // A home that was set back gives the number again.
+    if (kind === 'channel')
+      changed.noteAll(
+        kind,
+        this.all(
+          'DELETE FROM channel WHERE no = ? AND id <> ? RETURNING id',
+          values[names.indexOf('no')],
+          id,
+        ),
       )
     this.#run(upsert(kind, names), ...values)
     if (record[0] === 'channel') this.#storeMembers(id, record)
     changed.note(kind, id)
+  }
+
+  /** When an account has changed, its password may be another one: that goes, with the sessions that no edge node has shown to home. */
+  #distrust(personId: string, updatedAt: unknown, changed: Changed): void {
+    const forget = 'UPDATE person SET passwordHash = NULL WHERE id = ? AND updatedAt <> ? RETURNING id'
+    if (this.all(forget, personId, updatedAt).length === 0) return
+    const end = "DELETE FROM session WHERE personId = ? AND instr(' ' || shownOn, ' e_') = 0 RETURNING id"
+    changed.noteAll('session', this.all(end, personId))
   }
 
   /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */
@@ -421,6 +447,10 @@ class Changed {
 
   note(kind: FollowedKind | 'branch', id: string): void {
     this.#ids.get(kind)?.add(id)
+  }
+
+  noteAll(kind: FollowedKind, rows: readonly { id: string }[]): void {
+    for (const { id } of rows) this.note(kind, id)
   }
 
   effects(): Effect[] {

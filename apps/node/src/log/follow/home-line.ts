@@ -6,7 +6,9 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { refuseEdge } from '../../trust/edge-mark.ts'
 import { KnownNode } from './known-node.ts'
+import { LineSilence } from './line-silence.ts'
 import type { LineStream } from './line-stream.ts'
 import { LineStreams, type StreamAbout } from './line-streams.ts'
 import { LineUsage } from './line-usage.ts'
@@ -50,7 +52,9 @@ export interface HomeLineOptions {
 export class HomeLine {
   /** What leaves when there is room. What is said into a line that is being cut, is said again on the next one. */
   readonly said = new SaidQueue(() => this.#paced?.wake())
+  readonly silence = new LineSilence({ received: () => this.#wire?.bytesRead ?? 0, ping: () => this.#ping() })
   readonly #o: HomeLineOptions
+  #wire: { readonly bytesRead: number } | null = null
   /** Home has them, and says on each line what differs from the usual. */
   #settings: LineSettings = lineSettings.parse({})
   readonly usage: LineUsage
@@ -111,9 +115,8 @@ export class HomeLine {
         request.once('socket', (wire) => this.#known.watch(wire as TLSSocket, node))
         request.end()
       },
-      // Any node of the facility, by whatever name or address it is reached: its certificate is of the facility's authority.
-      // Nothing is wrong with its name.
-      checkServerIdentity: () => false,
+      // The types of ws have this option wrong; it is handed to node:tls as it is.
+      ...({ checkServerIdentity: refuseEdge } as object),
       minVersion: 'TLSv1.3',
       handshakeTimeout: lineBounds.connectMs,
       maxPayload: lineBounds.frameBytes,
@@ -128,6 +131,7 @@ export class HomeLine {
       this.#settings = lineSettings.parse({})
       const sources = [this.said, streams]
       this.#streams = streams
+      this.#wire = wire
       this.#paced = new PacedLine({
         ...{ socket, wire, sources, clock },
         usage: this.usage,

@@ -3,7 +3,7 @@ import type { MarkRow } from '../../state/effects.ts'
 import type { Voice } from './protocol.ts'
 
 /** Changes whenever the tables do. */
-const format = 4
+const format = 5
 
 /** An entry that waits for the line. */
 export interface WaitingEntry {
@@ -16,6 +16,8 @@ export interface WaitingEntry {
   at: number
   /** Of its writer's device, over what it says; null: none was asked for. */
   proof: string | null
+  /** A Writer as JSON; null: it is not known. */
+  writer: string | null
 }
 /** The proof of a device over an entry. */
 export interface Signed {
@@ -41,9 +43,11 @@ export class Outbox {
 
   constructor(db: Database.Database) {
     this.#db = db
+    if (db.pragma('user_version', { simple: true }) === 4)
+      db.exec('BEGIN; ALTER TABLE waiting ADD COLUMN writer TEXT; PRAGMA user_version = 5; COMMIT')
     db.exec(`
       CREATE TABLE IF NOT EXISTS waiting (n INTEGER PRIMARY KEY AUTOINCREMENT, personNo INTEGER NOT NULL, channelNo INTEGER NOT NULL, clientId TEXT NOT NULL,
-        command TEXT NOT NULL, at INTEGER NOT NULL, isUrgent INTEGER NOT NULL, proof TEXT, UNIQUE (personNo, clientId)) STRICT;
+        command TEXT NOT NULL, at INTEGER NOT NULL, isUrgent INTEGER NOT NULL, proof TEXT, writer TEXT, UNIQUE (personNo, clientId)) STRICT;
       CREATE INDEX IF NOT EXISTS urgent ON waiting (personNo, channelNo, n) WHERE isUrgent = 1;
       CREATE TABLE IF NOT EXISTS voice (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL, proof TEXT, nonce TEXT NOT NULL) STRICT, WITHOUT ROWID;
       CREATE TABLE IF NOT EXISTS ended (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL) STRICT, WITHOUT ROWID;
@@ -61,16 +65,18 @@ export class Outbox {
     voices: readonly Voice[],
     placeOf: (entry: NewEntry) => Exclude<Kept, string> | null,
   ): Kept[] {
+    // Numbers follow the time: a copy of this node, or an earlier state of it, must not take a courier's answer for one to its own entries.
     const insert = this.#db.prepare(
-      'INSERT INTO waiting (personNo, channelNo, clientId, command, at, isUrgent) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING',
+      `INSERT INTO waiting (n, personNo, channelNo, clientId, command, at, isUrgent, writer)
+       VALUES (max(@at * 100, (SELECT coalesce(max(seq), 0) + 1 FROM sqlite_sequence)), @personNo, @channelNo, @clientId, @command, @at, @isUrgent, @writer)
+       ON CONFLICT DO NOTHING`,
     )
     return this.#db.transaction(() => {
       for (const voice of voices) this.#keepVoice(voice)
       return entries.map((entry) => {
-        const { personNo, channelNo, clientId, command, at, isUrgent } = entry
         const place = placeOf(entry)
         if (place !== null) return place
-        const { changes } = insert.run(personNo, channelNo, clientId, command, at, isUrgent ? 1 : 0)
+        const { changes } = insert.run({ ...entry, isUrgent: Number(entry.isUrgent) })
         return changes > 0 ? 'new' : 'known'
       })
     })()
@@ -85,7 +91,7 @@ export class Outbox {
   /** The oldest entries after a number. */
   after(n: number, limit: number): WaitingEntry[] {
     return this.#db
-      .prepare('SELECT n, personNo, command, at, proof FROM waiting WHERE n > ? ORDER BY n LIMIT ?')
+      .prepare('SELECT n, personNo, command, at, proof, writer FROM waiting WHERE n > ? ORDER BY n LIMIT ?')
       .all(n, limit) as WaitingEntry[]
   }
 
@@ -95,7 +101,7 @@ export class Outbox {
     if (this.#db.prepare('SELECT 1 FROM waiting WHERE isUrgent = 1 LIMIT 1').get() === undefined) return []
     return this.#db
       .prepare(
-        `SELECT n, personNo, command, at, proof FROM waiting w WHERE n > ? AND
+        `SELECT n, personNo, command, at, proof, writer FROM waiting w WHERE n > ? AND
            n <= (SELECT max(n) FROM waiting u WHERE u.isUrgent = 1 AND u.personNo = w.personNo AND u.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
       )
       .all(n, limit) as WaitingEntry[]
@@ -118,7 +124,7 @@ export class Outbox {
   /** Removes entries that home has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
   answered(entries: readonly number[]): WaitingEntry[] {
     const remove = this.#db.prepare(
-      'DELETE FROM waiting WHERE n = ? RETURNING n, personNo, command, at, proof',
+      'DELETE FROM waiting WHERE n = ? RETURNING n, personNo, command, at, proof, writer',
     )
     return this.#db.transaction(() => {
       const removed = entries.flatMap((n) => remove.all(n) as WaitingEntry[])
@@ -160,11 +166,12 @@ export class Outbox {
     })()
   }
 
-  takeMoved(): [channelNo: number, personNo: number][] {
-    return this.#db.prepare('DELETE FROM moved RETURNING channelNo, personNo').raw().all() as [
-      number,
-      number,
-    ][]
+  /** @param isKept a courier may never arrive */
+  takeMoved(isKept: boolean): [channelNo: number, personNo: number][] {
+    const sql = isKept
+      ? 'SELECT channelNo, personNo FROM moved'
+      : 'DELETE FROM moved RETURNING channelNo, personNo'
+    return this.#db.prepare(sql).raw().all() as [number, number][]
   }
 
   #keepVoice({ personNo, tokenHash, proof, nonce }: Voice): void {

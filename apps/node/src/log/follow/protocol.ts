@@ -96,6 +96,8 @@ export type WireRecord =
   | [kind: Exclude<FollowedKind, 'channel'>, values: unknown[]]
   /** Members by name or group alike, as [number, role, first sequence that they read], and sequences of pinned messages. */
   | [kind: 'channel', values: unknown[], members: [number, string, number][], pins: number[]]
+  /** A channel of the edge that it does not get any more. */
+  | [kind: 'left', channelNo: number]
   | [kind: 'gone', of: FollowedKind, id: string]
 
 /**
@@ -135,6 +137,8 @@ export interface StateFrame {
   branches?: WireBranches
   /** Entries after these are no more at home. */
   back?: [channelNo: number, head: number][]
+  /** With `back`: the number of this edge node, which its own entries have. */
+  edgeNo?: number
   records?: WireRecord[]
   entries?: WireEntries[]
   marks?: MarkRow[]
@@ -174,8 +178,24 @@ export interface Voice {
   nonce: string
 }
 
-/** A command 0 to 2 of the log; if it has waited for the line, when it was written, and the device's proof over it if it was asked for. */
-export type Said = [n: number, command: unknown, writtenAt: number | null, proof?: string | null]
+/** Who wrote an entry that waits, and where: by ids, because a home that is set back gives its numbers again. */
+export interface Writer {
+  person: string
+  /** When their account had changed last, as far as the edge knew. */
+  changedAt: number
+  channel: string
+  /** Null: home had stored the entry, and has lost it. */
+  session: string | null
+}
+
+/** A command 0 to 2 of the log; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */
+export type Said<Command = unknown> = [
+  n: number,
+  command: Command,
+  writtenAt: number | null,
+  proof?: string | null,
+  writer?: Writer | null,
+]
 
 export type EdgeFrame =
   | { t: 'follow'; edge: string; version: string; proof: string }

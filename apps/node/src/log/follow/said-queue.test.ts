@@ -39,6 +39,7 @@ test('what waits on the disk goes home in the same order', () => {
   const entries = written.map((entry) => ({
     ...{ personNo: entry[2], channelNo: entry[1], clientId: entry[3], command: JSON.stringify(entry), at: 1 },
     isUrgent: isUrgent(entry),
+    writer: null,
   }))
   expect(outbox.keep(entries, [], () => null)).toEqual(written.map(() => 'new'))
   const bodies = (rows: { command: string }[]) =>

@@ -1,7 +1,7 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
 import type { MarkRow } from '../../state/effects.ts'
 import type { LineSource } from './paced-line.ts'
-import type { EdgeFrame, TellFrame } from './protocol.ts'
+import type { EdgeFrame, Said, TellFrame } from './protocol.ts'
 import { isUrgent, type Written } from './waiting-entries.ts'
 
 /** Entries in one frame, at most: so many of the largest texts are within what home takes. */
@@ -9,7 +9,7 @@ const saidAtOnce = 20
 /** Signs of presence that wait; nobody misses what is left out. */
 const mostTold = 100
 
-export type SaidEntry = [n: number, entry: Written, writtenAt: number | null, proof?: string | null]
+export type SaidEntry = Said<Written>
 
 /** What an edge node has to say to home, until there is room on the line. */
 export class SaidQueue implements LineSource {

@@ -14,7 +14,7 @@ async function site(allowed: number) {
   const command = (n: number): MessageCommand => [0, 1, 1, `m_${n}`, 'text', 0, null]
   const entries = Array.from({ length: written }, (_, n) => ({
     ...{ personNo: 1, channelNo: 1, clientId: `m_${n}`, command: JSON.stringify(command(n)) },
-    ...{ at: 0, isUrgent: false },
+    ...{ at: 0, isUrgent: false, writer: null },
   }))
   outbox.keep(entries, [], () => null)
   const said: string[] = []
@@ -38,7 +38,7 @@ async function site(allowed: number) {
     },
     tell: () => {},
   })
-  waiting.begin(outbox.counts())
+  waiting.found(outbox.counts())
   await waiting.replay()
   return { said, waiting }
 }
@@ -54,4 +54,22 @@ test('regression: an outbox that is larger than an hour of the line does not lea
   expect(said.length).toBeLessThan(written)
   expect(said.length).toBeGreaterThan(0)
   expect(waiting.has(1)).toBe(true)
+})
+
+test('regression: the answer that a courier brings for a copy of this node takes no other entry away', () => {
+  const [own, copy] = [1000, 2000].map((at) => {
+    const outbox = new Outbox(new Database(':memory:'))
+    const entry = {
+      personNo: 1,
+      channelNo: 1,
+      clientId: `m_${at}`,
+      command: '',
+      at,
+      isUrgent: false,
+      writer: null,
+    }
+    outbox.keep([entry], [], () => null)
+    return outbox
+  })
+  expect(own?.answered(copy?.after(0, 1).map(({ n }) => n) ?? [])).toEqual([])
 })

@@ -14,7 +14,7 @@ import type { Effect, PendingEffect } from '../../state/effects.ts'
 import type { Settle } from '../log.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import type { Kept, Signed, WaitingEntry } from './outbox.ts'
-import { type Answer, isMute, isRefusal, type Voice } from './protocol.ts'
+import { type Answer, isMute, isRefusal, type Voice, type Writer } from './protocol.ts'
 
 /** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
 const answeredMs = 500
@@ -25,8 +25,21 @@ export type Written = MessageCommand | EditCommand | DeleteCommand
 /** Gets the answer of home; null: the line was cut before. */
 export type Answered = (answer: Answer | null) => void
 
-/** Since when an entry waits, and the proof of its writer's device, if it was asked for. */
-export type Waited = Pick<WaitingEntry, 'at' | 'proof'>
+/** What goes home with an entry that has waited. */
+export type Waited = [at: number, proof: string | null, writer: Writer | null]
+export const waitedOf = ({ at, proof, writer }: WaitingEntry): Waited => [
+  at,
+  proof,
+  JSON.parse(writer ?? 'null'),
+]
+
+/** An entry whose sender has no answer yet; `at` is when it was written. */
+export interface Unanswered {
+  entry: Written
+  at: number
+  sessionId: string | undefined
+  settle: Settle
+}
 
 export interface WaitingEntriesOptions {
   store: Pick<ThreadCalls<FollowCalls>, 'ask'>
@@ -37,7 +50,7 @@ export interface WaitingEntriesOptions {
   isLive: () => boolean
   /** The line has carried what it may in an hour: only urgent ones go home. */
   isTextUsedUp: () => boolean
-  /** What proves who speaks; without any, their entries wait until they sign in. */
+  /** What proves who speaks. */
   voicesOf: (personNo: number) => readonly Voice[]
   say: (entry: Written, waited: Waited, answered: Answered) => void
   tell: (effects: Effect[], at: number) => void
@@ -48,9 +61,9 @@ export class WaitingEntries {
   readonly #o: WaitingEntriesOptions
   /** How many there are, by the number of who wrote them. */
   readonly #counts = new Map<number, number>()
-  /** Whose sessions have all ended at home: what they wrote waits until they sign in again. */
+  /** Of whom home does not know that they were here: what they wrote waits until they sign in again. */
   readonly #muted = new Set<number>()
-  #toKeep: { entry: Written; settle: Settle }[] = []
+  #toKeep: Unanswered[] = []
   #isReplaying = false
   #isDueAgain = false
   #atOnce = 100
@@ -59,8 +72,9 @@ export class WaitingEntries {
     this.#o = options
   }
 
-  begin(counts: readonly [personNo: number, entries: number][]): void {
-    for (const [personNo, entries] of counts) this.#counts.set(personNo, entries)
+  /** So many more are in the outbox. */
+  found(counts: readonly [personNo: number, entries: number][]): void {
+    for (const [personNo, entries] of counts) this.#count(personNo, entries)
   }
 
   get total(): number {
@@ -91,9 +105,9 @@ export class WaitingEntries {
   }
 
   /** One flush to the disk for what came in the same turn; then its senders are told that it is kept. */
-  keep(entry: Written, settle: Settle): void {
-    this.#count(entry[2], 1)
-    this.#toKeep.push({ entry, settle })
+  keep(written: Unanswered): void {
+    this.#count(written.entry[2], 1)
+    this.#toKeep.push(written)
     if (this.#toKeep.length === 1) setImmediate(() => void this.#keepAll())
   }
 
@@ -101,14 +115,14 @@ export class WaitingEntries {
     const { store, clock, voicesOf, tell, isLive, onFailure } = this.#o
     const all = this.#toKeep
     this.#toKeep = []
-    const at = clock.now()
-    const entries = all.map(({ entry }) => ({
+    const entries = all.map(({ entry, at, sessionId }) => ({
       personNo: entry[2],
       channelNo: entry[1],
       clientId: entry[3],
       command: JSON.stringify(entry),
       isUrgent: isUrgent(entry),
       at,
+      sessionId,
     }))
     const people = new Set(all.map(({ entry }) => entry[2]))
     let kept: Kept[]
@@ -116,28 +130,28 @@ export class WaitingEntries {
       kept = await store.ask('keep', { entries, voices: [...people].flatMap(voicesOf) })
     } catch (error) {
       onFailure(...failureOf(error))
-      for (const { entry, settle } of all) {
+      for (const { entry, at, settle } of all) {
         this.#count(entry[2], -1)
         settle(error as HoldfastError, null, at)
       }
       return
     }
-    for (const [i, { entry, settle }] of all.entries()) {
+    for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
       if (each !== 'new') this.#count(entry[2], -1)
       if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
       else settle(null, { seq: 0, pending: true }, at)
     }
     tell(
-      all.filter((_, i) => kept[i] === 'new').map(({ entry }) => pendingOf(entry, at)),
-      at,
+      all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => pendingOf(entry, at)),
+      clock.now(),
     )
     if (isLive()) void this.replay()
   }
 
   /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. */
   async replay(): Promise<void> {
-    const { store, isLive, isTextUsedUp, voicesOf, logger, clock } = this.#o
+    const { store, isLive, isTextUsedUp, logger, clock } = this.#o
     this.#isDueAgain = true
     if (this.#isReplaying) return
     this.#isReplaying = true
@@ -154,9 +168,7 @@ export class WaitingEntries {
         if (last !== undefined) after = last.n
         else if (isFirst) [after, isFirst] = [0, false]
         else if (!this.#isDueAgain) break
-        const speaking = rows.filter(
-          ({ personNo }) => voicesOf(personNo).length > 0 && !this.#muted.has(personNo),
-        )
+        const speaking = rows.filter(({ personNo }) => !this.#muted.has(personNo))
         const answers = await Promise.all(speaking.map((row) => this.#sayAgain(row)))
         await this.decide(answers.filter((answer) => answer !== null))
         if (speaking.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
@@ -195,9 +207,10 @@ export class WaitingEntries {
   }
 
   /** The answer under the number of the entry; null: the line was cut before. */
-  #sayAgain({ n, command, personNo, ...waited }: WaitingEntry): Promise<Answer | null> {
+  #sayAgain(row: WaitingEntry): Promise<Answer | null> {
+    const { n, command, personNo } = row
     return new Promise((resolve) => {
-      this.#o.say(JSON.parse(command) as Written, waited, (answer) => {
+      this.#o.say(JSON.parse(command) as Written, waitedOf(row), (answer) => {
         if (answer === null) return resolve(null)
         if (isMute(answer)) this.#muted.add(personNo)
         const [, ...said] = answer

@@ -148,15 +148,17 @@ export class SessionGuard {
    * @throws HoldfastError `proof-invalid`, `device-revoked`, `session-ended`
    */
   async deviceAtEdge({
-    method = 'GET',
+    isOfEntry = false,
     ...shown
   }: {
     proof: string
     nonce: string
-    method?: string
+    /** It signs one entry, and is good however long that waits. */
+    isOfEntry?: boolean
   }): Promise<DeviceRecord> {
     const { proof, nonce } = shown
-    const expected = { nonce, method, path: clientPath, maxAgeMs: limits.siteSignInMs }
+    const [method, maxAgeMs] = isOfEntry ? ['POST', Number.POSITIVE_INFINITY] : ['GET', limits.siteSignInMs]
+    const expected = { nonce, method, path: clientPath, maxAgeMs }
     const { thumbprint, at } = await this.dpop.verify(proof, expected)
     const device = this.directory.devicesByThumbprint.get(thumbprint)
     if (device?.status !== 'approved')

@@ -29,6 +29,7 @@ import { nextGeneration } from '../../data/membership.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
 import { type Actor, callerActor, systemActor } from '../../state/commands.ts'
 import { fingerprint } from '../../trust/certificates.ts'
+import { refuseEdge } from '../../trust/edge-mark.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
 import { everySecond } from './live.ts'
 import { Newcomer, type NewcomerOptions, reached } from './newcomer.ts'
@@ -121,7 +122,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const { createNodeFetch, fetchUntrustedCa } = await import('@holdfast/api/client/node')
     const { createApi } = await import('@holdfast/api/client/api')
     const ca = await reached(fetchUntrustedCa(origin))
-    using fetch = createNodeFetch({ ca, anyNode: true })
+    using fetch = createNodeFetch({ ca, checkNode: refuseEdge })
     const stranger = createApi({ urls: [origin], fetch })
     if ((await stranger.setup.state.query()).setUp)
       throw new HoldfastError(

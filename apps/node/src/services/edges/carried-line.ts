@@ -39,10 +39,10 @@ export class CarriedSocket extends EventEmitter implements EdgeSocket {
   }
 }
 
-/** Does what the edge node says, and yields what it lacks, with the answers. */
+/** Does what the edge node says, and yields what it lacks up to `index` at least, with the answers. */
 export async function* carry(
   { line, socket }: { line: EdgeLine; socket: CarriedSocket },
-  { place, said }: { place: Place; said: AsyncIterable<EdgeFrame> },
+  { place, said, index }: { place: Place; said: AsyncIterable<EdgeFrame>; index: number },
 ): AsyncGenerator<StateFrame> {
   let unanswered = 0
   let isRead = false
@@ -60,6 +60,6 @@ export async function* carry(
       if (n === lastQuestion) isRead = true
       else if (n > 0) unanswered -= 1
     yield frame
-    if (isRead && unanswered === 0) return
+    if (isRead && unanswered === 0 && (frame.index ?? -1) >= index) return
   }
 }

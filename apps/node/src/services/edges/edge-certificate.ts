@@ -8,6 +8,7 @@ import type { Directory } from '../../state/directory.ts'
 import { facilityDomain } from '../../state/facility-settings.ts'
 import { issueNodeCertificate } from '../../trust/ca.ts'
 import { publicKeyPem } from '../../trust/certificates.ts'
+import { edgeUnit } from '../../trust/edge-mark.ts'
 import { issuerOf } from '../../trust/files.ts'
 import { permittedOf } from '../../trust/name-constraints.ts'
 
@@ -67,6 +68,7 @@ export async function edgeCertificate({
     // Systems that know only the CA before refuse a certificate with a name that it does not permit.
     ...permittedOf(issuer.certificate, ca !== null && isOverlap ? permittedOf(ca.former, names) : names),
     publicKey: publicKeyPem(webKey),
+    unit: edgeUnit,
     nowMs,
   })
   return certificate

@@ -131,10 +131,9 @@ export class EdgeLine {
 
   async #handle(frame: EdgeFrame): Promise<void> {
     if (frame.t === 'say')
-      for (const [n, command, writtenAt, proof = null] of frame.said)
+      for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
         await this.speakers.say(command, {
-          writtenAt,
-          proof,
+          ...{ writtenAt, proof, writer },
           settled: this.#settled(n, channelOf(command)),
           isOpen: () => this.#isOpen,
         })

@@ -35,8 +35,6 @@ import type { Logger } from '../../platform/logger.ts'
 import { throughEdge } from '../../platform/networks.ts'
 import { newId } from '../../platform/random.ts'
 import { trustedUntil } from '../../state/apply/lost-edges.ts'
-import { wasShownOn } from '../../state/apply/places.ts'
-import type { LeftMessage } from '../../state/apply/set-aside.ts'
 import { caChangeOf, caSetting } from '../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../state/directory.ts'
@@ -59,7 +57,7 @@ import { Follower } from './follower.ts'
 import { watchLine } from './line-watch.ts'
 import { RelayLines } from './relay-lines.ts'
 import { costOf, scopeOf } from './scope.ts'
-import { Speakers, type SpeakersOptions } from './speakers.ts'
+import { speakersAt } from './speakers-at.ts'
 import { spoken, spokenIn } from './spoken.ts'
 import { takeLeft } from './take-left.ts'
 import type { TypingPeers } from './typing-peers.ts'
@@ -292,7 +290,10 @@ export class Edges implements Part, EdgesApi {
       for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
     }
     if (edge === undefined) {
-      yield* takeLeft(this.#speakers(this.#former(edgeId), 'courier', { isRemoved: true }), said())
+      yield* takeLeft(
+        speakersAt(this.#o, this.#former(edgeId), { remote: 'courier', isRemoved: true }),
+        said(),
+      )
       return
     }
     if (edge.key === null || edge.isRelay) throw notOurs()
@@ -303,7 +304,7 @@ export class Edges implements Part, EdgesApi {
     const key = `courier ${edge.id}`
     this.#lines.set(key, { line, socket })
     try {
-      yield* carry({ line, socket }, { place, said: said() })
+      yield* carry({ line, socket }, { place, said: said(), index: this.#o.log.index })
     } finally {
       this.#lines.delete(key)
       socket.terminate()
@@ -416,7 +417,7 @@ export class Edges implements Part, EdgesApi {
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
     })
-    const speakers = this.#speakers(edge, remote, { has: (channelNo) => follower.has(channelNo) })
+    const speakers = speakersAt(this.#o, edge, { remote, has: (channelNo) => follower.has(channelNo) })
     const certify = async (value: EdgeCertify) => ({
       ...(await this.#certify(value, edge.id)),
       courierKey: this.#courierKey(edge.id),
@@ -427,29 +428,6 @@ export class Edges implements Part, EdgesApi {
       ...{ follower, speakers, log, logger, certify },
     })
     return { line, streams }
-  }
-
-  #speakers(
-    edge: Pick<EdgeRecord, 'id' | 'no' | 'name'>,
-    remote: string,
-    { has = () => false, ...more }: Partial<Pick<SpeakersOptions, 'has' | 'isRemoved'>>,
-  ): Speakers {
-    const { directory, log, sessions, conversations, proposer } = this.#o
-    return new Speakers({
-      ...{ edge: edge.no, remote, log, directory, sessions, conversations, has, ...more },
-      noteShown: async (id) => {
-        const session = directory.sessions.get(id)
-        if (session !== undefined && directory.edges.has(edge.id) && !wasShownOn(session, edge.id))
-          await proposer.propose('edge.shown', systemActor, { edge: edge.id, session: id })
-      },
-      endSession: async ({ id, personId }) => {
-        const actor = { id: personId, name: directory.people.get(personId)?.name ?? '', remote }
-        await proposer.propose('session.end', actor, { id, reason: 'signed out' })
-      },
-      setAside: async (message: LeftMessage) => {
-        await proposer.propose('message.setAside', systemActor, { node: edge.name, messages: [message] })
-      },
-    })
   }
 
   /** @throws HoldfastError `forbidden` when there never was such an edge node, or long ago */

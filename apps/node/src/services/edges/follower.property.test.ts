@@ -391,3 +391,33 @@ test('an edge that gets some channels, and some days of them, gets nothing else'
   const channel = storedDirectory(edge.machine.db).channels.get(idOf('c', 1))
   expect(channel).toMatchObject({ head: 5, floor: 4 })
 })
+
+test('regression: an edge that claims to have other channels, or older days, learns nothing of them', () => {
+  const day = 86_400_000
+  using home = new TestMachine().setUp().populate()
+  home.control('channel.create', {
+    ...{
+      id: idOf('c', 9),
+      kind: 'group',
+      name: 'secret-name',
+      topic: '',
+      directKey: null,
+      retentionDays: null,
+    },
+    ...{ members: [idOf('p', 3)], groups: [] },
+  })
+  home.apply([[0, 1, 1, 'old', 'secret-past', 0, null]], 10 * day)
+  home.apply([[0, 1, 1, 'new', 'of late', 0, null]], 20 * day)
+  home.control('edge.invite', {
+    ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
+    ...{ channels: [idOf('c', 1)], days: 5 },
+  })
+  using edge = new TestEdge(home)
+  const heads = [...home.machine.directory.channelsByNo.keys()].map((no): [number, number] => [no, 1])
+  const place = { ...edge.state.place(), heads }
+  edge.state.place = () => place
+  edge.follow(100)
+  const learned = String(rows(edge.machine, 'SELECT name FROM channel UNION SELECT body FROM message'))
+  expect(learned).toContain('of late')
+  expect(learned.match(/secret-\w+/g)).toBeNull()
+})

@@ -59,8 +59,6 @@ export class Follower {
   /** Channels with newer entries, and those with urgent ones among them. */
   readonly #behind = new Set<number>()
   readonly #urgent = new Set<number>()
-  /** Channels that the edge has from before, and is not to have any more. */
-  readonly #left = new Set<number>()
   #due: Change[] = []
   #isRescoped = false
   /** Index up to which `due` reaches. */
@@ -76,7 +74,7 @@ export class Follower {
   /** Numbers of channels whose marks the edge lacks. */
   #unmarked: number[] = []
   #answers: { answer: Answer; about: About }[] = []
-  #first: Pick<StateFrame, 'all' | 'branches' | 'back'> = {}
+  #first: Pick<StateFrame, 'all' | 'branches' | 'back' | 'edgeNo' | 'records'> = {}
   #isLive = false
 
   constructor(options: FollowerOptions) {
@@ -175,7 +173,7 @@ export class Follower {
     const at = clock.now()
     const frame: StateFrame = { t: 'state', at, ...this.#first }
     this.#first = {}
-    const records: WireRecord[] = []
+    const { records = [] } = frame
     let [taken, left] = [0, room]
     for (; taken < this.#due.length && records.length < mostRecords && left > 0; taken++) {
       const { kind: of, id } = this.#due[taken] as Change
@@ -306,22 +304,25 @@ export class Follower {
   }
 
   /** Nobody of the edge's groups is in the channel any more: there it has no members from then on. Direct ones stay as they are. */
-  #leave({ id, no, kind }: ChannelRecord): WireRecord[] {
-    if (kind === 'direct' || !(this.#heads.delete(no) || this.#left.delete(no))) return []
+  #leave({ no, kind }: ChannelRecord): WireRecord[] {
+    if (kind === 'direct' || !this.#heads.delete(no)) return []
     this.#behind.delete(no)
     this.#urgent.delete(no)
-    const record = this.#o.feed.record('channel', id)
-    return record?.[0] === 'channel' ? [[record[0], record[1], [], []]] : []
+    return [['left', no]]
   }
 
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
-  #begin({ no, floor, head }: ChannelRecord): void {
-    const { feed, clock } = this.#o
+  #begin(channel: ChannelRecord): void {
+    this.#heads.set(channel.no, this.#beforeDays(channel, this.#o.clock.now()))
+    this.#behind.add(channel.no)
+    this.#unmarked.push(channel.no)
+  }
+
+  /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
+  #beforeDays(channel: ChannelRecord, at = this.edge?.createdAt ?? 0): number {
     const days = this.edge?.days ?? null
-    const from = days === null ? floor : feed.firstSince({ no, floor, head }, clock.now() - days * dayMs)
-    this.#heads.set(no, Math.max(0, Math.min(from, head) - 1))
-    this.#behind.add(no)
-    this.#unmarked.push(no)
+    const from = days === null ? channel.floor : this.#o.feed.firstSince(channel, at - days * dayMs)
+    return Math.max(0, Math.min(from, channel.head) - 1)
   }
 
   #newEntries(channels: Set<number>, { at, room }: { at: number; room: number }): WireEntries[] {
@@ -351,34 +352,40 @@ export class Follower {
     const [from = 0, to = 0] = range.split('-').map(Number)
     const no = channelNoOf(from)
     const until = Math.min(seqOf(to), this.#heads.get(no) ?? 0)
-    const after = seqOf(from) - 1
+    const channel = this.#o.directory.channelsByNo.get(no)
+    if (channel === undefined) return []
+    // The edge may have the last entry before its days.
+    const after = Math.max(seqOf(from), this.#beforeDays(channel)) - 1
     if (after >= until) return []
     const found = this.#o.feed.entries(no, { after, until, limit: until - after, at })
     return found[2].length === 0 ? [] : [found]
   }
 
-  /** The branches that the edge lacks, and what it has that is no more. */
-  #pastOf({ branch, heads }: Place): Pick<StateFrame, 'branches' | 'back'> {
+  /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
+  #pastOf({ branch, heads }: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
     const shared = feed.sharedWith(branch)
     const back: [number, number][] = []
+    const records: WireRecord[] = []
     for (const [no, head] of heads) {
       const channel = directory.channelsByNo.get(no)
-      if (channel !== undefined && !this.#isInScope(channel)) {
-        this.#left.add(no)
-        this.#due.push({ kind: 'channel', id: channel.id })
+      const known = Math.min(head, channel?.head ?? 0, shared?.(no) ?? head)
+      if (known < head) back.push([no, known])
+      if (channel === undefined || !this.#isInScope(channel)) {
+        if (channel?.kind !== 'direct') records.push(['left', no])
+        continue
       }
       // Of one without entries nothing is there yet: it may begin later than home's.
-      if (head === 0 || channel === undefined || !this.#isInScope(channel)) continue
-      const known = Math.min(head, directory.channelsByNo.get(no)?.head ?? 0, shared?.(no) ?? head)
-      if (known < head) {
-        back.push([no, known])
-        // They go back with the entries.
-        this.#unmarked.push(no)
-      }
-      this.#heads.set(no, known)
+      if (head === 0) continue
+      // They go back with the entries.
+      if (known < head) this.#unmarked.push(no)
+      this.#heads.set(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
     }
-    return { ...(shared !== null && { branches: feed.branches(branch) }), ...(back.length > 0 && { back }) }
+    return {
+      ...(shared !== null && { branches: feed.branches(branch) }),
+      ...(back.length > 0 && { back, edgeNo: this.edge?.no ?? 0 }),
+      ...(records.length > 0 && { records }),
+    }
   }
 }
 

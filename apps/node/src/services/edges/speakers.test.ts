@@ -29,17 +29,20 @@ test.each([
       ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },
       sessions: sessions as unknown as SessionGuard,
       conversations: conversations as unknown as Conversations,
+      wasThere: () => false,
       noteShown: async () => {},
       endSession: async () => {},
       setAside: async () => {},
     })
     await speakers.show({ tokenHash: '', proof: 'proof', nonce: '' })
+    const changedAt = directory.people.get(anna)?.updatedAt ?? 0
     const say = () =>
       new Promise((resolve) => {
         const settled: Settled = (error) => resolve(error?.code ?? 'stored')
         void speakers.say([0, 1, 2, 'id', 'text', 0, null], {
           writtenAt: null,
           proof: 'signed',
+          writer: { person: anna, changedAt, channel: idOf('c', 1), session: 'of the site' },
           settled,
           isOpen: () => true,
         })
@@ -47,6 +50,6 @@ test.each([
     expect(await say()).toBe('stored')
     expect(machine.control(command, { id: anna, ...payload })).toEqual({ value: null })
     speakers.revalidate()
-    expect(await say()).toBe('unauthenticated')
+    expect(await say()).toBe('forbidden')
   },
 )

@@ -3,12 +3,12 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
-import type { Voice } from '../../log/follow/protocol.ts'
+import type { Voice, Writer } from '../../log/follow/protocol.ts'
 import type { Log } from '../../log/log.ts'
 import type { LeftMessage } from '../../state/apply/set-aside.ts'
 import { asCommand } from '../../state/command-shape.ts'
 import { type Command, commandTypes } from '../../state/commands.ts'
-import type { Directory, SessionRecord } from '../../state/directory.ts'
+import type { DeviceRecord, Directory, SessionRecord } from '../../state/directory.ts'
 import type { MarkRow } from '../../state/effects.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../messages/conversations.ts'
@@ -31,6 +31,8 @@ export interface SpeakersOptions {
   conversations: Conversations
   /** Whether the edge gets a channel. */
   has: (channelNo: number) => boolean
+  /** Whether somebody has ever signed in at the edge. */
+  wasThere: (personId: string) => boolean
   /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
   isRemoved?: true
   /** Records that a session was shown at the edge, which gets the session then. */
@@ -41,9 +43,10 @@ export interface SpeakersOptions {
   setAside: (message: LeftMessage) => Promise<void>
 }
 
-interface WaitedEntry {
+export interface WaitedEntry {
   writtenAt: number | null
   proof: string | null
+  writer: Writer | null
 }
 
 interface Speaker {
@@ -68,18 +71,13 @@ export class Speakers {
 
   /** @throws HoldfastError why nobody can speak by what was shown */
   async show({ tokenHash, proof, nonce }: Omit<Voice, 'personNo'>): Promise<void> {
-    const { sessions, directory, noteShown, remote } = this.#o
+    const { sessions, noteShown, remote } = this.#o
     let session: SessionRecord
     try {
       session = await sessions.find(tokenHash)
     } catch (error) {
       if (proof === null || !(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
-      const { id, personId } = await sessions.deviceAtEdge({ proof, nonce })
-      const changedAt = directory.people.get(personId)?.updatedAt
-      const isGood = () =>
-        directory.devices.get(id)?.status === 'approved' &&
-        directory.people.get(personId)?.updatedAt === changedAt
-      this.#believe(personId, id, isGood).devices.add(id)
+      this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
       return
     }
     await noteShown(session.id)
@@ -94,6 +92,14 @@ export class Speakers {
   async end(tokenHash: string): Promise<void> {
     const session = this.#o.directory.sessionsByHash.get(tokenHash)
     if (session !== undefined) await this.#o.endSession(session)
+  }
+
+  #believeDevice({ id, personId }: DeviceRecord): void {
+    const { people, devices } = this.#o.directory
+    const changedAt = people.get(personId)?.updatedAt
+    const isGood = () =>
+      devices.get(id)?.status === 'approved' && people.get(personId)?.updatedAt === changedAt
+    this.#believe(personId, id, isGood).devices.add(id)
   }
 
   #believe(personId: string, by: string, isGood: () => boolean): Speaker {
@@ -140,18 +146,20 @@ export class Speakers {
    */
   async say(
     value: unknown,
-    { writtenAt, proof, settled, isOpen }: WaitedEntry & { settled: Settled; isOpen: () => boolean },
+    { settled, isOpen, ...waited }: WaitedEntry & { settled: Settled; isOpen: () => boolean },
   ): Promise<void> {
-    const refused = async (error: HoldfastError) => {
-      // Who is not known has not said it; the edge keeps it until they sign in again.
-      const isSaid = writtenAt !== null && error.code !== 'unauthenticated'
-      const failure = !isSaid ? null : await this.#keepRefused(value, writtenAt, error)
-      settled(failure ?? error, { seq: 0 }, 0)
-    }
+    const command = asCommand(value)
+    if (command === null || !isWritten(command))
+      return settled(
+        new HoldfastError('bad-request', 'An edge node says only what people write.'),
+        { seq: 0 },
+        0,
+      )
+    const refused = (error: HoldfastError) => this.#refuse(command, { ...waited, settled }, error)
     while (isOpen()) {
       try {
-        await this.#demandSignature(value, proof)
-        this.#propose(value, writtenAt, (error, stored, at) => {
+        await this.#demandWriter(command, waited)
+        this.#propose(command, waited.writtenAt, (error, stored, at) => {
           if (error === null || isForNow(error)) settled(error, stored, at)
           else void refused(error)
         })
@@ -165,39 +173,53 @@ export class Speakers {
   }
 
   /**
-   * In a session that home knows, it would have taken the words of its client without more. One that the edge opened by itself proves
-   * nothing but the device, which therefore signs each entry.
+   * An entry counts by the session in which it was written, not by another one of its person: that one may have been a thief's. A session that
+   * the edge opened by itself proves nothing but the device, which therefore signs each entry.
    * @throws HoldfastError
    */
-  async #demandSignature(value: unknown, proof: string | null): Promise<void> {
+  async #demandWriter(command: WrittenCommand, { proof, writer }: WaitedEntry): Promise<void> {
     const { directory, sessions } = this.#o
-    const command = asCommand(value)
-    if (command === null || !isWritten(command)) return
     const [, channelNo, personNo] = command
-    const speaker = this.#speakers.get(personNo)
-    const channel = directory.channelsByNo.get(channelNo)
-    if (speaker === undefined || channel === undefined) return
-    if ([...speaker.proofs.keys()].some((id) => !speaker.devices.has(id))) return
-    const nonce = await writtenDigest(frameOf(command, channel.id))
-    const device = proof && (await sessions.deviceAtEdge({ proof, nonce, method: 'POST' }).catch(() => null))
-    if (!device || device.personId !== speaker.participant.personId)
+    const [person, channel] = [directory.peopleByNo.get(personNo), directory.channelsByNo.get(channelNo)]
+    if (
+      writer !== null &&
+      (writer.session === null || writer.person !== person?.id || writer.channel !== channel?.id)
+    )
       throw new HoldfastError(
-        'unauthenticated',
-        'This was not signed by a device of its sender; sign in again.',
+        'conflict',
+        'Home was set back to an earlier state, which lacks this or its channel.',
       )
+    if (person === undefined || channel === undefined) return
+    const speaker = this.#speakers.get(personNo)
+    const session = writer?.session ?? null
+    const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
+    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return
+    // The site has let them in by the password that it knew.
+    if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
+      const nonce = await writtenDigest(frameOf(command, channel.id))
+      const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
+      if (device?.personId === person.id) return this.#believeDevice(device)
+    }
+    if (isOpen) throw notHeard()
+    throw new HoldfastError(
+      'forbidden',
+      'The sign-in in which this was written had ended, or was revoked, before it came home. Post it only if you wrote it.',
+    )
+  }
+
+  async #isOpen(sessionId: string): Promise<boolean> {
+    const { directory, sessions } = this.#o
+    const session = directory.sessions.get(sessionId)
+    return session !== undefined && (await sessions.find(session.tokenHash).catch(() => null)) !== null
   }
 
   /** @throws HoldfastError */
-  #propose(value: unknown, writtenAt: number | null, settled: Settled): void {
+  #propose(command: WrittenCommand, writtenAt: number | null, settled: Settled): void {
     const { directory, conversations, log, has } = this.#o
-    const command = asCommand(value)
-    if (command === null || !isWritten(command))
-      throw new HoldfastError('bad-request', 'An edge node says only what people write.')
     const [, channelNo, personNo] = command
     const speaker = this.#speakers.get(personNo)
     const person = directory.peopleByNo.get(personNo)
-    if (speaker === undefined || person === undefined)
-      throw new HoldfastError('unauthenticated', 'This session has ended; sign in again.')
+    if (speaker === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
       throw new HoldfastError('forbidden', 'Its edge node was removed before this came home.')
     const channel = directory.channelsByNo.get(channelNo)
@@ -216,32 +238,46 @@ export class Speakers {
     else conversations.send(participant, { ...frame, ...(writtenAt !== null && { writtenAt }) }, settled)
   }
 
-  /**
-   * What has waited for the line and is refused is kept for its sender, if the edge could speak for them: of an edit its text.
-   * @returns why that cannot be done for now
-   */
-  async #keepRefused(value: unknown, at: number, { message }: HoldfastError): Promise<HoldfastError | null> {
-    const command = asCommand(value)
-    if (command === null || !isWritten(command) || command[0] === commandTypes.delete) return null
+  /** What has waited for the line and is refused is kept for its sender: of an edit its text. */
+  async #refuse(
+    command: WrittenCommand,
+    { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
+    refusal: HoldfastError,
+  ): Promise<void> {
+    const { directory, conversations, has, wasThere, setAside } = this.#o
+    const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
     const [, channelNo, personNo, id] = command
-    const { body, priority, reason } =
-      command[0] === commandTypes.message
-        ? { body: command[4], priority: command[5], reason: message }
-        : { body: command[5], priority: 0, reason: `It was to replace message ${command[4]}. ${message}` }
-    const { directory, has, setAside } = this.#o
-    const from = this.#speakers.get(personNo)?.participant.personId
-    const channel = directory.channelsByNo.get(channelNo)
-    if (from === undefined || channel === undefined) return null
+    const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
+    if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
+    if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
+    const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
     // The sender sees its name: an edge node must not learn by that which channels there are.
-    const isKnown = has(channelNo) || channel.members.has(personNo)
+    const channel = named && (has(named.no) || named.members.has(from.no)) ? named.id : ''
+    // Only the answer may have been lost.
+    const sent = conversations.sentBefore(channel, from.no, id)
+    if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
+    if (command[0] === commandTypes.delete) return answer(refusal)
+    const text =
+      command[0] === commandTypes.message
+        ? { body: command[4], priority: command[5], reason: refusal.message }
+        : {
+            body: command[5],
+            priority: 0,
+            reason: `It was to replace message ${command[4]}. ${refusal.message}`,
+          }
     try {
-      await setAside({ from, channel: isKnown ? channel.id : '', id, body, priority, at, reason })
-      return null
+      // Nothing is kept that no client could have sent.
+      frameOf(command, named?.id ?? writer?.channel ?? '')
+      await setAside({ from: from.id, channel, id, at, ...text })
     } catch (error) {
-      return error instanceof HoldfastError && isForNow(error) ? error : null
+      if (error instanceof HoldfastError && isForNow(error)) return answer(error)
     }
+    answer(refusal)
   }
 }
+
+/** Who is not known has not said it: the edge keeps it until they sign in again. */
+const notHeard = () => new HoldfastError('unauthenticated', 'This session has ended; sign in again.')
 
 type WrittenCommand = Extract<Command, { 0: 0 | 1 | 2 }>
 const isWritten = (command: Command): command is WrittenCommand => command[0] <= commandTypes.delete

@@ -7,6 +7,8 @@ import { presenceKind, typingKind } from '../presence/presence-peers.ts'
 import { topologyKind } from '../topology/reports.ts'
 
 const row = z.tuple([z.int().min(0), z.int().min(0), z.int().min(0), z.int().min(0)])
+const id = z.string().max(40)
+const writer = z.object({ person: id, changedAt: z.int(), channel: id, session: id.nullable() })
 export const spoken = z.discriminatedUnion('t', [
   z.object({
     t: z.literal('show'),
@@ -23,6 +25,7 @@ export const spoken = z.discriminatedUnion('t', [
         z.unknown(),
         z.int().min(0).nullable(),
         z.string().max(4096).nullable().optional(),
+        writer.nullable().optional(),
       ]),
     ),
   }),

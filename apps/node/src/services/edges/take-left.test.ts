@@ -31,7 +31,8 @@ test('what still waited at an edge node that was removed is set aside for who wr
     ...{ edge: 1, remote: 'courier', directory, log: { admit: () => {} } },
     ...{ has: () => false, isRemoved: true, noteShown: async () => {}, endSession: async () => {} },
     sessions: sessions as unknown as SessionGuard,
-    conversations: {} as Conversations,
+    conversations: { sentBefore: () => null } as unknown as Conversations,
+    wasThere: () => false,
     setAside: async (message) => {
       setAside.push(message)
     },

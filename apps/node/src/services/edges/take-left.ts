@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Answer, EdgeFrame, StateFrame } from '../../log/follow/protocol.ts'
-import { isForNow, type Speakers } from './speakers.ts'
+import type { Settled } from '../messages/conversations.ts'
+import { isForNow, type Speakers, type WaitedEntry } from './speakers.ts'
 
 /**
  * What still waited at an edge node when it was removed, and was carried here: it is set aside for those who wrote it, who post it or not.
@@ -19,22 +20,23 @@ export async function* takeLeft(
       })
     if (frame.t !== 'say') continue
     const answers: Answer[] = []
-    for (const [n, command, writtenAt, proof = null] of frame.said) {
-      const refusal = await refusalOf(speakers, command, { writtenAt, proof })
-      if (isForNow(refusal)) throw refusal
-      answers.push([n, refusal.code, refusal.message, null])
-    }
+    for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
+      answers.push(await answerTo(speakers, { n, command }, { writtenAt, proof, writer }))
     yield { t: 'state', at: 0, index: 0, answers }
   }
 }
 
-const refusalOf = (
+/** A refusal, unless the entry had come home before. */
+const answerTo = (
   speakers: Speakers,
-  command: unknown,
-  waited: { writtenAt: number | null; proof: string | null },
-): Promise<HoldfastError> =>
+  { n, command }: { n: number; command: unknown },
+  waited: WaitedEntry,
+): Promise<Answer> =>
   new Promise((resolve, reject) => {
-    const settled = (error: HoldfastError | null) =>
-      error === null ? reject(new Error('a removed edge node has stored something')) : resolve(error)
+    const settled: Settled = (error, stored, at) => {
+      if (error === null) resolve([n, stored, at])
+      else if (isForNow(error)) reject(error)
+      else resolve([n, error.code, error.message, null])
+    }
     speakers.say(command, { ...waited, settled, isOpen: () => true }).catch(reject)
   })

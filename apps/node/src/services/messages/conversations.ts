@@ -18,6 +18,7 @@ import type { MarkCollector } from './mark-collector.ts'
 export interface Participant {
   readonly personNo: number
   readonly personId: string
+  readonly sessionId?: string
   /** How far the person has read, by number of the channels that are written to from here. */
   readonly ownRead: Map<number, number>
   readonly closed: boolean
@@ -223,7 +224,7 @@ export class Conversations {
   }
 
   /** Where and when a message with this id was stored in the channel; null when it was not. */
-  private sentBefore(channelId: string, personNo: number, id: string): { seq: number; at: number } | null {
+  sentBefore(channelId: string, personNo: number, id: string): { seq: number; at: number } | null {
     const row = this.sent.get(personNo, id) as { key: number; at: number } | undefined
     const channelNo = this.options.directory.channels.get(channelId)?.no
     return row !== undefined && channelNoOf(row.key) === channelNo
@@ -241,7 +242,7 @@ export class Conversations {
       // A plain message's result is its sequence alone.
       settled(error, typeof value === 'number' ? { seq: value } : (value as Stored), at)
     }
-    log.propose(command, settle, by.personId)
+    log.propose(command, settle, by.personId, by.sessionId)
   }
 
   /** A person who has read everything before their own message has read that one too: nobody's own words are unread. */

@@ -119,6 +119,11 @@ const met: Handler<{ id: string; node: string; isOpen: boolean; version: string;
 const shown: Handler<{ edge: string; session: string }> = (applying, p) => {
   edgeOf(applying, p.edge)
   noteShown(applying, p.session, p.edge)
+  applying.run(
+    'INSERT OR IGNORE INTO edge_person (edgeId, personId) SELECT ?, personId FROM session WHERE id = ?',
+    p.edge,
+    p.session,
+  )
 }
 
 /** What its line carries. */

@@ -54,6 +54,9 @@ export function rememberEdge(applying: Applying, edge: EdgeRecord): void {
     'DELETE FROM former_edge WHERE lostAt IS NULL AND no <= (SELECT no FROM former_edge ORDER BY no DESC LIMIT 1 OFFSET ?)',
     remembered,
   )
+  applying.run(
+    'DELETE FROM edge_person WHERE edgeId NOT IN (SELECT id FROM edge UNION SELECT id FROM former_edge)',
+  )
 }
 
 export const formerEdge = (applying: Applying, id: string): FormerEdge | undefined =>

@@ -1,0 +1,61 @@
+/** Whose the entries in the outbox are, also when home is set back to an earlier state. */
+import type { RowReader } from '../../state/authors.ts'
+import { commandTypes } from '../../state/commands.ts'
+import { messageKey } from '../../state/keys.ts'
+import type { NewEntry, WaitingEntry } from './outbox.ts'
+import type { StateFrame, Writer } from './protocol.ts'
+
+/** Messages of one channel that go back to their senders, the newest: nobody posts more again one by one. */
+const mostUndone = 10_000
+
+type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
+
+const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
+  state.all<Omit<Writer, 'session'>>(
+    'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel FROM person p, channel c WHERE p.no = ? AND c.no = ?',
+    personNo,
+    channelNo,
+  )[0]
+
+/** As the outbox keeps it. */
+export function writerOf(
+  state: RowReader,
+  numbers: Numbers,
+  session: string | null | undefined,
+): string | null {
+  const named = namedBy(state, numbers)
+  return named === undefined || session === undefined ? null : JSON.stringify({ ...named, session })
+}
+
+/** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */
+export function asShown(state: RowReader, entry: WaitingEntry): WaitingEntry {
+  if (entry.writer === null) return entry
+  const { person, channel } = JSON.parse(entry.writer) as Writer
+  const [type, channelNo, personNo, ...rest] = JSON.parse(entry.command) as [
+    number,
+    number,
+    number,
+    ...unknown[],
+  ]
+  const now = namedBy(state, { personNo, channelNo })
+  if (now?.person === person && now.channel === channel) return entry
+  return { ...entry, command: JSON.stringify([type, 0, 0, ...rest]) }
+}
+
+/** Messages that were written here and that home has lost: they go home again, to be set aside for their senders. */
+export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
+  return back.flatMap(([channelNo, head]) =>
+    state
+      .all<{ personNo: number; clientId: string; body: string; priority: number; at: number }>(
+        `SELECT sender AS personNo, clientId, body, priority, coalesce(writtenAt, at) AS at FROM message
+         WHERE key > ? AND key < ? AND edge = ? AND kind = 0 AND body <> '' ORDER BY key DESC LIMIT ?`,
+        ...[messageKey(channelNo, head), messageKey(channelNo + 1, 0), edgeNo, mostUndone],
+      )
+      .toReversed()
+      .map(({ personNo, clientId, body, priority, at }) => ({
+        ...{ personNo, channelNo, clientId, at, isUrgent: false },
+        command: JSON.stringify([commandTypes.message, channelNo, personNo, clientId, body, priority, null]),
+        writer: writerOf(state, { personNo, channelNo }, null),
+      })),
+  )
+}

@@ -1,0 +1,7 @@
+-- CreateTable
+CREATE TABLE "edge_person" (
+    "edgeId" TEXT NOT NULL,
+    "personId" TEXT NOT NULL,
+
+    PRIMARY KEY ("edgeId", "personId")
+);
