@@ -53,3 +53,40 @@ test.each([
     expect(await say()).toBe('forbidden')
   },
 )
+
+test('an edge node is not believed: no other command, no other channel, and nothing for who never signed in there', async () => {
+  using machine = new TestMachine().setUp().populate()
+  const sessions = {
+    find: async () => ({ id: idOf('s', 1), deviceId: null }),
+    authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
+  }
+  const setAside: string[] = []
+  const speakers = new Speakers({
+    ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
+    ...{
+      has: (no) => no === 1,
+      wasThere: () => false,
+      noteShown: async () => {},
+      endSession: async () => {},
+    },
+    sessions: sessions as unknown as SessionGuard,
+    conversations: { sentBefore: () => null } as unknown as Conversations,
+    setAside: async ({ id }) => void setAside.push(id),
+  })
+  await speakers.show({ tokenHash: '', proof: null, nonce: '' })
+  const say = (command: unknown, session?: string | null) =>
+    new Promise((resolve, reject) => {
+      const writer =
+        session === undefined ? null : { person: idOf('p', 1), changedAt: 0, channel: idOf('c', 1), session }
+      const settled: Settled = (error) => resolve(error?.code)
+      speakers.say(command, { writtenAt: 1, proof: null, writer, settled, isOpen: () => true }).catch(reject)
+    })
+  expect(await say([4, 'person.suspend', { id: anna, name: 'anna', remote: '' }, { id: anna }])).toBe(
+    'bad-request',
+  )
+  expect(await say([0, 2, 2, 'elsewhere', 'text', 0, null])).toBe('not-member')
+  expect(await say([0, 1, 2, 'huge', 'x'.repeat(1_000_000), 0, null])).toBe('bad-request')
+  for (const session of [undefined, null, 'invented', idOf('s', 1)])
+    expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
+  expect(setAside).toEqual(['elsewhere'])
+})
