@@ -47,7 +47,11 @@ const allAt = async (node: TestNode, person: Person, channel: string): Promise<s
 
 test('one message among thousands that home refuses is kept for its sender, and holds up no other; nor does a kill in the middle', async () => {
   await using home = await startNode()
-  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
+  // The budget of a person would make her write for most of a minute.
+  const [anna, ben] = [
+    await home.newPerson({ name: 'anna', kind: 'service' }),
+    await home.newPerson({ name: 'ben' }),
+  ]
   const [kept, left] = [await home.newChannel([anna, ben]), await home.newChannel([anna, ben])]
   await using edge = await startEdge(home)
   const client = await edge.node.connect(await edge.node.signIn('anna'))
@@ -188,6 +192,7 @@ test('regression: a home that is restored from a backup gives back what a site w
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
   const later = await home.newChannel([anna, await home.newPerson({ name: 'ben' })])
   await client.say(channel, 'after the backup')
+  await client.edit(channel, 1, 'edited')
   await client.say(later, 'in a later channel')
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
@@ -216,8 +221,9 @@ test('regression: a home that is restored from a backup gives back what a site w
   })
   await restored.owner.api.messages.post.mutate({ channel, text: 'restored' })
   edge.line.repair()
-  expect(await setAsideOf(await restored.signIn('anna'), 3)).toEqual([
+  expect(await setAsideOf(await restored.signIn('anna'), 4)).toEqual([
     'after the backup',
+    'edited',
     'in a later channel',
     'waiting',
   ])

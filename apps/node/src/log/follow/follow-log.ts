@@ -361,9 +361,10 @@ export class FollowLog implements Log {
   }
 
   async #take(frames: StateFrame[]): Promise<Effect[]> {
-    const { index, effects, writers } = await this.#store.ask('store', frames)
+    const { index, effects, writers, hasStale } = await this.#store.ask('store', frames)
     this.index = index
     this.#waiting.found(writers.map((personNo) => [personNo, 1]))
+    if (hasStale) this.#line.cut()
     return effects
   }
 

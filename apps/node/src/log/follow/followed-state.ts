@@ -7,9 +7,11 @@ import type { Effect, MarkRow, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
+import { Changed } from './changed.ts'
 import {
   columns,
   type FollowedKind,
+  mostStale,
   type Place,
   type StateFrame,
   type WireBranches,
@@ -31,12 +33,16 @@ const unique: { readonly [Kind in FollowedKind]?: string } = {
 /** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
 const followedSetting = 'followed'
 const refusedSetting = 'refused'
+/** Another one, with the keys of `Place.stale`. */
+const staleSetting = 'stale'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 
 /** What the main thread is told of a frame. */
 export interface Followed {
   index: number
   effects: Effect[]
+  /** Some messages are needed again, which the next line asks for. */
+  hasStale: boolean
 }
 
 /**
@@ -73,7 +79,9 @@ export class FollowedState implements RowReader {
 
   /** What a new line goes on from. */
   place(): Place {
+    const stale = this.#stale().slice(-mostStale)
     return {
+      ...(stale.length > 0 && { stale }),
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',
       branch: currentBranch(this.#db),
@@ -92,7 +100,7 @@ export class FollowedState implements RowReader {
       for (const frame of frames) this.#store(frame, changes)
     })()
     this.#index = frames.at(-1)?.index ?? this.#index
-    return { index: this.#index, effects: changes.effects() }
+    return { index: this.#index, effects: changes.effects(), hasStale: changes.hasStale }
   }
 
   /** Marks that people moved here; they only grow, so both sides may move them. */
@@ -233,6 +241,12 @@ export class FollowedState implements RowReader {
   /** Home has gone on from an earlier state. */
   #goBack(channelNo: number, head: number, changed: Changed): void {
     const range = [messageKey(channelNo, head), messageKey(channelNo + 1, 0)]
+    const revised = this.all<{ key: number }>(
+      'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND target <= ?',
+      ...[messageKey(channelNo, 0), ...range, head],
+    ).map(({ key }) => key)
+    if (revised.length > 0) this.#setOwn(staleSetting, JSON.stringify([...this.#stale(), ...revised]))
+    changed.hasStale ||= revised.length > 0
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
     this.#run('UPDATE channel SET head = min(head, ?) WHERE no = ?', head, channelNo)
     this.#run(
@@ -337,7 +351,12 @@ export class FollowedState implements RowReader {
       if (first + i > channel.head) texts.push(text)
     }
     const head = first + list.length - 1
-    if (head <= channel.head) return
+    if (head <= channel.head) {
+      const isOther = (key: number) => key < messageKey(channelNo, first) || key > messageKey(channelNo, head)
+      const stale = this.#stale()
+      if (stale.length > 0) this.#setOwn(staleSetting, JSON.stringify(stale.filter(isOther)))
+      return
+    }
     // What came before the first entry that is here stays at home.
     const floor = channel.head < first - 1 ? first : 1
     const last = list.at(-1)
@@ -407,6 +426,10 @@ export class FollowedState implements RowReader {
     return { channelNo, personNo, ...after, authors: authors.of(channelNo, from, after.delivered) }
   }
 
+  #stale(): number[] {
+    return JSON.parse(this.#ownSetting(staleSetting) ?? '[]') as number[]
+  }
+
   #ownSetting(key: string): string | null {
     const [known] = this.all<{ value: string }>('SELECT value FROM setting WHERE key = ?', key)
     return known === undefined ? null : (JSON.parse(known.value) as string | null)
@@ -434,30 +457,6 @@ export class FollowedState implements RowReader {
       this.#statements.set(sql, statement)
     }
     return statement
-  }
-}
-
-/** What a transaction has changed. */
-class Changed {
-  /** The kinds in the order in which memory can read them. */
-  readonly #ids = new Map<FollowedKind | 'branch', Set<string>>(
-    [...(Object.keys(columns) as FollowedKind[]), 'branch' as const].map((kind) => [kind, new Set()]),
-  )
-  readonly more: Effect[] = []
-
-  note(kind: FollowedKind | 'branch', id: string): void {
-    this.#ids.get(kind)?.add(id)
-  }
-
-  noteAll(kind: FollowedKind, rows: readonly { id: string }[]): void {
-    for (const { id } of rows) this.note(kind, id)
-  }
-
-  effects(): Effect[] {
-    const changes = [...this.#ids].flatMap(([kind, ids]) =>
-      [...ids].map((id): Effect => ({ e: 'changed', kind, id })),
-    )
-    return [...changes, ...this.more]
   }
 }
 

@@ -166,7 +166,12 @@ export interface Place {
   branch: string
   /** The newest entry of each channel, by its number. */
   heads: [channelNo: number, head: number][]
+  /** Keys of messages that it needs again: home has lost an edit or deletion of them. */
+  stale?: number[] | undefined
 }
+
+/** Keys in one `stale`. */
+export const mostStale = 1000
 
 /** What proves that somebody has signed in at the edge: it knows the hash of their token from nowhere else. */
 export interface Voice {

@@ -42,14 +42,17 @@ export function asShown(state: RowReader, entry: WaitingEntry): WaitingEntry {
   return { ...entry, command: JSON.stringify([type, 0, 0, ...rest]) }
 }
 
-/** Messages that were written here and that home has lost: they go home again, to be set aside for their senders. */
+/** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
 export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
   return back.flatMap(([channelNo, head]) =>
     state
       .all<{ personNo: number; clientId: string; body: string; priority: number; at: number }>(
-        `SELECT sender AS personNo, clientId, body, priority, coalesce(writtenAt, at) AS at FROM message
-         WHERE key > ? AND key < ? AND edge = ? AND kind = 0 AND body <> '' ORDER BY key DESC LIMIT ?`,
-        ...[messageKey(channelNo, head), messageKey(channelNo + 1, 0), edgeNo, mostUndone],
+        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, coalesce(m.writtenAt, m.at) AS at
+         FROM message m JOIN message t ON t.key = iif(m.kind = 0, m.key, @base + m.target)
+         WHERE m.key > @base + @head AND m.key < @end AND m.edge = @edgeNo AND t.body <> ''
+           AND (m.kind = 0 OR (m.kind = 1 AND m.target <= @head AND t.revision = m.key - @base))
+         ORDER BY m.key DESC LIMIT @mostUndone`,
+        { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo, mostUndone },
       )
       .toReversed()
       .map(({ personNo, clientId, body, priority, at }) => ({

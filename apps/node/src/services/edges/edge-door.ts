@@ -4,7 +4,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
-import { edgePath, type HomeFrame, type Place } from '../../log/follow/protocol.ts'
+import { edgePath, type HomeFrame, mostStale, type Place } from '../../log/follow/protocol.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { randomToken } from '../../platform/random.ts'
@@ -36,6 +36,7 @@ export const placeSchema = z.object({
     version: z.string().max(40),
     branch: z.string().max(limits.branchLength),
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
+    stale: z.array(z.int().min(0)).max(mostStale).optional(),
   }),
 })
 

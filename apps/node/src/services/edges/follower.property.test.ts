@@ -183,6 +183,8 @@ test('an edge goes back with a home that was restored from a copy, and on with i
   say(before, 'kept')
   const copy = before.db.serialize()
   using edge = new TestEdge(before)
+  const kept = before.machine.directory.channelsByNo.get(1)?.head ?? 0
+  before.apply([[1, 1, 1, 'edit', kept, 'edited']])
   say(before, 'lost')
   before.control('person.suspend', { id: idOf('p', 3) })
   edge.follow(100)
@@ -196,7 +198,11 @@ test('an edge goes back with a home that was restored from a copy, and on with i
   edge.cut()
   edge.home = after
   edge.follow(100)
+  // The edited message comes on the next line.
+  edge.cut()
+  edge.follow(100)
   expect(shared(edge.machine)).toEqual(shared(after))
+  expect(edge.state.place().stale).toBeUndefined()
 })
 
 test('times that were corrected come also to an edge that gets all records again', () => {

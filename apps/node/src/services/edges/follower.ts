@@ -109,6 +109,7 @@ export class Follower {
         this.written(channel.no, feed.hasUrgent(channel.no, { after: head, until: channel.head }))
     }
     this.#due.push(...this.#rescoped())
+    this.#again.push(...(place.stale ?? []).map((key) => `${key}-${key}`))
   }
 
   /** Channels may have come into the scope, or left it, although they have not changed. */
