@@ -11,7 +11,7 @@ const key = 'cluster.divergence'
 const noteSchema = z.object({ index: z.number() })
 
 export function rememberDivergence({ values }: Authority, index: number): void {
-  values.write(key, { index })
+  values.note(key, { index })
 }
 
 /** Writes the remembered difference into the log, once it accepts changes. */
@@ -27,5 +27,5 @@ export async function noteDivergence({ folder, values, proposer }: Authority): P
       action: 'diverged',
       detail: { name, index: note.data.index, foundAt: row.writtenAt, auditKept: auditReplaced },
     })
-  values.remove(key)
+  values.forget(key)
 }

@@ -22,8 +22,8 @@ function testNode() {
       } as unknown as Holds,
       values: {
         read: (key: string) => (stored.has(key) ? { value: stored.get(key), writtenAt: 0 } : null),
-        write: (key: string, value: unknown) => void stored.set(key, value),
-        remove: (key: string) => void stored.delete(key),
+        note: (key: string, value: unknown) => void stored.set(key, value),
+        forget: (key: string) => void stored.delete(key),
       } as unknown as NodeValues,
       logger: createLogger({ level: 'silent' }),
     })

@@ -50,7 +50,7 @@ export class LaterGeneration {
     const isLater = generationCount(generation) > generationCount(this.#o.generation)
     if (!isLater || name === null || nodeId === this.#doubted || this.#claim !== null) return false
     this.#claim = { nodeId, generation }
-    values.write(key, this.#claim)
+    values.note(key, this.#claim)
     const reason = `The cluster was recovered without this node, says ${name}: what is written here would be lost. Stop it, and let it join again (holdfast cluster join): what it took is set aside for its senders. If ${name} is the one that is wrong, run holdfast cluster remove ${name} here.`
     logger.error({ nodeId, generation }, reason)
     holds.set(hold, reason)
@@ -79,7 +79,7 @@ export class LaterGeneration {
 
   #release(): void {
     this.#claim = null
-    this.#o.values.remove(key)
+    this.#o.values.forget(key)
     this.#o.holds.release(hold)
   }
 }

@@ -5,7 +5,7 @@ function machine(address: string, present: string[]) {
   const stored = new Map<string, unknown>()
   const values = {
     read: (key: string) => (stored.has(key) ? { value: stored.get(key), writtenAt: 0 } : null),
-    write: (key: string, value: unknown) => void stored.set(key, value),
+    note: (key: string, value: unknown) => void stored.set(key, value),
   }
   return new OwnAddress(values, address, () => present)
 }

@@ -12,12 +12,12 @@ const interfaceAddresses = (): string[] =>
  * and nothing is said.
  */
 export class OwnAddress {
-  readonly #values: Pick<NodeValues, 'read' | 'write'>
+  readonly #values: Pick<NodeValues, 'read' | 'note'>
   readonly #address: string
   readonly #present: () => readonly string[]
 
   constructor(
-    values: Pick<NodeValues, 'read' | 'write'>,
+    values: Pick<NodeValues, 'read' | 'note'>,
     address: string,
     present: () => readonly string[] = interfaceAddresses,
   ) {
@@ -29,7 +29,7 @@ export class OwnAddress {
   /** The cluster takes changes: what holds now is right. */
   confirm(): void {
     if (this.#values.read(key)?.value !== this.#address && this.#present().includes(this.#address))
-      this.#values.write(key, this.#address)
+      this.#values.note(key, this.#address)
   }
 
   /** A sentence; null: it has the address, or never had it. */

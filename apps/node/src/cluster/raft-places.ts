@@ -79,7 +79,8 @@ export class RaftPlaces {
     if (this.#isWritten) return
     this.#db.pragma('synchronous = NORMAL')
     try {
-      this.#write()
+      this.#values.note(key, this.#note)
+      this.#isWritten = true
     } finally {
       this.#db.pragma('synchronous = FULL')
     }

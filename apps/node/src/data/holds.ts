@@ -61,7 +61,7 @@ export class Holds {
   }
 
   #changed(): void {
-    this.#values.write(key, Object.fromEntries(this.#reasons))
+    this.#values.note(key, Object.fromEntries(this.#reasons))
     this.#listener(this.reason)
   }
 }

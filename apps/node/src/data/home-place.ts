@@ -23,4 +23,4 @@ export function homePlace(values: NodeValues): HomePlace | null {
   return kept === null ? null : homeSchema.parse(kept.value)
 }
 
-export const keepHomePlace = (values: NodeValues, place: HomePlace): void => values.write(key, place)
+export const keepHomePlace = (values: NodeValues, place: HomePlace): void => values.note(key, place)

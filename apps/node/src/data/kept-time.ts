@@ -25,4 +25,4 @@ export function timeAtStart(kept: KeptTime | null, clockMs: number): number {
   return kept !== null && (clockMs < kept.at || clockMs > kept.at + longestOffMs) ? kept.at : clockMs
 }
 
-export const keepTime = (values: NodeValues, time: KeptTime): void => values.write(key, time)
+export const keepTime = (values: NodeValues, time: KeptTime): void => values.note(key, time)

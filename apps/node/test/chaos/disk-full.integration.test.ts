@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
 import { makeRoomToStart } from '../../src/platform/disk-guard.ts'
-import { announce, ask, patch } from '../file-client.ts'
+import { announce, ask, patch, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 import { nextId } from '../raw-client.ts'
@@ -38,6 +38,7 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
     return null
   }
   expect(await send()).toBeNull()
+  const file = await upload(node, anna, Buffer.from('plan'), { name: 'plan.txt' })
   volume.fill(leftMib * mib)
 
   // 1. Messages fill what is left; then they are refused, and an alert stands.
@@ -62,6 +63,8 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
 
   // 3. Not a byte is left: whatever needs one is refused, and the node stands.
   volume.fill(0)
+  // Who fetched a file is written down a second later.
+  expect(String((await ask(node, anna, `/files/${file}`))?.body)).toBe('plan')
   for (let i = 0; i < 3; i++) {
     expect(await send()).toBe('disk-full')
     const page = await node.owner.api.channels.list.query({})

@@ -5,7 +5,7 @@ test('regression: a backup on the disk of the data is told, when the folder had 
   const kept = new Map<string, unknown>()
   const values = {
     read: (key: string) => (kept.has(key) ? { value: kept.get(key), writtenAt: 0 } : null),
-    write: (key: string, value: unknown) => void kept.set(key, value),
+    note: (key: string, value: unknown) => void kept.set(key, value),
   }
   const disks: Record<string, number> = { '/data': 1, '/mnt/backups': 1, '/srv/backups': 1 }
   const missing = (backups: string) =>

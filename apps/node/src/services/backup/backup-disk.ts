@@ -9,13 +9,13 @@ const key = 'backupDisk'
  * of the data, with which it would be lost.
  */
 export class BackupDisk {
-  readonly #values: Pick<NodeValues, 'read' | 'write'>
+  readonly #values: Pick<NodeValues, 'read' | 'note'>
   readonly #backups: string
   readonly #data: string
   readonly #diskOf: (path: string) => number
 
   constructor(
-    values: Pick<NodeValues, 'read' | 'write'>,
+    values: Pick<NodeValues, 'read' | 'note'>,
     folders: { backups: string; data: string },
     diskOf: (path: string) => number = (path) => statSync(path).dev,
   ) {
@@ -32,7 +32,7 @@ export class BackupDisk {
       return isKnown
         ? `The newest backup is on the same disk as the data, because the disk of ${this.#backups} is not mounted. Mount it, and make a backup again. If the disk is gone for good, set backupDir to another folder.`
         : null
-    if (!isKnown) this.#values.write(key, this.#backups)
+    if (!isKnown) this.#values.note(key, this.#backups)
     return null
   }
 }

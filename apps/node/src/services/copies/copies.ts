@@ -126,7 +126,7 @@ export class Copies implements CopiesApi, Part {
     const { core, renew } = this.#o
     const { address } = this.#copy()
     core.logger.warn({ by: caller.name, address }, 'this copy of the node gets an identity of its own')
-    core.values.remove(code)
+    core.values.forget(code)
     core.holds.release(code)
     if (core.holds.reason !== null) return Promise.reject(new HoldfastError('read-only', core.holds.reason))
     renew(caller.name)
@@ -179,7 +179,7 @@ export class Copies implements CopiesApi, Part {
 
   #remember(known: Known): void {
     this.#known = known
-    this.#o.core.values.write(code, known)
+    this.#o.core.values.note(code, known)
   }
 
   #look(): void {
@@ -271,7 +271,7 @@ export class Copies implements CopiesApi, Part {
     const isGone = other !== null || core.clock.now() - known.seenAt > goneMs
     if (this.#held || !isGone) return
     this.#known = null
-    core.values.remove(code)
+    core.values.forget(code)
     core.alerts.clear(code)
   }
 }

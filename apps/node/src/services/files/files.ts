@@ -54,7 +54,8 @@ export class Files implements Part, FilesApi {
       const removed = all.flatMap((each) => each.removed)
       if (removed.length > 0) {
         this.#fetches.forget(removed)
-        void this.store.ask('remove', { ids: removed })
+        // The thread logs why it could not, and a later sweep finds what is left.
+        this.store.ask('remove', { ids: removed }).catch(() => {})
       }
       this.copies?.added(all.flatMap((each) => each.added))
       // A change without files is one of the key.

@@ -91,6 +91,8 @@ export class ReadableFiles {
       if (bytes === null)
         throw new HoldfastError('internal', `The file ${id} is damaged or missing at this node.`)
       if (at + partBytes < end) next = part(at + partBytes)
+      // It is told above, if the client is still there by then.
+      next.catch(() => {})
       yield bytes
     }
   }
