@@ -55,6 +55,8 @@ const entrypoint = [
   '--disable-warning=ExperimentalWarning',
   '--max-semi-space-size=8',
   '--initial-old-space-size=64',
+  '--heap-growing-percent=50',
+  '--no-parallel-scavenge',
   '/usr/bin/holdfast',
 ]
 /** What is set for the process; everything else is the operator's (docs/reference/settings.md). */

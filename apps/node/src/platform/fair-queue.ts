@@ -89,6 +89,8 @@ export class FairQueue<T> {
     lane.taken += 1
     if (lane.taken === lane.items.length) {
       this.#lanes.delete(lane.who)
+      // The map's former tables name the lane until V8's next major collection, and would keep its items alive.
+      lane.items = []
       return false
     }
     if (lane.taken >= keptTaken) {
