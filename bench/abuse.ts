@@ -5,16 +5,22 @@ import { constants } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { lanAddresses } from '../apps/node/src/platform/addresses.ts'
 import { type AttackName, type AttackPlan, attacks } from './abuse/attack-plan.ts'
 import { Attacker } from './abuse/attacker.ts'
 import { IdleDriver } from './driver/idle-driver.ts'
 import type { LoadPlan, LoadResult, Room } from './driver/plan.ts'
 import { runDriver } from './driver/run-driver.ts'
 import { BenchError } from './lib/bench-error.ts'
-import { type HoldfastData, initHoldfast, newPassword, serveHoldfast, startHoldfast } from './lib/holdfast.ts'
+import {
+  type HoldfastData,
+  initHoldfast,
+  newPassword,
+  nodeFlags,
+  serveHoldfast,
+  startHoldfast,
+} from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
-import { loopback } from './lib/network.ts'
+import { enterOwnNetwork, loopback } from './lib/network.ts'
 import { PeakMemory } from './lib/process-tree.ts'
 import { integer, megabytes, printMachine, printTable, times, writeReport } from './lib/report.ts'
 import { TrpcClient } from './lib/trpc.ts'
@@ -31,8 +37,7 @@ const goals = { p99: 2, memoryBytes: 200e6 }
 const root = dirname(import.meta.dirname)
 /** The sources, because a bundle's budgets cannot be changed from outside; otherwise as bin/holdfast. */
 const flags = [
-  '--disable-warning=ExperimentalWarning',
-  '--initial-old-space-size=128',
+  ...nodeFlags(),
   // See vitest.config.ts.
   '--wasm-wrapper-tiering-budget=1000000000',
 ]
@@ -93,8 +98,8 @@ const named = (list: string) =>
   })
 const names = named(options.attacks)
 const compared = named(options['without-budgets'])
-const [host] = lanAddresses()
-if (host === undefined) throw new BenchError('this machine has no address but loopback, which has no budget')
+// Loopback has no budget.
+const host = enterOwnNetwork()
 
 /** People, their channels and an ordinary member who will attack; made once, copied for each run. */
 async function prepare(directory: string): Promise<Prepared> {
@@ -164,7 +169,7 @@ async function measureOther(plan: LoadPlan, attack: AttackName): Promise<LoadRes
 }
 
 function planOf(attack: AttackName, { token, channel }: Prepared, port: number): AttackPlan {
-  return { attack, host: host!, port, token: attacks[attack].by === 'stranger' ? '' : token, channel }
+  return { attack, host, port, token: attacks[attack].by === 'stranger' ? '' : token, channel }
 }
 
 async function measure(prepared: Prepared, attack: AttackName, budgets: boolean): Promise<Run> {

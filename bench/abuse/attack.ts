@@ -1,6 +1,5 @@
-// An attacking process. It has the lowest priority, because a real one has a machine of its own.
+// An attacking process.
 import { type EventEmitter, once } from 'node:events'
-import { constants, setPriority } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type TLSSocket } from 'node:tls'
 import { limits } from '@holdfast/api/contract/limits'
@@ -146,7 +145,6 @@ async function forEver(attack: Attack, plan: AttackPlan): Promise<never> {
 // An attacker does not outlive the bench.
 process.once('disconnect', () => process.exit())
 process.once('message', (plan: AttackPlan) => {
-  setPriority(constants.priority.PRIORITY_LOW)
   const { connections, attack } = attackers[plan.attack]
   for (let i = 0; i < connections; i++) void forEver(attack, plan)
   setInterval(() => process.send?.({ done } satisfies AttackReport), reportMs)

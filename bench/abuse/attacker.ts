@@ -7,7 +7,8 @@ const script = fileURLToPath(new URL('./attack.ts', import.meta.url))
 
 /** The parent's side of an attacking process, which attacks from its making until it is disposed of. */
 export class Attacker implements AsyncDisposable {
-  readonly #child = fork(script)
+  /** With the lowest priority from its start and in all its threads, because a real one has a machine of its own. */
+  readonly #child = fork(script, { execPath: 'nice', execArgv: ['-n', '19', process.execPath] })
   done = 0
 
   constructor(plan: AttackPlan) {

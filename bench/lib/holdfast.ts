@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '../../apps/node/test/free-ports.ts'
@@ -28,6 +28,9 @@ export const missingHoldfast = (): string | undefined =>
   existsSync(command) ? undefined : 'bin/holdfast is missing'
 
 export const holdfastVersion = (): string => execFileSync(command, ['--version'], { encoding: 'utf8' }).trim()
+
+/** What bin/holdfast gives to Node. */
+export const nodeFlags = (): string[] => readFileSync(command, 'utf8').split('\nexec ')[1]!.match(/--\S+/g)!
 
 /** `holdfast init` into a directory below `workspace`. */
 export function initHoldfast(workspace: string): HoldfastData {

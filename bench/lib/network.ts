@@ -1,9 +1,27 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { connect as tcpConnect } from 'node:net'
 import { join } from 'node:path'
 
 export const loopback = '127.0.0.1'
+
+/**
+ * Runs this program again in a network namespace of its own, and ends with it. Returns only there.
+ * @returns an address of the namespace that is not of the loopback range
+ */
+export function enterOwnNetwork(): string {
+  const address = '10.99.0.1'
+  if (process.env.BENCH_OWN_NETWORK === undefined) {
+    const { status } = spawnSync('unshare', ['--map-root-user', '--net', ...process.argv], {
+      stdio: 'inherit',
+      env: { ...process.env, BENCH_OWN_NETWORK: '1' },
+    })
+    process.exit(status ?? 1)
+  }
+  execFileSync('ip', ['link', 'set', 'lo', 'up'])
+  execFileSync('ip', ['address', 'add', address, 'dev', 'lo'])
+  return address
+}
 
 /** Whether something accepts connections on the port. */
 export function accepts(port: number): Promise<boolean> {
