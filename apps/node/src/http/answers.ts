@@ -1,7 +1,6 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { errorStatus, type HoldfastError } from '@holdfast/api/contract/errors'
-import { httpBounds } from './bounds.ts'
 
 /** Answers with text of one media type; a HEAD request gets the headers alone. */
 export function answer(
@@ -34,24 +33,6 @@ export function sayWhen(response: ServerResponse, { retryAfterMs }: HoldfastErro
 
 export function answerJson(response: ServerResponse, value: object, status = 200): void {
   answer(response, { status, type: 'application/json', body: `${JSON.stringify(value)}\n` })
-}
-
-/**
- * Answers a request that still sends. What comes is taken for a while, and only then the answer is over: a connection that is closed
- * earlier takes the answer with it.
- */
-export function answerEarly(
-  request: IncomingMessage,
-  response: ServerResponse,
-  { status, type = 'text/plain; charset=utf-8', body }: { status: number; type?: string; body: string },
-): void {
-  const length = Buffer.byteLength(body)
-  response.writeHead(status, { 'Content-Type': type, 'Content-Length': length })
-  response.write(body)
-  const patience = setTimeout(() => request.destroy(), httpBounds.refusedBodyMs)
-  request.once('close', () => clearTimeout(patience))
-  request.once('end', () => response.end())
-  request.resume()
 }
 
 /** Whether the method is one of `allowed`; otherwise answers 405. GET stands for HEAD too. */

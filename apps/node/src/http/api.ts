@@ -31,8 +31,7 @@ export async function handleApi(
   { request, response, path }: { request: IncomingMessage; response: ServerResponse; path: string },
 ): Promise<void> {
   const name = decodePath(path.slice(apiPrefix.length))
-  if (name === 'openapi.json') {
-    admission.takeOpen(request, response)
+  if (name === 'openapi.json' && request.method !== 'POST') {
     if (methodAllowed(request, response, ['GET'])) await serveSdk(response, `${sdkPrefix}${name}`)
     return
   }

@@ -4,6 +4,8 @@ export const httpBounds = {
   headerBytes: 16 * 1024,
   /** Headers of one request. */
   headersCount: 100,
+  /** Requests that wait behind another on one connection; with more it is cut. Browsers send none so. */
+  pipelinedRequests: 8,
   /** Calls in one tRPC request. They are carried out in one go, so that everybody else waits for all of them. */
   batchCalls: 10,
   /**
@@ -21,7 +23,7 @@ export const httpBounds = {
   refusalMs: 1_000,
   /** Refused connections that are closed so late; more are closed at once. */
   refusedConnections: 1_000,
-  /** How long the rest of a refused body is read before the connection is cut. */
+  /** A stranger whose body is not read has so long to read the answer; then the connection is cut. */
   lingerMs: 2_000,
   /** How often connections are looked over for the header and request timeouts. */
   timeoutCheckMs: 5_000,
@@ -39,6 +41,8 @@ export const httpBounds = {
   userAgentLength: 200,
   /** A session token is far shorter; longer ones are not looked up. */
   tokenLength: 512,
+  /** Of one WebSocket message: 1 MB in pieces of 4 KB, as some libraries send it, has half as many. */
+  messageFragments: 512,
   /** tRPC WebSockets at once: one per open tab of the admin UI. The last ones are for staff. */
   trpcSockets: 512,
   trpcSocketsForStaff: 32,
@@ -55,7 +59,7 @@ export const httpBounds = {
   downloadChunkBytes: 256 * 1024,
   /** An upload of which nothing comes for so long is cut. */
   uploadStallMs: 60_000,
-  /** What still comes of an upload that was refused is taken for so long. */
+  /** What still comes of a refused body of somebody with a session is taken for so long. */
   refusedBodyMs: 10_000,
   /** Content of an upload that has one checksum; it waits in memory until it is proven. */
   checkedBytes: 8 * 1024 * 1024,

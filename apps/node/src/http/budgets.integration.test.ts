@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
-import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { rates, shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -111,36 +110,38 @@ test('one person has some live pages, all people leave a reserve for staff', asy
   expect(await open(signIn(server, 'olga', 'owner'))).toBe(101)
 })
 
-const lanAddress = Object.values(networkInterfaces())
-  .flat()
-  .find((each) => each?.family === 'IPv4' && !each.internal)?.address
-
-test.skipIf(lanAddress === undefined)(
-  'an address without a session is told to wait, while people who are signed in there are served',
-  async () => {
-    await using server = await startHttp({ config: { ...testConfig, maxConnectionsPerAddress: 1000 } })
-    const agent = new Agent({ keepAlive: true, maxSockets: 1, ca: server.tls.ca, servername: 'localhost' })
-    const ask = async (path: string, headers: Record<string, string> = {}) => {
-      const [response] = await once(
-        request({ host: lanAddress, port: server.port, path, headers, agent }).end(),
-        'response',
-      )
-      response.resume()
-      await once(response, 'end')
-      return response as IncomingMessage
-    }
-    let taken = 0
-    let answer = await ask('/healthz')
-    for (; answer.statusCode === 200; answer = await ask(taken % 2 ? '/healthz' : '/trpc/setup.state'))
-      taken++
-    expect(taken).toBeGreaterThanOrEqual(rates.requests.burst)
-    expect([answer.statusCode, answer.headers.connection]).toEqual([429, 'close'])
-    const headers = { ...signIn(server, 'ada'), origin: `https://${lanAddress}:${server.port}` }
-    expect((await ask('/trpc/presence.list', headers)).statusCode).toBe(200)
-    expect((await server.call('/healthz')).status).toBe(200)
-    agent.destroy()
-  },
-)
+test('an address without a session is told to wait, while people who are signed in there are served', async () => {
+  await using server = await startHttp({
+    config: { ...testConfig, maxConnectionsPerAddress: 1000, trustedProxies: ['127.0.0.1'] },
+  })
+  const agent = new Agent({ keepAlive: true, maxSockets: 1, ca: server.tls.ca, servername: 'localhost' })
+  const ask = async (path: string, own: Record<string, string> = {}, method = 'GET') => {
+    // Loopback has no budget; the address that a proxy names has one.
+    const headers = { ...own, 'x-forwarded-for': '192.0.2.7' }
+    const [response] = await once(
+      request({ host: '127.0.0.1', port: server.port, method, path, headers, agent }).end(),
+      'response',
+    )
+    response.resume()
+    await once(response, 'end')
+    return response as IncomingMessage
+  }
+  let taken = 0
+  let answer = await ask('/healthz')
+  for (; answer.statusCode === 200; answer = await ask(taken % 2 ? '/healthz' : '/trpc/setup.state')) taken++
+  expect(taken).toBeGreaterThanOrEqual(rates.requests.burst)
+  expect([answer.statusCode, answer.headers.connection]).toEqual([429, 'close'])
+  for (const path of ['/trpc/setup.state', '/hooks/a', '/api/v1/auth.me']) {
+    let status: number | undefined
+    for (let i = 0; i < rates.requests.burst && status !== 429; i++)
+      status = (await ask(path, {}, 'PUT')).statusCode
+    expect(status, path).toBe(429)
+  }
+  const headers = { ...signIn(server, 'ada'), origin: `https://127.0.0.1:${server.port}` }
+  expect((await ask('/trpc/presence.list', headers)).statusCode).toBe(200)
+  expect((await server.call('/healthz')).status).toBe(200)
+  agent.destroy()
+})
 
 /** Begins a request whose body never ends; resolves with the status, if it is answered all the same. */
 function beginBody(server: TestServer, path: string, headers: Record<string, string>): Promise<number> {

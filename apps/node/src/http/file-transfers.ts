@@ -15,13 +15,14 @@ import { kindOfFile } from '@holdfast/api/contract/file-types'
 import { limits } from '@holdfast/api/contract/limits'
 import { freeBytes } from '../platform/free-bytes.ts'
 import { everybody } from './admission.ts'
-import { answer, answerEarly, whenOver } from './answers.ts'
+import { answer, whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { rangeOf } from './downloads.ts'
 import { inertPolicy } from './headers.ts'
 import { decodePath } from './request.ts'
 import { admitCaller } from './trpc-context.ts'
+import { answerEarly } from './unread-bodies.ts'
 
 export const filesPrefix = '/files/'
 const uploadsPath = `${filesPrefix}uploads`
@@ -64,12 +65,14 @@ export class FileTransfers {
     const isUpload = path === uploadsPath || path.startsWith(`${uploadsPath}/`)
     response.setHeader('Cache-Control', 'no-store')
     if (isUpload) response.setHeader('Tus-Resumable', version)
+    let isSignedIn = false
     try {
       const caller = await admitCaller(
         this.#dependencies,
         request,
         isUpload ? 'files.upload' : 'files.download',
       )
+      isSignedIn = true
       whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
       const running = { caller, request, response }
       this.#running.add(running)
@@ -85,7 +88,7 @@ export class FileTransfers {
       if (!(error instanceof HoldfastError)) throw error
       response.setHeader('Holdfast-Error', error.code)
       const refusal = { status: errorStatus[error.code], body: `${error.message}\n` }
-      if (!request.complete) return answerEarly(request, response, refusal)
+      if (!request.complete) return answerEarly(response, { ...refusal, isSignedIn })
       // What is left of it would stand before the next request.
       request.resume()
       answer(response, refusal)

@@ -26,6 +26,7 @@ import { handleHook, hooksPrefix } from './hooks.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
 import { answerPage } from './other-pages.ts'
+import { inOrder } from './pipelining.ts'
 import { pathOf } from './request.ts'
 import { sdkPrefix, serveSdk } from './sdk-files.ts'
 import { takeRequests } from './service-requests.ts'
@@ -33,6 +34,7 @@ import { serveUi } from './static-ui.ts'
 import { type ContextsByName, contextsByName, secureContextOptions } from './tls.ts'
 import { handleTrpc, trpcPrefix } from './trpc-http.ts'
 import { loadUiFiles, type UiFiles } from './ui-files.ts'
+import { watchBody } from './unread-bodies.ts'
 import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
 
 /** The node's one public port; docs/reference/http.md says what it answers. */
@@ -185,10 +187,12 @@ export class HttpServer implements AsyncDisposable {
     })
     server.on('tlsClientError', sayHttps)
     server.on('clientError', (error, socket) => this.#clientFailed(error, socket as Socket))
-    server.on('request', (request, response) => {
-      this.#proxies.heard(request)
-      void this.#handle(request, response)
-    })
+    server.on('request', (request, response) =>
+      inOrder(response, () => {
+        this.#proxies.heard(request)
+        void this.#handle(request, response)
+      }),
+    )
     server.on('upgrade', (request, socket, head) => {
       this.#proxies.heard(request)
       this.#upgrades.handle(request, socket, head)
@@ -214,6 +218,7 @@ export class HttpServer implements AsyncDisposable {
     // A stopping server says so, so that the client takes its next request elsewhere.
     if (this.#stopping) response.setHeader('Connection', 'close')
     this.#counters.count(response)
+    watchBody(response)
     try {
       await this.#route(request, response, pathOf(request))
     } catch (error) {
@@ -241,6 +246,7 @@ export class HttpServer implements AsyncDisposable {
 
   async #route(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
     const isApi = [trpcPrefix, hooksPrefix, apiPrefix, filesPrefix].some((prefix) => path.startsWith(prefix))
+    if (!isCall(request, path)) this.#admission.takeOpen(request, response)
     if (isApi && answerPage(this.#dependencies, request, response)) return
     const { home, others } = this.#dependencies
     const service = others?.of(path)
@@ -261,7 +267,6 @@ export class HttpServer implements AsyncDisposable {
       return handleHook(this.#dependencies, this.#admission, { request, response, path })
     if (path.startsWith(apiPrefix))
       return handleApi(this.#dependencies, this.#admission, { request, response, path })
-    this.#admission.takeOpen(request, response)
     if (path === clientPath || path === trpcSocketPath) {
       response.setHeader('Upgrade', 'websocket')
       answer(response, { status: 426, body: 'Connect here with a WebSocket.\n' })
@@ -309,6 +314,12 @@ export class HttpServer implements AsyncDisposable {
       trpcSockets: this.#upgrades.trpcCount,
     })
   }
+}
+
+/** Whether it is a call, whose session says whose budget it uses. Every other request uses that of its address. */
+function isCall({ method }: IncomingMessage, path: string): boolean {
+  if (path.startsWith(trpcPrefix)) return method === 'GET' || method === 'POST'
+  return method === 'POST' && (path.startsWith(hooksPrefix) || path.startsWith(apiPrefix))
 }
 
 /**

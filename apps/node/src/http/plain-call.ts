@@ -7,7 +7,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Admission } from './admission.ts'
-import { answerEarly, answerJson, sayWhen } from './answers.ts'
+import { answerJson, sayWhen } from './answers.ts'
+import { answerEarly } from './unread-bodies.ts'
 
 export interface PlainCall {
   request: IncomingMessage
@@ -42,7 +43,8 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     const { code, message } = error
     if (request.complete) answerJson(response, { code, message }, errorStatus[code])
     else
-      answerEarly(request, response, {
+      answerEarly(response, {
+        isSignedIn: caller !== null,
         status: errorStatus[code],
         type: 'application/json',
         body: `${JSON.stringify({ code, message })}\n`,

@@ -15,6 +15,7 @@ import { keptOut } from './errors.ts'
 import { isForeign } from './other-pages.ts'
 import { decodePath } from './request.ts'
 import { type Called, findCaller, ownerOf, requestContext } from './trpc-context.ts'
+import { dropBody } from './unread-bodies.ts'
 
 export const trpcPrefix = '/trpc/'
 
@@ -77,15 +78,14 @@ export async function handleTrpc(
       if (!isAnswered || response.closed) return
     }
     refusal = error instanceof HoldfastError ? toTrpcError(error) : error
-    // Told so, tRPC does not read the body; nor does Node read the rest of one that was begun.
+    // Told so, tRPC does not read the body.
     Object.assign(request, { body: '' })
-    request.read(0)
   }
   // Requests that come together on many connections are begun one after the other, refused ones as well.
   await dependencies.slices.turn(ownerOf(called, request))
   if (response.closed) return
-  response.once('finish', () => {
-    if (!request.complete) linger(request, called.caller !== null)
+  response.prependListener('finish', () => {
+    if (!request.complete) dropBody(request, called.caller !== null)
   })
   await nodeHTTPRequestHandler({
     router: appRouter,
@@ -101,19 +101,6 @@ export async function handleTrpc(
       dependencies.logger.error({ err: error.cause ?? error, procedure }, 'a call failed')
     },
   })
-}
-
-/**
- * The client of a body that was refused has a while to read the answer: a connection closed with unread bytes is reset, and the
- * answer with it. Of those who have a session the rest is read and dropped, because some send all before they read.
- */
-function linger(request: IncomingMessage, isSignedIn: boolean): void {
-  if (isSignedIn) request.resume()
-  else request.pause()
-  const timer = setTimeout(() => {
-    if (!request.complete) request.destroy()
-  }, httpBounds.lingerMs)
-  request.once('close', () => clearTimeout(timer))
 }
 
 /** Whether one of the procedures in the path, which a batch lists with commas, is a subscription. */

@@ -73,11 +73,12 @@ export class TrpcSockets {
     const watcher: Watcher = { socket, caller, credentials, request, subscriptions: new Set() }
     this.#watchers.add(watcher)
     socket.once('close', () => this.#watchers.delete(watcher))
+    socket.on('message', () => chargeMessage(watcher, this.#dependencies.budgets))
     const connect = getWSConnectionHandler({
       wss: this.#server,
       router: appRouter,
       keepAlive: { enabled: true, pingMs: httpBounds.trpcPingMs, pongWaitMs: httpBounds.trpcPongWaitMs },
-      experimental_encoder: boundedEncoder(watcher, this.#dependencies.budgets),
+      experimental_encoder: boundedEncoder(watcher),
       createContext: () => ({
         services: this.#dependencies.services,
         caller,
@@ -131,11 +132,11 @@ export class TrpcSockets {
 }
 
 /** JSON that lets subscriptions pass and keeps their number and the socket's queue bounded. */
-function boundedEncoder(watcher: Watcher, budgets: Budgets): Encoder {
+function boundedEncoder(watcher: Watcher): Encoder {
   return {
     decode: (data) => {
       if (typeof data !== 'string') throw new HoldfastError('bad-request', 'Send JSON as text.')
-      chargeMessage(watcher, budgets)
+      if (watcher.socket.readyState !== watcher.socket.OPEN) return []
       const message: unknown = JSON.parse(data)
       return Array.isArray(message)
         ? message.map((part) => onlySubscriptions(part, watcher))
@@ -152,11 +153,11 @@ function boundedEncoder(watcher: Watcher, budgets: Budgets): Encoder {
 
 /** A page subscribes a few times and then listens: a person who is over the budget here is cut off, and comes back. */
 function chargeMessage({ socket, caller }: Watcher, budgets: Budgets): void {
+  if (socket.readyState !== socket.OPEN) return
   try {
     budgets.demand('calls', caller.personId)
-  } catch (error) {
+  } catch {
     socket.close(closeCodes.tooMany, 'too many calls')
-    throw error
   }
 }
 

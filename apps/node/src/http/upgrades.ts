@@ -6,6 +6,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../log/follow/protocol.ts'
+import { guardSocket } from '../platform/socket-guard.ts'
 import { answerRaw } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
@@ -30,6 +31,7 @@ const safely =
   (accept: Accept): Accept =>
   (socket, request) => {
     socket.on('error', ignoreError)
+    guardSocket(socket, request.socket)
     accept(socket, request)
   }
 
@@ -37,6 +39,7 @@ export class Upgrades {
   readonly #dependencies: HttpDependencies
   readonly #clients = new WebSocketServer({
     noServer: true,
+    maxFragments: httpBounds.messageFragments,
     perMessageDeflate: false,
     // The gateway raises it to that of the protocol when the client has signed in.
     maxPayload: shares.openBodyBytes.atOnce,
@@ -44,12 +47,14 @@ export class Upgrades {
   })
   readonly #watchers = new WebSocketServer({
     noServer: true,
+    maxFragments: httpBounds.messageFragments,
     perMessageDeflate: false,
     maxPayload: httpBounds.trpcMessageBytes,
     skipUTF8Validation: false,
   })
   readonly #edges = new WebSocketServer({
     noServer: true,
+    maxFragments: httpBounds.messageFragments,
     // One line carries what many clients would: its compression remembers all that it has said.
     perMessageDeflate: true,
     // More as soon as it has shown whose it is.

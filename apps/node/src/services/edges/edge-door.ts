@@ -8,6 +8,7 @@ import { edgePath, type HomeFrame, mostStale, type Place } from '../../log/follo
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { randomToken } from '../../platform/random.ts'
+import { allowPings } from '../../platform/socket-guard.ts'
 import { takeUpTo } from '../../platform/socket-payload.ts'
 import type { Directory, EdgeRecord } from '../../state/directory.ts'
 import type { DpopVerifier } from '../../trust/dpop.ts'
@@ -113,6 +114,7 @@ export class EdgeDoor {
     if (edge === undefined || edge.key !== thumbprint) throw notKnown()
     known()
     takeUpTo(socket, messageBytes)
+    allowPings(socket)
     const { place } = placeSchema.parse(await answerTo(socket, { t: 'known' }))
     return { socket, edge, version: first.version, remote, place }
   }
