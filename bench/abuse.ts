@@ -185,6 +185,9 @@ async function measure(prepared: Prepared, attack: AttackName, budgets: boolean)
     sourceAddresses: [loopback],
     concurrency: 8,
   })
+  // The first call of a node loads tRPC's part of Node, no matter who makes it.
+  using visitor = new TrpcClient(port)
+  await visitor.query('setup.state')
   const plan = { endpoint, rooms: prepared.rooms, measureMs, ...load }
   const calm = calmBy.get(budgets) ?? (await measureCalm(plan, server.pid))
   calmBy.set(budgets, calm)

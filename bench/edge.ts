@@ -12,6 +12,7 @@ import { urgentBesideFile } from '../apps/node/test/lab/narrow-site.ts'
 import type { Connection } from './driver/connection.ts'
 import { connectHoldfast } from './driver/holdfast-connection.ts'
 import { runMeasured } from './driver/run-measured.ts'
+import { fillChannel } from './fanout/fill-channel.ts'
 import { fill } from './growth/fill.ts'
 import { printGoals } from './lib/goals.ts'
 import { command, type HoldfastData, initHoldfast, serveHoldfast, startHoldfast } from './lib/holdfast.ts'
@@ -23,8 +24,9 @@ import { countRows } from './systems/archive.ts'
 import { populate } from './systems/holdfast.ts'
 
 const goals = {
-  messageBytes: 100,
-  resumeBytes: 3_000,
+  messageBytes: 60,
+  markedBytes: 100,
+  resumeBytes: 1_000,
   replaySeconds: 30,
   p99Ms: 100,
   rssBytes: 180_000_000,
@@ -32,6 +34,8 @@ const goals = {
 }
 const gathered = 10
 const gatherings = 50
+/** Longer than a node gathers marks, so that each gathering of messages has its own. */
+const marksMs = 250
 /** In flight to the edge node while its line is cut. */
 const window = 500
 const settleMs = 2_000
@@ -42,23 +46,26 @@ const narrow = { kbits: 64, bytes: 500_000 }
 const options = parseArgs({
   options: {
     messages: { type: 'string', default: '100000' },
+    people: { type: 'string', default: '1000' },
     history: { type: 'string', default: '1000000' },
   },
 }).values
 const messages = Number(options.messages)
+const people = Number(options.people)
 const history = Number(options.history)
 
 using workspace = new Workspace()
 const machine = describeMachine(workspace.root)
 printMachine(machine)
 const data = initHoldfast(workspace.directory('home'))
+fillChannel(data.directory, people)
 const directory = join(workspace.directory('edge'), 'data')
 const edgeData: HoldfastData = { directory, adminPassword: '' }
 
 /** Both nodes, from the first start of the edge node on. */
 async function measureLine() {
   await using home = await startHoldfast(data)
-  const [there, here] = await populate(home, [1, 3])
+  const [there, here] = await populate(home, [2, 3])
   await using line = await CutLine.open(() => home.port)
 
   const invited = await home.admin.mutate<{ code: string }>('edges.invite', { name: 'edge' })
@@ -92,12 +99,15 @@ async function measureLine() {
         return { id: `edge-${String(written).padStart(8, '0')}`, body: `Gate ${written % 97} is open` }
       }),
     )
-  const connection = await connectHoldfast({
-    endpoint: { protocol: 'holdfast', port },
-    member: there!.members[0]!,
-    roomAddress: there!.address,
-    events: { acknowledged: () => {}, delivered: () => {}, failed: () => {} },
-  })
+  const connect = (member: number, at: number, marks: boolean) =>
+    connectHoldfast({
+      endpoint: { protocol: 'holdfast', port: at },
+      member: there!.members[member]!,
+      roomAddress: there!.address,
+      events: { acknowledged: () => {}, delivered: () => {}, failed: () => {} },
+      marks,
+    })
+  const connection = await connect(0, port, false)
 
   /** Bytes on the line, TLS and both directions included. */
   async function bytesOf(work: () => Promise<void>): Promise<number> {
@@ -108,13 +118,21 @@ async function measureLine() {
     return line.bytes - before
   }
 
-  const talked = await bytesOf(async () => {
-    for (let n = 0; n < gatherings; n++) {
-      write(connection, gathered)
-      await until(() => stored() === written)
-    }
-  })
-  const messageBytes = talked / (gatherings * gathered)
+  async function bytesOfMessage(pauseMs: number): Promise<number> {
+    const talked = await bytesOf(async () => {
+      for (let n = 0; n < gatherings; n++) {
+        write(connection, gathered)
+        await until(() => stored() === written)
+        await sleep(pauseMs)
+      }
+    })
+    return talked / (gatherings * gathered)
+  }
+
+  const messageBytes = await bytesOfMessage(0)
+  const reader = await connect(1, home.port, true)
+  const markedBytes = await bytesOfMessage(marksMs)
+  reader.close()
   const resumeBytes = await bytesOf(async () => {
     line.cut()
     line.repair()
@@ -141,7 +159,7 @@ async function measureLine() {
   const replaySeconds = (performance.now() - startedAt) / 1_000
   const { p99Ms } = await beside
   connection.close()
-  return { messageBytes, resumeBytes, replaySeconds, p99Ms }
+  return { messageBytes, markedBytes, resumeBytes, replaySeconds, p99Ms }
 }
 
 /** An edge node that has much history, a moment after its start. Its line is cut. */
@@ -161,16 +179,21 @@ async function measureMemory(): Promise<number> {
   return readProcessTree(server.pid).rssBytes
 }
 
-const { messageBytes, resumeBytes, replaySeconds, p99Ms } = await measureLine()
+const { messageBytes, markedBytes, resumeBytes, replaySeconds, p99Ms } = await measureLine()
 const edgeRssBytes = await measureMemory()
 const { up, down } = await urgentBesideFile(narrow)
 const urgentMs = Math.max(...up.tookMs, ...down.tookMs)
 
 printGoals([
   {
-    goal: `a short message, ${gathered} gathered, with its answer: ≤ ${goals.messageBytes} bytes on the line`,
+    goal: `a short message, ${gathered} gathered, with its answer and TLS: ≤ ${goals.messageBytes} bytes on the line`,
     value: messageBytes.toFixed(0),
     reached: messageBytes <= goals.messageBytes,
+  },
+  {
+    goal: `the same with the marks of a reader at home: ≤ ${goals.markedBytes} bytes`,
+    value: markedBytes.toFixed(0),
+    reached: markedBytes <= goals.markedBytes,
   },
   {
     goal: `coming back without news, with the TLS handshake: ≤ ${integer(goals.resumeBytes)} bytes`,
@@ -188,7 +211,7 @@ printGoals([
     reached: p99Ms <= goals.p99Ms,
   },
   {
-    goal: `an edge node with ${integer(history)} messages holds ≤ ${megabytes(goals.rssBytes)} MB after its start`,
+    goal: `an edge node with ${integer(people)} people and ${integer(history)} messages holds ≤ ${megabytes(goals.rssBytes)} MB after its start`,
     value: `${megabytes(edgeRssBytes)} MB`,
     reached: edgeRssBytes <= goals.rssBytes,
   },
@@ -199,6 +222,17 @@ printGoals([
   },
 ])
 writeReport('edge', {
-  ...{ machine, messages, history, messageBytes, resumeBytes, replaySeconds, p99Ms, edgeRssBytes },
+  ...{
+    machine,
+    people,
+    messages,
+    history,
+    messageBytes,
+    markedBytes,
+    resumeBytes,
+    replaySeconds,
+    p99Ms,
+    edgeRssBytes,
+  },
   narrow: { ...narrow, up, down },
 })

@@ -8,6 +8,7 @@ interface Frame {
   t: 'hello' | 'ready' | 'ack' | 'entry' | 'error' | string
   id?: string
   seq?: number
+  channel?: string
   message?: string
   channels?: { id: string; name: string }[]
 }
@@ -54,6 +55,9 @@ export function connectHoldfast(request: HoldfastRequest): Promise<Connection> {
         } else if (frame.t === 'error') fail(`${member.name}: ${frame.message}`)
         else handshake(frame)
       }
+      const last = request.marks && frames.findLast(({ t }) => t === 'entry')
+      if (last)
+        socket.send(JSON.stringify({ t: 'mark', channel: last.channel, delivered: last.seq, read: last.seq }))
       if (deliveries > 0) events.delivered(deliveries)
       if (acknowledgedIds.length > 0) events.acknowledged(acknowledgedIds, sequences)
     })
