@@ -62,8 +62,12 @@ function Connection({ onChange }: { onChange: (messaging: Messaging | null) => v
         if (state === 'live') void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
       }),
       // Files go home first. The line may also have come back while there was no connection.
-      client.on('notice', ({ home }) => home?.isConnected && uploads.retry()),
-      client.on('state', ({ state }) => state === 'live' && client.home?.isConnected && uploads.retry()),
+      client.on('notice', ({ home }) => {
+        if (home?.isConnected) uploads.retry()
+      }),
+      client.on('state', ({ state }) => {
+        if (state === 'live' && client.home?.isConnected) uploads.retry()
+      }),
       client.on('pending', ({ refused, from }) => {
         if (refused === true && from === client.person?.id)
           void queryClient.invalidateQueries(trpc.messages.setAside.pathFilter())
