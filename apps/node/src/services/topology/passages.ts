@@ -20,6 +20,9 @@ type Place = Passage['to'][number]
 /** Of a name it is not known; most have an address of IPv4. */
 const isIpv6 = (address: string): boolean => address.includes(':')
 
+/** Edge nodes tell these, and an administrator copies them into a firewall. */
+const isHost = (text: string): boolean => isIP(text) !== 0 || /^[\w.-]+$/.test(text)
+
 /** What a firewall between the nodes has to let through, gathered so that few rules say it. Each passage is of one family of addresses. */
 export function passagesOf(nodes: readonly Reached[]): Passage[] {
   const members = nodes.filter(({ kind }) => kind === 'member')
@@ -50,10 +53,10 @@ function gathered<T>(all: readonly T[], by: (each: T) => unknown): [first: T, al
 
 /** From which address one node comes to which of another; both are of one family. Null: no such two are known. */
 function wayOf(from: Reached, to: Reached): { from: Place; to: Place } | null {
-  const host = from.hosts.get(to.id) ?? to.address
-  const own = [from.address, ...from.addresses].filter((address) => address !== '')
+  const host = [from.hosts.get(to.id) ?? '', to.address].find(isHost)
+  const own = [from.address, ...from.addresses].filter(isHost)
   const [seen] = own
-  if (seen === undefined || host === '') return null
+  if (seen === undefined || host === undefined) return null
   const way = (source: string, target: string) => ({
     from: { name: from.name, address: source },
     to: { name: to.name, address: target },
@@ -81,7 +84,9 @@ const oneOf = (values: readonly (string | number)[]): string => {
   return all.length === 1 ? String(all[0]) : `{ ${all.join(', ')} }`
 }
 
-const addressesOf = (places: readonly Place[]): string[] => places.map(({ address }) => address)
+/** A name may be a word of nftables, such as `log`. */
+const addressesOf = (places: readonly Place[]): string[] =>
+  places.map(({ address }) => (isIP(address) === 0 ? `"${address}"` : address))
 
 /** Lines for the chain `forward` of nftables, which may drop everything else. */
 export function nftablesOf(passages: readonly Passage[]): string[] {

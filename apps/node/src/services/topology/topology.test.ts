@@ -49,8 +49,8 @@ test('nodes with other ports or addresses of IPv6 have rules of their own, and w
   ])
   expect(nftablesOf(all)).toEqual([
     'ct state established,related accept',
-    'ip saddr { 10.0.0.1, n2.kaldvik.internal } ip daddr { 10.0.0.1, n2.kaldvik.internal } tcp dport { 7443, 7444, 7446 } accept comment "n1, n2 to n1, n2"',
-    'ip saddr 10.2.0.5 ip daddr { 10.0.0.1, n2.kaldvik.internal } tcp dport 7443 accept comment "pier to n1, n2"',
+    'ip saddr { 10.0.0.1, "n2.kaldvik.internal" } ip daddr { 10.0.0.1, "n2.kaldvik.internal" } tcp dport { 7443, 7444, 7446 } accept comment "n1, n2 to n1, n2"',
+    'ip saddr 10.2.0.5 ip daddr { 10.0.0.1, "n2.kaldvik.internal" } tcp dport 7443 accept comment "pier to n1, n2"',
     'ip6 saddr fd00::9 ip6 daddr fd00::3 tcp dport 443 accept comment "ship to n3"',
   ])
 })
@@ -102,6 +102,16 @@ test('whatever addresses nodes have, each that can reach a member has a rule for
       },
     ),
   )
+})
+
+test('regression: a host name is no word of nftables, and what an edge node tells adds none', () => {
+  const rules = (host: string, ...addresses: string[]) => {
+    const pier = { ...edge('pier', ...addresses), hosts: new Map([['home', host]]) }
+    return nftablesOf(passagesOf([member('home', '10.0.0.1'), pier])).join('\n')
+  }
+  expect(rules('log', '10.2.0.5')).toContain('ip daddr "log" tcp')
+  expect(rules('0.0.0.0/0 accept #', '10.2.0.5')).toBe(rules('10.0.0.1', '10.2.0.5'))
+  expect(rules('10.0.0.1', 'fd00::5', '0.0.0.0/0 accept #')).toBe('')
 })
 
 test('nftables takes the rules, whatever the names', () => {
