@@ -401,6 +401,14 @@ describe('the list of nodes', () => {
     })
   })
 
+  test('regression: who gives up soon does so when the look is over, and waits for no back-off', async () => {
+    await using cluster = await Cluster.start(1)
+    cluster.servers[0]!.mode = 'down'
+    const backoff = { baseMs: 3_600_000, maxMs: 3_600_000, random: () => 0.5 }
+    const urls = new NodeList(cluster.urls, { backoff, discover: async () => [] })
+    await expect(cluster.open({ urls, firstAttempts: 1 }).live()).rejects.toMatchObject({ code: 'busy' })
+  }, 10_000)
+
   test('is bounded, forgets members that left, and never those that were given', () => {
     const nodes = new NodeList(['https://given:1'])
     nodes.learn(Array.from({ length: 40 }, (_, i) => `https://n${i}:1`))

@@ -339,10 +339,14 @@ export class Connection {
   #exhausted(waitMs: number, error: Error): void {
     const { firstAttempts = Number.POSITIVE_INFINITY } = this.#options
     const enough = this.nodes.urls.every((url) => this.nodes.failures(url) >= firstAttempts)
+    // A node that says so has not moved.
+    const isBusy = error.cause instanceof HoldfastError && error.cause.code === 'busy'
     if (this.#wasLive || !enough) this.#step('exhausted', error, waitMs)
-    else if (this.nodes.canDiscover && !this.#looked) {
+    else if (this.nodes.canDiscover && !this.#looked && !isBusy) {
       this.#step('exhausted', error, waitMs)
-      void this.#look()
+      void this.#look().then(() => {
+        if (this.#state === 'waiting') this.#exhausted(this.nodes.waitMs(), error)
+      })
     } else this.#step('refused', new ConnectionStoppedError('busy', error.message, { cause: error }))
   }
 
