@@ -16,7 +16,7 @@ const invitationSchema = z.object({ code: z.string() })
 
 /**
  * Makes an empty data folder that of a gateway, by a grant that makes an invitation for each.
- * @throws ConfigError, HoldfastError and the data folder's errors: what waiting does not change
+ * @throws HoldfastError and the data folder's errors: what waiting does not change
  */
 export async function joinAsGateway({
   dataDir,
@@ -27,7 +27,7 @@ export async function joinAsGateway({
   codeFile: string
   logger: Logger
 }): Promise<void> {
-  const grant = decodeGrantCode((await readSecretFile(codeFile, 'the code of a grant')).reveal())
+  const grant = decodeGrantCode(await codeIn(codeFile, logger))
   // The grant makes only so many.
   let code: string | null = null
   for (;;) {
@@ -42,6 +42,19 @@ export async function joinAsGateway({
       else if (!passes(error)) throw error
       logger.warn(`home does not let this gateway in yet: ${(error as Error).message}`)
       await sleep(againMs * (0.5 + Math.random()))
+    }
+  }
+}
+
+/** The code is made when the node runs, which may have started together with its gateways. */
+async function codeIn(file: string, logger: Logger): Promise<string> {
+  for (let told = ''; ; await sleep(againMs)) {
+    try {
+      return (await readSecretFile(file, 'the code of "holdfast grant create gateway"')).reveal()
+    } catch (error) {
+      const { message } = error as Error
+      if (message !== told) logger.warn(`waits for its code: ${message}`)
+      told = message
     }
   }
 }

@@ -37,6 +37,10 @@ function settingsOf(flags: Record<string, string | undefined>): ConfigInput {
 }
 
 async function serve(flags: Record<string, string | undefined>): Promise<void> {
+  // A start may wait for other processes without end, and the first process of a container gets only signals that it listens to.
+  const signals = process.pid === 1 ? Object.keys(signalCodes) : []
+  const end = (signal: EndingSignal) => process.exit(signalCodes[signal])
+  for (const signal of signals) process.on(signal, end)
   const { serveNode } = await import('../../roles/serve-node.ts')
   const node = await serveNode(settingsOf(flags))
   const lines = [`Holdfast serves ${node.url}`]
@@ -53,6 +57,7 @@ async function serve(flags: Record<string, string | undefined>): Promise<void> {
   // Standard output is for the log, so these lines for people go to standard error.
   // The listener is in place before the node says that it serves: it may be stopped at once.
   const ended = stopped(node.stop)
+  for (const signal of signals) process.off(signal, end)
   note(lines.join('\n'))
   await ended
 }
