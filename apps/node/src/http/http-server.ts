@@ -215,8 +215,8 @@ export class HttpServer implements AsyncDisposable {
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     setSecurityHeaders(response, this.#dependencies.config.hstsSeconds)
-    // A stopping server says so, so that the client takes its next request elsewhere.
-    if (this.#stopping) response.setHeader('Connection', 'close')
+    // A server that serves nobody says so, so that the client takes its next request elsewhere.
+    if (this.#stopping || this.#dependencies.closed() !== null) response.setHeader('Connection', 'close')
     this.#counters.count(response)
     watchBody(response)
     try {
@@ -252,7 +252,8 @@ export class HttpServer implements AsyncDisposable {
     const service = others?.of(path)
     /** Why nobody answered elsewhere; undefined: it is answered here. */
     let refusal: HoldfastError | null | undefined
-    if (service) refusal = await others?.handOn(service, request, response)
+    if (service instanceof HoldfastError) refusal = service
+    else if (service) refusal = await others?.handOn(service, request, response)
     else if (home?.answers(path)) refusal = await home.handOn(request, response)
     if (refusal === null) return
     if (path.startsWith(trpcPrefix)) {

@@ -51,9 +51,13 @@ export class ServiceRequests {
     return this.#o.services.has('messages')
   }
 
-  /** Which service of another process answers a path; null: none, or it is a page. */
-  of(path: string): Service | null {
-    return this.#o.services.get(areaOf(path)) ?? null
+  /**
+   * Which service of another process answers a path; null: none, or it is a page. A batch for several is refused, since the proof of a device
+   * is good for the whole request only.
+   */
+  of(path: string): Service | HoldfastError | null {
+    const [service = null, ...more] = new Set(areasOf(path).map((area) => this.#o.services.get(area)))
+    return more.length === 0 ? service : mixed()
   }
 
   /** @returns why nobody answers; null: the request is answered */
@@ -80,17 +84,18 @@ export class ServiceRequests {
     return null
   }
 
-  /** Connections of the client protocol. */
-  async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+  /** Connections of the client protocol. @returns why nobody takes it; null: it is handed on */
+  async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<HoldfastError | null> {
     socket.on('error', () => {})
-    const failed = () => answerRaw(socket, 503, away('messaging').message)
     const socketPath = await this.#o.processes.reach('messaging')
-    if (socketPath === null) return failed()
+    if (socketPath === null) return away('messaging')
+    if (socket.destroyed) return null
     const asked = this.#ask(socketPath, request)
-    asked.once('error', failed)
+    asked.once('error', () => answerRaw(socket, 503, away('messaging').message))
     asked.once('response', ({ statusCode = 502 }) => answerRaw(socket, statusCode, 'It was refused.'))
     putThrough(asked, socket, head)
     asked.end()
+    return null
   }
 
   #ask(socketPath: string, request: IncomingMessage): ClientRequest {
@@ -108,12 +113,19 @@ const away = (service: Service) =>
     retryAfterMs: 1000,
   })
 
-/** The area of the API that a request is about. */
-function areaOf(path: string): string {
-  if (path.startsWith(filesPrefix)) return 'files'
-  if (path.startsWith(hooksPrefix)) return 'messages'
+const mixed = () =>
+  new HoldfastError(
+    'bad-request',
+    'Different processes of this node answer the calls of this batch; send them one by one.',
+  )
+
+/** The areas of the API that a request is about: one for each call. */
+function areasOf(path: string): string[] {
+  if (path.startsWith(filesPrefix)) return ['files']
+  if (path.startsWith(hooksPrefix)) return ['messages']
   const prefix = [trpcPrefix, apiPrefix].find((each) => path.startsWith(each))
-  return prefix === undefined ? '' : (decodePath(path.slice(prefix.length)).split('.')[0] ?? '')
+  const calls = prefix === undefined ? [] : decodePath(path.slice(prefix.length)).split(',')
+  return calls.map((call) => call.split('.')[0] ?? '')
 }
 
 /** In the process that has a service: takes what is handed on. */

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../log/follow/protocol.ts'
 import { guardSocket } from '../platform/socket-guard.ts'
@@ -33,6 +34,14 @@ const safely =
     socket.on('error', ignoreError)
     guardSocket(socket, request.socket)
     accept(socket, request)
+  }
+
+/** Within the client protocol, because clients do not see the answer to a refused upgrade. */
+const refuse =
+  ({ code, message }: HoldfastError): Accept =>
+  (socket) => {
+    socket.send(JSON.stringify({ t: 'error', code, message, fatal: true } satisfies ServerFrame))
+    socket.close(closeCodes.shuttingDown)
   }
 
 export class Upgrades {
@@ -93,7 +102,9 @@ export class Upgrades {
     ) {
       answerRaw(socket, 403, 'This connection comes from a page of another site and is refused.')
     } else if (path === clientPath && others?.hasMessages) {
-      void others.upgrade(request, socket, head)
+      void others.upgrade(request, socket, head).then((away) => {
+        if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
+      })
     } else if (path === clientPath) {
       // The gateway says by itself why it lets nobody in: a browser shows no page the answer to a refused upgrade.
       this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
