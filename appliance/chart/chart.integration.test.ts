@@ -32,7 +32,7 @@ const full = [
 ]
 const gateways = [
   ...['--set', 'gateways.enabled=true', '--set', 'gateways.existingSecret=codes', '--set', 'replicas=3'],
-  ...['--set', 'publicNames={example.lan}', '--set', 'gateways.publicNames={chat.example.lan}'],
+  ...['--set', 'publicNames={chat.example.lan}'],
   ...['--set', `metrics.token=${token}`],
 ]
 const variants: Record<string, string[]> = { one: [], three: ['--set', 'replicas=3'], full }
@@ -276,7 +276,7 @@ describe('gateways', () => {
     expect(toHttps.from).toEqual([{ podSelector: { matchLabels: selector } }])
   })
 
-  it('have the rights and settings of a gateway, and names that the nodes leave them', async () => {
+  it('have the rights and settings of a gateway, and the names that the Service had before them', async () => {
     const manifests = await render(gateways)
     const [container] = one(manifests, 'Deployment').spec.template.spec.containers
     const own = Object.fromEntries(container.env.map(({ name, value }: Manifest) => [name, value]))
@@ -286,11 +286,10 @@ describe('gateways', () => {
     const mounted = container.volumeMounts.map(({ mountPath }: Manifest) => mountPath)
     for (const file of [config.gatewayCodeFile, config.metricsTokenFile])
       expect(mounted).toContain(dirname(file ?? ''))
-    const home = await loadConfig({ flags: {}, variables: shared })
-    for (const each of config.publicNames) {
-      expect(home.publicNames).not.toContain(each)
-      expect(home.publicNames.some((domain) => each.endsWith(`.${domain}`))).toBe(true)
-    }
+    // The CA is made before they are switched on, and permits no other names.
+    const before = one(await render([...gateways, '--set', 'gateways.enabled=false']), 'ConfigMap').data
+    expect(shared).toEqual(before)
+    expect(config.publicNames).toEqual(before.HOLDFAST_PUBLIC_NAMES.split(','))
     expect(container.securityContext).toMatchObject({
       readOnlyRootFilesystem: true,
       capabilities: { drop: ['ALL'] },

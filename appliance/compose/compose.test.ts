@@ -151,7 +151,7 @@ describe('a container for each service', () => {
       else if (name === 'log') expect(reached).toEqual(['node'])
       else expect(mode).toBe(name === 'discovery' ? 'host' : 'none')
     }
-    expect(networks.node?.internal).toBe(true)
+    for (const { internal } of Object.values(networks)) expect(internal).toBe(true)
   })
 
   it('is balanced by the HAProxy configuration beside it, whose address the gateways believe', () => {

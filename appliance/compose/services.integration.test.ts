@@ -1,6 +1,6 @@
 /**
  * The containers of services.yaml as processes of this machine: the same settings, HAProxy with the same configuration, loopback in the
- * place of the networks.
+ * place of the networks. services.packages.test.ts runs the containers themselves.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -9,10 +9,12 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
 import { createApi } from '@holdfast/api/client/api'
 import { connectNode } from '@holdfast/api/client/node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { decodeGrantCode } from '../../apps/node/src/cluster/join-code.ts'
 import { ask, upload } from '../../apps/node/test/file-client.ts'
 import { freePorts } from '../../apps/node/test/free-ports.ts'
 import {
@@ -25,19 +27,24 @@ import {
 } from '../../apps/node/test/harness.ts'
 import { httpsCaller } from '../../apps/node/test/https-caller.ts'
 import { Daemon, initialize, keepQuiet } from '../../apps/node/test/node-process.ts'
+import { needs } from '../test/programs.ts'
 
 const source = (name: string) => readFileSync(join(import.meta.dirname, name), 'utf8')
+const publicName = 'chat.example.lan'
 interface Container {
   environment: Record<string, string>
   secrets?: string[]
 }
 const containers: Record<string, Container> = parse(
-  source('services.yaml').replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1'),
+  source('services.yaml')
+    .replaceAll(/\$\{HOLDFAST_PUBLIC_NAMES[^}]*\}/g, publicName)
+    .replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1'),
   { merge: true },
 ).services
 const isGateway = (name: string) => name.startsWith('gateway-')
 const beside = Object.keys(containers).filter((name) => name !== 'log' && !isGateway(name))
 
+const haproxyProgram = '/usr/sbin/haproxy'
 const root = mkdtempSync(join(tmpdir(), 'holdfast-services-'))
 const codeFile = join(root, 'gateway-code')
 const ui = join(root, 'ui')
@@ -68,13 +75,14 @@ const startHaproxy = async () => {
   const [own = 0] = await freePorts(1)
   port = own
   let text = source('haproxy.cfg')
+    .replaceAll(/^ +(chroot|user|group) .*\n/gm, '')
     .replace('maxconn 20000', 'maxconn 1000')
     .replace('bind :443', `bind 127.0.0.1:${port}`)
     .replaceAll('/run/haproxy/admin.sock', join(root, 'haproxy.sock'))
   for (const [name, gateway] of gateways)
     text = text.replace(new RegExp(`server ${name} \\S+`), `server ${name} 127.0.0.1:${gateway.port}`)
   writeFileSync(join(root, 'haproxy.cfg'), text)
-  haproxy = spawn('haproxy', ['-db', '-f', join(root, 'haproxy.cfg')], { stdio: 'ignore' })
+  haproxy = spawn(haproxyProgram, ['-db', '-f', join(root, 'haproxy.cfg')], { stdio: 'ignore' })
   await eventually('HAProxy hands on to a gateway', async () => {
     const answer = await caller()
       .call('/readyz')
@@ -89,6 +97,7 @@ const tellHaproxy = async (line: string): Promise<void> => {
 }
 
 beforeAll(async () => {
+  needs(haproxyProgram, 'haproxy')
   const dataDir = join(root, 'data')
   mkdirSync(ui)
   writeFileSync(join(ui, 'index.html'), '<!doctype html><title>The pages</title>')
@@ -96,7 +105,7 @@ beforeAll(async () => {
   for (const name of beside)
     services.set(name, new Daemon(dataDir, ['--port', '0'], { env: settingsOf(name) }))
   const names = { facility: 'Test', nodeName: 'node1', admin: ownerName, password: testPassword }
-  await initialize({ dataDir, ...names })
+  await initialize({ dataDir, ...names }, { env: settingsOf('log') })
   home = await startNode({ dataDir, setUp: false, env: settingsOf('log') })
   await Promise.all([...services.values()].map((daemon) => daemon.started()))
   owner = await home.signIn(ownerName)
@@ -170,18 +179,67 @@ test('every service answers from its own process, also through a gateway', async
   expect(asked).toEqual(beside)
 })
 
-test('a service whose process ends is missed, and answers again when it is back', async () => {
-  const audit = services.get('audit')!
-  await audit.end('SIGKILL')
+test('regression: a batch is answered by its service, and refused as a whole when it is for several', async () => {
+  const batch = (calls: string) =>
+    caller().call(`/trpc/${calls}?batch=1&input=${encodeURIComponent('{"0":{},"1":{}}')}`, {
+      headers: { authorization: `Bearer ${owner.token}` },
+    })
+  expect((await batch('people.list,groups.list')).status).toBe(200)
+  for (const calls of ['people.list,devices.list', 'overview.status%2Cdevices.list'])
+    expect(await batch(calls)).toMatchObject({ status: 400, body: expect.stringContaining('one by one') })
+})
+
+test('regression: gateways have the public names of their node, and passkeys work there', async () => {
+  const socket = connectTls({ port, host: '127.0.0.1', servername: publicName, ca: home.ca })
+  await once(socket, 'secureConnect')
+  socket.destroy()
+  expect(await apiOf().factors.passkeyRequest.mutate({ host: publicName })).toMatchObject({
+    rpId: publicName,
+  })
+  expect(await apiOf().terminals.ask.mutate()).toMatchObject({ host: publicName })
+})
+
+test('regression: a grant is carried out although another process has its service', async () => {
+  const { id } = await owner.api.people.add.mutate({ name: 'dora', role: 'member', password: testPassword })
+  const { code } = await owner.api.grants.create.mutate({
+    call: { action: 'people.setRole', input: { id, role: 'auditor' } },
+  })
+  await apiOf().grants.use.mutate({ secret: decodeGrantCode(code).secret })
+  expect(await owner.api.people.get.query({ id })).toMatchObject({ role: 'auditor' })
+})
+
+test('regression: who is locked out by one process is shown so by another, until they are let in again', async () => {
+  const { id } = await owner.api.people.add.mutate({ name: 'emil', role: 'member', password: testPassword })
+  const { auth } = apiOf()
+  const guess = () => auth.login.mutate({ name: 'emil', password: 'wrong' }).catch(({ code }) => code)
+  await eventually('the account is locked', async () => (await guess()) === 'locked-out')
+  const lockedUntil = async () => (await owner.api.people.get.query({ id })).lockedUntil
+  await expect.poll(lockedUntil).toEqual(expect.any(Number))
+  await owner.api.people.unlock.mutate({ id })
+  expect(await lockedUntil()).toBeNull()
+})
+
+test('regression: the overview counts what the other processes and the gateways do', async () => {
+  const status = () => owner.api.overview.status.query()
+  expect((await status()).auditEvents).toBeGreaterThan(0)
+  const clients = [home.url, `https://127.0.0.1:${port}`].map((url) => home.sdk(owner, { urls: [url] }))
+  await eventually('both are counted', async () => (await status()).sample.connections === 2)
+  for (const client of clients) client.close()
+})
+
+test('a service whose process ends is missed, its clients are told so, and it answers again when it is back', async () => {
+  await services.get('messaging')?.end('SIGKILL')
   const alerts = async () => (await owner.api.overview.status.query()).alerts.map(({ message }) => message)
-  await eventually('it is missed', async () => (await alerts()).some((each) => each.includes('audit')))
-  await expect(owner.api.audit.search.query({})).rejects.toThrow('audit')
-  await owner.api.people.list.query({})
-  const again = new Daemon(home.dataDir, ['--port', '0'], { env: settingsOf('audit') })
-  services.set('audit', again)
+  await eventually('it is missed', async () => (await alerts()).some((each) => each.includes('messaging')))
+  const { id: channel } = await owner.api.channels.direct.mutate({ person: ownerName })
+  const away = 'the service messaging does not run'
+  await expect(owner.api.messages.page.query({ channel })).rejects.toThrow(away)
+  await expect(home.sdk(owner, { firstAttempts: 3 }).live()).rejects.toThrow(away)
+  const again = new Daemon(home.dataDir, ['--port', '0'], { env: settingsOf('messaging') })
+  services.set('messaging', again)
   await again.started()
-  expect((await owner.api.audit.search.query({})).rows.length).toBeGreaterThan(0)
-  expect((await alerts()).filter((each) => each.includes('audit'))).toEqual([])
+  expect(await owner.api.messages.post.mutate({ channel, text: 'back' })).toMatchObject({ seq: 1 })
+  expect((await alerts()).filter((each) => each.includes('messaging'))).toEqual([])
 })
 
 test('while messages are sent, one gateway is drained and the other killed: none is lost or doubled', async () => {
@@ -249,10 +307,8 @@ test('while the process with the log restarts, gateways take nothing, clients ke
   await client.send(channel, 'before')
   await home.stop()
   const kept = client.send(channel, 'meanwhile')
-  await eventually(
-    'the gateways serve nobody new',
-    async () => (await caller().call('/readyz')).status === 503,
-  )
+  // The balancer may have another one for it.
+  await eventually('its gateway lets the client go', async () => client.state === 'waiting')
   await home.startAgain()
   expect(await kept).toMatchObject({ seq: 2 })
   await eventually('every service is back', async () => {

@@ -28,7 +28,7 @@ x-gateway: &gateway
   ulimits:
     nofile: { soft: 21000, hard: 21000 }
   secrets: [gateway-code]
-  environment: &gateway-environment
+  environment:
     HOLDFAST_SERVICES: log,messaging,presence
     HOLDFAST_GATEWAY_CODE_FILE: /run/secrets/gateway-code
     # Names and addresses by which clients reach this machine, with commas between them.
@@ -45,8 +45,8 @@ services:
     environment:
       HOLDFAST_SERVICES: log
       HOLDFAST_CLUSTER_ADDRESS: log
-      # The CA permits this and every name below it: those by which clients reach the gateways.
-      HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_DOMAIN:-localhost}
+      HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
+      HOLDFAST_PUBLIC_PORT: "443"
   auth:
     <<: *service
     environment: { HOLDFAST_SERVICES: auth }
@@ -99,8 +99,9 @@ services:
     volumes: ["gateway-2:/data"]
 
 networks:
-  # HAProxy, which runs on the machine itself, and the gateways.
+  # HAProxy, which runs on the machine itself, and the gateways; nothing else enters or leaves it.
   clients:
+    internal: true
     ipam: { config: [{ subnet: 10.243.10.0/24, gateway: 10.243.10.1 }] }
   # The gateways and the node; nothing leaves it.
   node:

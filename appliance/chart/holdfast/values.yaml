@@ -36,8 +36,6 @@ gateways:
   enabled: false
   # Name of a Secret of yours whose key `gateway-code` is what `holdfast grant create gateway` printed.
   existingSecret: ""
-  # Host names and addresses by which clients reach them; `publicNames` above then names the domain that these are in.
-  publicNames: []
   minReplicas: 2
   maxReplicas: 10
   # Of what they request: above it there are more of them.

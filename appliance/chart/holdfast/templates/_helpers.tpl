@@ -52,8 +52,5 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- $service := list $name (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc" $name .Release.Namespace) -}}
 {{- /* The CA permits what the first node knows at its set-up: the names of all pods are below this one. */ -}}
 {{- $service = append $service (printf "%s.%s.svc" (include "holdfast.nodes" .) .Release.Namespace) -}}
-{{- if .Values.gateways.enabled -}}
-{{- $service = append $service (printf "%s.svc" .Release.Namespace) -}}
-{{- end -}}
-{{- concat $service .Values.publicNames | join "," -}}
+{{- concat .Values.publicNames $service | join "," -}}
 {{- end -}}

@@ -64,8 +64,6 @@ spec:
               value: log,messaging,presence,ui
             - name: HOLDFAST_GATEWAY_CODE_FILE
               value: /run/secrets/gateway/gateway-code
-            - name: HOLDFAST_PUBLIC_NAMES
-              value: {{ concat (list (printf "%s.%s.svc" $name .Release.Namespace)) .Values.gateways.publicNames | join "," | quote }}
           ports:
             - name: https
               containerPort: 7443

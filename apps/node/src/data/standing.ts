@@ -4,6 +4,7 @@ import type { Pace } from '@holdfast/api/contract/overview'
 import type { BesideLog } from '../log/beside/beside-log.ts'
 import type { FollowLog, LineState } from '../log/follow/follow-log.ts'
 import type { PeerLinks } from '../peer/peer-links.ts'
+import type { Clock } from '../platform/clock.ts'
 import type { Holds } from './holds.ts'
 
 /** Home, as an edge node knows it. */
@@ -71,16 +72,11 @@ export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing =>
   home: null,
 })
 
-/**
- * A node that follows others.
- * @param isGateway it keeps nothing; others take what people write also while their line is cut
- */
-export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>, isGateway: boolean): Standing => ({
+/** A node that follows others, and takes what people write also while its line is cut. */
+export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>): Standing => ({
   kind: 'edge',
   leads: () => false,
-  readOnly: () =>
-    home.state.refused ??
-    (isGateway && !home.state.isLive ? 'This gateway has no connection to its node; nothing is lost.' : null),
+  readOnly: () => home.state.refused,
   unfit: () => null,
   leader: () => null,
   voters: () => null,
@@ -89,3 +85,16 @@ export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>, isGateway: b
   peers: home.peers,
   home,
 })
+
+/** So long a gateway keeps its clients while it looks for a node. Then it lets them go: the balancer may have another one for them. */
+const gatewayGraceMs = 3000
+
+/** An edge node that keeps nothing. */
+export function gatewayStanding(home: Home & Pick<FollowLog, 'peers'>, clock: Pick<Clock, 'now'>): Standing {
+  const why = (graceMs: number) => {
+    const { isLive, since, refused } = home.state
+    if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
+    return refused ?? 'This gateway has no connection to its node; nothing is lost.'
+  }
+  return { ...edgeStanding(home), readOnly: () => why(0), unfit: () => why(gatewayGraceMs) }
+}

@@ -6,6 +6,7 @@ import { besideStanding } from '../data/standing.ts'
 import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { loadTeller } from '../services/overview/loads.ts'
 import { nodeParts } from './node-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
@@ -41,6 +42,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     ...partsFor(services, part).filter((each) => each !== part.discovery),
     part.web,
     part.gateway,
+    loadTeller(log.peers, () => ({ ...part.gateway.status(), messages: core.metrics.messages })),
     ...(services.includes('discovery') ? [part.discovery] : []),
     { name: 'requests', start: () => log.ready() },
   ]

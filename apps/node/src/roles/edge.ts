@@ -3,12 +3,13 @@ import { EdgeTrust } from '../cluster/edge-trust.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { HomePlace } from '../data/home-place.ts'
 import { type Part, Parts } from '../data/part.ts'
-import { edgeStanding } from '../data/standing.ts'
+import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { HomeRequests } from '../http/home-requests.ts'
 import { edgeCourier } from '../log/follow/edge-courier.ts'
 import { FollowLog } from '../log/follow/follow-log.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { version } from '../platform/version.ts'
+import { loadTeller } from '../services/overview/loads.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { caChangeOf } from '../state/ca-change.ts'
 import { loadEdgeKey } from '../trust/edge-key.ts'
@@ -66,7 +67,7 @@ export async function edge(
         .then((hash) => log.keepPassword({ personId, hash }), ignore)
     },
   })
-  const standing = edgeStanding(log, isGateway)
+  const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
   const parts = new Parts()
   const { part } = nodeParts({
     ...{ core, parts, config, listeningSockets, standing },
@@ -104,6 +105,8 @@ export async function edge(
       members: () => [...core.directory.nodes.values()],
     }),
     line(standing.readOnly),
+    // Home counts the messages itself.
+    ...(isGateway ? [loadTeller(log.peers, () => ({ ...part.gateway.status(), messages: 0 }))] : []),
   ]
   parts.use(partsWith(config.services, part, list))
   return { role: new Role(core, parts), port: () => part.web.port, setupCode: async () => null }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { clientAddresses, reachedAt } from '../cluster/client-addresses.ts'
 import { type Service, services } from '../config/config.ts'
-import { domainNames, ownUrls } from '../data/own-names.ts'
+import { ownUrls } from '../data/own-names.ts'
 import type { Part } from '../data/part.ts'
 import { ConversationFrames } from '../gateway/conversation-frames.ts'
 import type { Frames } from '../gateway/frames.ts'
@@ -12,6 +12,7 @@ import { ServiceRequests } from '../http/service-requests.ts'
 import { Web } from '../http/web.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
+import { auditHead } from '../services/audit/audit-head.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { SecurityEvents } from '../services/audit/security-events.ts'
 import { Attempts } from '../services/auth/attempts.ts'
@@ -34,6 +35,7 @@ import { homeCourier } from '../services/edges/home-courier.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
 import { FactorsService } from '../services/factors/factors.ts'
+import { passkeyNames } from '../services/factors/passkey-names.ts'
 import { Passkeys } from '../services/factors/passkeys.ts'
 import { Terminals } from '../services/factors/terminals.ts'
 import { Files } from '../services/files/files.ts'
@@ -191,12 +193,7 @@ export function nodeParts(options: NodePartsOptions) {
   })
   const passkeys = new Passkeys({
     clock,
-    names: () => {
-      const { domain, ca, isOverlap } = knownNames(directory, clock.now())
-      const { nodeName } = folder.identity
-      const former = isOverlap && ca ? domainNames(ca.formerDomain, nodeName) : []
-      return [...domainNames(domain, nodeName).toReversed(), ...former, ...folder.names().hostnames]
-    },
+    names: () => passkeyNames(core),
     facility: () => directory.setting('facility', ''),
   })
   const factors = new FactorsService({
@@ -237,7 +234,7 @@ export function nodeParts(options: NodePartsOptions) {
     mode: standing.kind === 'single' ? 'single' : 'cluster',
     caFingerprint: () => folder.caFingerprint.colons,
     certificateExpiresAt: () => validity(folder.trust.node.certificate).until,
-    addresses: () => ownUrls(config.publicNames, web.port),
+    addresses: () => ownUrls(config.publicNames, config.publicPort || web.port),
     parts: () => parts.status(),
     dataDir: folder.path,
     log,
@@ -267,7 +264,8 @@ export function nodeParts(options: NodePartsOptions) {
     metrics,
     clock: machineClock,
     logger,
-    nodes: () => clientAddresses(directory).map(({ url }) => url),
+    // Clients of a gateway know the balancer, and reach nothing behind it.
+    nodes: () => (options.home?.isGateway ? [] : clientAddresses(directory).map(({ url }) => url)),
     readOnly: standing.readOnly,
     home: options.home?.isGateway ? null : standing.home,
     budgets,
@@ -325,13 +323,14 @@ export function nodeParts(options: NodePartsOptions) {
   const edges = new Edges({
     ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
     ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
+    ...{ config, loads: overview.loads },
     renewed: () => certificates.look(),
     serve: (connection, remote) => web.serve(connection, remote),
   })
   const ownsLog = standing.kind === 'single' && config.services.includes('log')
   const left = ownsLog ? services.filter((service) => !config.services.includes(service)) : []
   const processes = new Processes({
-    ...{ log, clock, presence, typing: typingPeers, alerts, logger, version },
+    ...{ log, clock, presence, typing: typingPeers, alerts, logger, version, loads: overview.loads },
     onCopy: (address, port) => copies.suspect(address, port),
     dataDir: folder.path,
     others: left,
@@ -389,6 +388,7 @@ export function nodeParts(options: NodePartsOptions) {
     overview: {
       name: 'overview',
       api: { overview },
+      status: auditHead(db),
       start: () => overview.start(),
       stop: () => overview.stop(),
     },
@@ -421,7 +421,6 @@ export function nodeParts(options: NodePartsOptions) {
           passwords,
           presence,
           devices: deviceQueries,
-          clock,
         }),
         groups: new GroupsService(directory, proposer),
       },

@@ -31,6 +31,8 @@ export function partsWith(
   // Who is there is known wherever connections end: pages subscribe to it, and edge nodes tell of it.
   const others = names.filter((name) => !services.includes(name) && name !== 'presence')
   const left = new Set(partsFor(others, part))
+  // A grant is carried out where it is used, and may be about a person.
+  left.delete(part.people)
   return list.filter((each) => !left.has(each))
 }
 

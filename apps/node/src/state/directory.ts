@@ -150,15 +150,18 @@ export interface EdgeRecord {
   awayAt: number | null
   /** It hands on connections, and gets nothing of the state. */
   isRelay: boolean
+  /** It stands in for the nodes behind a balancer, under their public names. */
+  isGateway: boolean
   /** Names and addresses at which clients reach a relay. */
   names: readonly string[]
   line: LineSettings
 }
 
-type EdgeRow = Omit<EdgeRecord, 'channels' | 'groups' | 'isRelay' | 'names' | 'line'> & {
+type EdgeRow = Omit<EdgeRecord, 'channels' | 'groups' | 'isRelay' | 'isGateway' | 'names' | 'line'> & {
   channels: string | null
   groups: string | null
   isRelay: number
+  isGateway: number
   names: string
   line: string
 }
@@ -187,7 +190,7 @@ const select = {
   device: 'SELECT id, personId, name, platform, site, thumbprint, status, expiresAt, lastSeenAt FROM device',
   setting: 'SELECT key, value, version FROM setting',
   node: 'SELECT id, name, site, fingerprint, addedAt, address, httpsPort, peerPort, raftPort, memberId, version, auditKey, peerKey FROM node',
-  edge: 'SELECT id, no, name, channels, groups, days, createdBy, createdAt, expiresAt, key, joinedAt, version, node, remote, metAt, awayAt, isRelay, names, line FROM edge',
+  edge: 'SELECT id, no, name, channels, groups, days, createdBy, createdAt, expiresAt, key, joinedAt, version, node, remote, metAt, awayAt, isRelay, isGateway, names, line FROM edge',
 } as const satisfies Partial<Record<RecordKind, string>>
 
 /**
@@ -419,6 +422,7 @@ export class Directory {
       channels: named(channels),
       groups: named(groups),
       isRelay: Boolean(row.isRelay),
+      isGateway: Boolean(row.isGateway),
       names: JSON.parse(row.names) as string[],
       line: lineSettings.parse(JSON.parse(row.line)),
     }

@@ -22,6 +22,7 @@ export const edgePayloads = {
     groups: fc.option(fc.uniqueArray(pick('g', 2), { maxLength: 2 })),
     days: fc.option(fc.integer({ min: 1, max: 30 })),
     isRelay: fc.boolean(),
+    isGateway: fc.boolean(),
     lifeMs,
   }),
   'edge.join': fc.record({

@@ -31,7 +31,7 @@ export interface EdgeCost {
 
 export const edgeInvite = edgeScope.extend({
   name: nameSchema,
-  /** One of many with this name, which gets a number: it has the place of one that went away long ago, if there is one. */
+  /** A gateway, which may have the public names of the nodes. One of many with this name, which gets a number: it has the place of one that went away long ago, if there is one. */
   isNumbered: z.boolean().optional(),
   /** It hands on connections to a node at home, and gets nothing. */
   isRelay: z.boolean().optional(),
@@ -125,6 +125,7 @@ export interface EdgeView {
   name: string
   state: EdgeState
   isRelay: boolean
+  isGateway: boolean
   /** Names of the channels that it gets, and of the groups whose people's channels it gets. Both null: it gets all. */
   channels: string[] | null
   groups: string[] | null

@@ -1,6 +1,6 @@
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
-import type { Part, Status } from '../../data/part.ts'
+import type { Part } from '../../data/part.ts'
 import type { Standing } from '../../data/standing.ts'
 import { systemActor } from '../../state/commands.ts'
 import { AuditService } from './audit.ts'
@@ -23,7 +23,6 @@ export class AuditLog implements Part {
   readonly #files: AuditFiles
   readonly #reader: AuditReader
   readonly #checkpoints: AuditCheckpoints
-  #head = { seq: 0, hash: '' }
 
   constructor(core: Authority, standing: Standing) {
     const { folder, db, directory, proposer, alerts, clock, logger } = core
@@ -59,17 +58,11 @@ export class AuditLog implements Part {
       audit: (rows) => {
         committed.audit(rows)
         this.#files.committed.audit(rows)
-        const last = rows.at(-1)
-        if (last) this.#head = { seq: last.seq, hash: Buffer.from(last.hash).toString('hex') }
       },
     }
   }
 
   start(): void {
-    const head = this.#core.db
-      .prepare('SELECT auditSeq AS seq, lower(hex(auditHash)) AS hash FROM applied WHERE id = 1')
-      .get() as { seq: number; hash: string } | undefined
-    if (head !== undefined) this.#head = head
     // Both never throw, and nobody waits for them.
     void this.#files.start()
     void this.#checkpoints.start()
@@ -81,9 +74,6 @@ export class AuditLog implements Part {
     await this.#reader.stop()
   }
 
-  status(): Pick<Status, 'audit'> {
-    return { audit: this.#head }
-  }
   /** Files that lacked events were cut by a crash, which leaves a few, or by somebody, who has to be asked about it. */
   #restored(lacked: { fromSeq: number; events: number }): void {
     const { proposer, alerts, logger, folder } = this.#core

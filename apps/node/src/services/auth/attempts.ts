@@ -36,16 +36,29 @@ export interface Attempt {
 
 /** After these events the secret is another one, or somebody vouches for its owner. */
 const forgiving = /"action":"(?:person\.(?:unlocked|resumed|password)|auth\.recovered)"/
+const locking = /"action":"auth\.locked-out"/
+const detailOf = (event: string) =>
+  (JSON.parse(event) as { detail: { name: string; lockedUntil: number } }).detail
 
 export class Attempts {
   /** What another node was told counts here, too. */
   readonly committed: Listeners = {
     audit: (events) => {
-      for (const { event } of events)
-        if (forgiving.test(event))
-          this.#counts.forget((JSON.parse(event) as { detail: { name: string } }).detail.name)
+      for (const { event } of events) {
+        if (forgiving.test(event)) {
+          const { name } = detailOf(event)
+          this.#counts.forget(name)
+          this.#locks.delete(name)
+        } else if (locking.test(event)) {
+          const { name, lockedUntil } = detailOf(event)
+          this.#locks.set(name, Math.max(lockedUntil, this.#locks.get(name) ?? 0))
+        }
+      }
     },
   }
+  /** Until when somebody has to wait at any node or process, by the names of people; events have no others. */
+  readonly #locks = new Map<string, number>()
+  readonly #clock: Clock
   readonly #free: () => number
   readonly #counts: GuessCounts
   readonly #all: RateLimiter
@@ -55,6 +68,7 @@ export class Attempts {
 
   /** @param free wrong attempts of one source that cost no wait */
   constructor(clock: Clock, free: () => number) {
+    this.#clock = clock
     this.#free = free
     this.#counts = new GuessCounts(remembered, clock)
     this.#all = new RateLimiter(attemptsPerSource, clock)
@@ -101,6 +115,13 @@ export class Attempts {
   waitMs(name: string): number {
     const source = this.#free()
     return this.#counts.longestWaitMs(plainName(name), { source, strangers: source * strangersFactor })
+  }
+
+  /** Until when somebody who guesses at the name has to wait, here or elsewhere, ms since 1970; null: nobody does. */
+  lockedUntil(name: string): number | null {
+    const now = this.#clock.now()
+    const until = Math.max(now + this.waitMs(name), this.#locks.get(name) ?? 0)
+    return until > now ? until : null
   }
 
   #admit(name: string, source: string, isStranger: boolean): void {

@@ -1,6 +1,7 @@
 import { isIP } from 'node:net'
 import { hostOf } from '@holdfast/api/contract/domain'
 import type { EdgeCertify } from '@holdfast/api/contract/edges'
+import type { Config } from '../../config/config.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
 import { domainNames } from '../../data/own-names.ts'
 import { knownNames } from '../../state/ca-change.ts'
@@ -17,18 +18,21 @@ const loopback = { hostnames: ['localhost'], ipAddresses: ['127.0.0.1', '::1'] }
 
 /**
  * Issues the certificate with which an edge node serves its clients: for its own name, and for the addresses that it says it has,
- * but none of a node at home, nor the name of another edge node, which it could pretend to be.
+ * but none of a node at home, nor the name of another edge node, which it could pretend to be. A gateway stands in for the nodes, and may have
+ * their public names.
  * @throws HoldfastError `busy` on a node that does not vote yet
  */
 export async function edgeCertificate({
   folder,
   directory,
+  config,
   edge,
   value: { nodeName, webKey, addresses },
   nowMs,
 }: {
   folder: DataFolder
   directory: Directory
+  config: Pick<Config, 'publicNames' | 'clusterAddress'>
   /** Its id. */
   edge: string
   value: EdgeCertify
@@ -41,9 +45,11 @@ export async function edgeCertificate({
   const others = [...directory.edges.values()]
     .filter(({ id }) => id !== edge)
     .map(({ name }) => ({ name, address: null }))
+  const shared = directory.edges.get(edge)?.isGateway
+    ? config.publicNames.filter((name) => name !== config.clusterAddress)
+    : []
   const taken = new Set([
-    ...own.hostnames,
-    ...own.ipAddresses,
+    ...[...own.hostnames, ...own.ipAddresses].filter((name) => !shared.includes(name)),
     ...[...directory.nodes.values(), ...others].flatMap(({ name, address }) => [
       ...domainNames(domain, name),
       name,

@@ -20,13 +20,14 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type Database from 'better-sqlite3'
 import { encodeEdgeCode, type FacilityCode, newSecret, secretHash } from '../../cluster/join-code.ts'
+import type { Config } from '../../config/config.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { Part } from '../../data/part.ts'
 import { courierKey } from '../../log/follow/courier-file.ts'
 import { LineStreams } from '../../log/follow/line-streams.ts'
 import { LineUsage } from '../../log/follow/line-usage.ts'
-import type { EdgeFrame, StateFrame, TellFrame } from '../../log/follow/protocol.ts'
+import type { EdgeFrame, StateFrame } from '../../log/follow/protocol.ts'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Alerts } from '../../platform/alerts.ts'
@@ -43,8 +44,9 @@ import { issuerOf } from '../../trust/files.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import type { Conversations } from '../messages/conversations.ts'
+import type { Loads } from '../overview/loads.ts'
 import type { Presence } from '../presence/presence.ts'
-import { presenceKind, presenceMessageSchema, typingKind, typingSchema } from '../presence/presence-peers.ts'
+import { presenceKind, typingSchema } from '../presence/presence-peers.ts'
 import { topologyKind } from '../topology/reports.ts'
 import type { Topology } from '../topology/topology.ts'
 import { CarriedSocket, carry } from './carried-line.ts'
@@ -60,6 +62,7 @@ import { costOf, scopeOf } from './scope.ts'
 import { speakersAt } from './speakers-at.ts'
 import { spoken, spokenIn } from './spoken.ts'
 import { takeLeft } from './take-left.ts'
+import { told } from './told.ts'
 import type { TypingPeers } from './typing-peers.ts'
 
 const minuteMs = 60_000
@@ -83,6 +86,8 @@ export interface EdgesOptions {
   budgets: Pick<Budgets, 'hold'>
   presence: Presence
   typing: TypingPeers
+  loads: Loads
+  config: Pick<Config, 'publicNames' | 'clusterAddress'>
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   clock: Clock
   alerts: Alerts
@@ -203,6 +208,7 @@ export class Edges implements Part, EdgesApi {
     const id = newId('e')
     const expiresAt = await this.#o.proposer.propose('edge.invite', callerActor(caller), {
       ...value,
+      ...(isNumbered && { isGateway: true }),
       name,
       id,
       hash: secretHash(secret),
@@ -224,7 +230,8 @@ export class Edges implements Part, EdgesApi {
       const edge = [...directory.edges.values()].find((each) => each.name === wanted)
       if (edge === undefined) return wanted
       const { state } = this.#view(edge)
-      if (state === 'connected' || Math.max(edge.createdAt, edge.metAt ?? 0) > since) continue
+      if (!edge.isGateway || state === 'connected' || Math.max(edge.createdAt, edge.metAt ?? 0) > since)
+        continue
       await proposer.propose('edge.remove', callerActor(caller), { id: edge.id, isLost: false })
       return wanted
     }
@@ -265,9 +272,9 @@ export class Edges implements Part, EdgesApi {
   }
 
   async #certify(value: EdgeCertify, edge: string): Promise<Pick<EdgeCertificate, 'ca' | 'certificate'>> {
-    const { folder, directory, clock, renewed } = this.#o
+    const { folder, directory, config, clock, renewed } = this.#o
     await renewed()
-    const certificate = await edgeCertificate({ folder, directory, edge, value, nowMs: clock.now() })
+    const certificate = await edgeCertificate({ folder, directory, config, edge, value, nowMs: clock.now() })
     return { ca: folder.trust.authority.certificate, certificate }
   }
 
@@ -343,7 +350,7 @@ export class Edges implements Part, EdgesApi {
       }
       const frame = spokenIn(String(data))
       if (frame === null) socket.terminate()
-      else if (frame.t === 'tell') this.#told(edge.id, line, frame)
+      else if (frame.t === 'tell') told(this.#o, { edge, follower: line.follower }, frame)
       else line.receive(frame)
     })
     socket.once('close', () => {
@@ -380,27 +387,6 @@ export class Edges implements Part, EdgesApi {
     return proposer
       .propose('edge.met', systemActor, line)
       .catch((error: Error) => logger.debug({ err: error }, 'not written down: the line of an edge node'))
-  }
-
-  /** How it reaches the nodes at home; who is there and who types, of people who have signed in there. */
-  #told(
-    edgeId: string,
-    { follower }: EdgeLine,
-    { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
-  ): void {
-    const { presence, typing, topology } = this.#o
-    if (kind === topologyKind) {
-      topology.heard(edgeId, payload)
-      return
-    }
-    if (kind === typingKind) {
-      if (follower.knows(typingSchema.safeParse(payload).data?.person ?? ''))
-        typing.heard(edgeId, kind, payload)
-      return
-    }
-    const message = presenceMessageSchema.safeParse(payload).data
-    if (message !== undefined)
-      presence.heard(edgeId, { ...message, people: message.people.filter(({ id }) => follower.knows(id)) })
   }
 
   #open(

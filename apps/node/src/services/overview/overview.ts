@@ -13,6 +13,7 @@ import type { Metrics } from '../../platform/metrics.ts'
 import type { Reader } from '../../reader/reader.ts'
 import type { Directory } from '../../state/directory.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
+import { Loads } from './loads.ts'
 import { PaceMeter } from './pace.ts'
 
 const sampleMs = 1000
@@ -43,6 +44,7 @@ export interface OverviewOptions {
 /** The node's state: one sample a second, and a complete overview on request. */
 export class Overview {
   readonly pace: PaceMeter
+  readonly loads: Loads
   private readonly o: OverviewOptions
   private readonly startedAt: number
   private readonly history: LiveSample[] = []
@@ -55,6 +57,7 @@ export class Overview {
     this.o = options
     const { metrics, log, alerts, confirmations: members } = options
     this.pace = new PaceMeter({ acks: metrics.acks, log, members, alerts })
+    this.loads = new Loads(options.clock)
     this.startedAt = options.clock.now()
   }
 
@@ -143,16 +146,17 @@ export class Overview {
   private sample(): LiveSample {
     const { metrics, log, clock } = this.o
     const { connections, deliveries, peopleOnline } = this.o.parts()
+    const others = this.loads.take()
     const at = performance.now()
     const seconds = Math.max(0.001, (at - this.last.at) / 1000)
     const cpu = process.cpuUsage(this.last.cpu)
     const latencies = metrics.takeLatencies()
     const sample: LiveSample = {
       at: clock.now(),
-      messagesPerSecond: (metrics.messages - this.last.messages) / seconds,
-      deliveriesPerSecond: (deliveries - this.last.deliveries) / seconds,
+      messagesPerSecond: (metrics.messages - this.last.messages + others.messages) / seconds,
+      deliveriesPerSecond: (deliveries - this.last.deliveries + others.deliveries) / seconds,
       commandsPerSecond: (metrics.commands - this.last.commands) / seconds,
-      connections,
+      connections: connections + others.connections,
       peopleOnline,
       ackP50Ms: latencies.p50,
       ackP99Ms: latencies.p99,

@@ -14,7 +14,6 @@ import type {
 } from '@holdfast/api/contract/people'
 import { allowed, mayGrant } from '@holdfast/api/contract/policy'
 import type { Proposer } from '../../log/proposer.ts'
-import type { Clock } from '../../platform/clock.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../state/directory.ts'
@@ -33,8 +32,7 @@ export interface PeopleOptions {
   passwords: Passwords
   presence: Presence
   devices: DeviceQueries
-  clock: Clock
-  attempts: Pick<Attempts, 'waitMs'>
+  attempts: Pick<Attempts, 'lockedUntil'>
 }
 
 /** People: who may sign in and as what. */
@@ -186,7 +184,6 @@ export class PeopleService {
     const { id, name, displayName, role, kind, status, createdAt } = person
     // Whose first password still holds, and who is being guessed at, is for those only who look after people.
     const isTold = allowed('people.get', caller.role)
-    const waitMs = isTold ? this.o.attempts.waitMs(name) : 0
     return {
       id,
       name,
@@ -199,7 +196,7 @@ export class PeopleService {
       factors: isTold ? [...person.factors] : [],
       factorResetBy: isTold ? person.factorResetBy : null,
       createdAt,
-      lockedUntil: waitMs > 0 ? this.o.clock.now() + waitMs : null,
+      lockedUntil: isTold ? this.o.attempts.lockedUntil(name) : null,
       lastSeenAt: this.o.presence.personSeenAt(person),
       presence: this.o.presence.of(id),
     }

@@ -6,6 +6,7 @@ import type { Log, Settle } from '../../log/log.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { TypingPeers } from '../edges/typing-peers.ts'
+import { type Loads, loadKind } from '../overview/loads.ts'
 import type { Presence } from '../presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../presence/presence-peers.ts'
 
@@ -20,6 +21,7 @@ export interface ProcessLinkOptions {
   presence: Presence
   alerts: Alerts
   typing: TypingPeers
+  loads: Loads
   /** Somebody there may be a copy of this node. */
   onCopy: (address: string, port: number) => void
   onReady: () => void
@@ -61,6 +63,8 @@ export class ProcessLink {
     else if (message.t === 'alert') this.#alerted(message)
     else if (message.t === 'tell' && message.kind === typingKind)
       typing.heard(this.#name, typingKind, message.payload)
+    else if (message.t === 'tell' && message.kind === loadKind)
+      this.#o.loads.heard(this.#name, message.payload)
     else if (message.t === 'tell') {
       const told = presenceMessageSchema.safeParse(message.payload).data
       if (told !== undefined) presence.heard(this.#name, told)

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -91,3 +92,17 @@ test('regression: nobody waits for a process that has not run for long', async (
   await nextTurn()
   expect(found).toBeNull()
 })
+
+test('regression: nobody waits for a process that was stopped', async () => {
+  const { processes, log } = await start()
+  log.ready()
+  expect(await processes.reach('discovery')).not.toBeNull()
+  await log.stop()
+  await expect.poll(() => Promise.race([processes.reach('discovery'), nextTurn('waits')])).toBeNull()
+})
+
+test('regression: a process that talks nonsense is cut off, and does not end the one with the log', async () => {
+  const { socket } = await start()
+  socket.send('nonsense')
+  await once(socket, 'close')
+}, 10_000)

@@ -15,13 +15,21 @@ import {
 } from '../../log/beside/protocol.ts'
 import type { Commit } from '../../log/log.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { watchLine } from '../edges/line-watch.ts'
 import { ProcessLink, type ProcessLinkOptions } from './process-link.ts'
 
-/** Since this process began, or another one ended: so long requests wait for one that restarts, looking so often. */
-const patience = { forMs: 10_000, everyMs: 100 } as const
+/** So long requests wait for a process that starts with this one or at its word, and for one that died, looking so often. */
+const patience = { startMs: 10_000, deathMs: 3000, everyMs: 100 } as const
+/** Of a connection that ended without a word (RFC 6455, section 7.4.1). */
+const abnormalClosure = 1006
+/** By the code with which its connection ended. Nobody waits for one that was stopped. */
+const backWithinMs: Record<number, number> = {
+  [closeCodes.shuttingDown]: patience.startMs,
+  [abnormalClosure]: patience.deathMs,
+}
 
 export interface ProcessesOptions
-  extends Pick<ProcessLinkOptions, 'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy'> {
+  extends Pick<ProcessLinkOptions, 'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads'> {
   dataDir: string
   /** Services that this process leaves to others. */
   others: readonly Service[]
@@ -35,12 +43,12 @@ export class Processes implements Part {
   readonly #o: ProcessesOptions
   readonly #links = new Map<WebSocket, ProcessLink>()
   #server: Server | null = null
-  /** When one may have been missing last, by the monotonic clock. */
-  #missedAt: number
+  /** Until when each service is waited for, by the monotonic clock. */
+  readonly #dueAt = new Map<Service, number>()
 
   constructor(options: ProcessesOptions) {
     this.#o = options
-    this.#missedAt = options.clock.monotonic()
+    this.#expect(options.others, patience.startMs)
   }
 
   async start(): Promise<void> {
@@ -52,13 +60,17 @@ export class Processes implements Part {
     const server = createServer()
     new WebSocketServer({ server, perMessageDeflate: false }).on('connection', (socket) => {
       socket.on('error', () => {})
-      socket.once('message', (data) => this.#greet(socket, decode<FromBeside>(data as Buffer)))
+      socket.once(
+        'message',
+        this.#hearing(socket, (hello) => this.#greet(socket, hello)),
+      )
     })
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject)
       server.listen(path, resolve)
     })
     this.#server = server
+    this.#expect(others, patience.startMs)
     this.#look()
   }
 
@@ -84,8 +96,24 @@ export class Processes implements Part {
     for (;;) {
       const socket = this.#socketOf(service)
       if (socket !== null) return socket
-      if (this.#o.clock.monotonic() - this.#missedAt > patience.forMs) return null
+      if (this.#o.clock.monotonic() >= (this.#dueAt.get(service) ?? 0)) return null
       await sleep(patience.everyMs)
+    }
+  }
+
+  #expect(services: readonly Service[], withinMs: number): void {
+    for (const service of services) this.#dueAt.set(service, this.#o.clock.monotonic() + withinMs)
+  }
+
+  /** A fault of another process must not end this one. */
+  #hearing(socket: WebSocket, hear: (message: FromBeside) => void): (data: Buffer) => void {
+    return (data) => {
+      try {
+        hear(decode<FromBeside>(data))
+      } catch (error) {
+        this.#o.logger.error({ err: error }, 'another process of this node is not understood, and cut off')
+        socket.terminate()
+      }
     }
   }
 
@@ -104,10 +132,16 @@ export class Processes implements Part {
     if (why !== null) return void socket.close(closeCodes.shuttingDown, why)
     const link = new ProcessLink({ ...this.#o, services, socket, onReady: () => this.#look() })
     this.#links.set(socket, link)
-    socket.on('message', (data) => link.heard(decode<FromBeside>(data as Buffer)))
-    socket.once('close', () => {
+    this.#expect(services, patience.startMs)
+    socket.on(
+      'message',
+      this.#hearing(socket, (message) => link.heard(message)),
+    )
+    // One that hangs is missing, too.
+    watchLine(socket, this.#o.clock)
+    socket.once('close', (code) => {
       this.#links.delete(socket)
-      this.#missedAt = this.#o.clock.monotonic()
+      this.#expect(services, backWithinMs[code] ?? 0)
       link.closed()
       this.#look()
     })

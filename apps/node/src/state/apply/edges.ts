@@ -20,6 +20,7 @@ interface InvitePayload {
   groups?: string[] | null
   days: number | null
   isRelay?: boolean
+  isGateway?: boolean
   lifeMs: number
 }
 
@@ -40,7 +41,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
   else if (edges.size >= maxEdges) refuse('too-many', `A facility can have ${maxEdges} edge nodes.`)
   const expiresAt = applying.at + p.lifeMs
   applying.run(
-    'INSERT INTO edge (id, no, name, channels, groups, days, hash, createdBy, createdAt, expiresAt, isRelay) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    'INSERT INTO edge (id, no, name, channels, groups, days, hash, createdBy, createdAt, expiresAt, isRelay, isGateway) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     p.id,
     nextEdgeNo(applying),
     p.name,
@@ -52,6 +53,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
     applying.at,
     expiresAt,
     Number(p.isRelay === true),
+    Number(p.isGateway === true),
   )
   applying.changed('edge', p.id)
   applying.audit(actor, {
@@ -60,6 +62,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
     detail: {
       ...{ name: p.name, channels: p.channels, groups: p.groups ?? null, days: p.days, expiresAt },
       ...(p.isRelay && { relay: true }),
+      ...(p.isGateway && { gateway: true }),
     },
   })
   return expiresAt

@@ -1,0 +1,2 @@
+-- AlterTable
+ALTER TABLE "edge" ADD COLUMN "isGateway" BOOLEAN NOT NULL DEFAULT false;
