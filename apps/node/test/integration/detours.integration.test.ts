@@ -93,6 +93,9 @@ test('a password that helpdesk sets opens no direct message, not even after choo
   const entered = await node.signIn(anna.name, given)
   await expect(bodies(entered, id)).rejects.toMatchObject({ code: 'must-change-password' })
   await entered.api.auth.changePassword.mutate({ current: given, next: chosen })
+  // Regression: nor by a recovery code, which everybody can make who has the password.
+  const { recoveryCodes } = await entered.api.auth.renewRecoveryCodes.mutate({ password: chosen })
+  await node.api().auth.recover.mutate({ name: anna.name, code: recoveryCodes[0] ?? '', newPassword: chosen })
   const again = await node.signIn(anna.name, chosen)
   expect(await bodies(again, id)).toEqual([])
   const { channels } = await (await node.raw()).authenticate(again.token)

@@ -112,6 +112,10 @@ test('regression: where devices are required, a password alone governs nothing, 
   await expect(
     thief.api.people.add.mutate({ name: 'mallory', role: 'owner', password: testPassword }),
   ).rejects.toEqual(refusedWith('device-required'))
+  // A recovery code would stand for the device.
+  await expect(thief.api.auth.renewRecoveryCodes.mutate({ password: testPassword })).rejects.toEqual(
+    refusedWith('device-required'),
+  )
   expect(await thief.api.auth.me.query()).toMatchObject({ deviceMissing: true })
   await node.api(bound.token, deviceKey).people.list.query({})
 })

@@ -237,7 +237,6 @@ export const beforeDevice: ReadonlySet<string> = new Set([
   ...beforePasswordChange,
   'auth.sessions',
   'auth.endSession',
-  'auth.renewRecoveryCodes',
   'devices.mine',
   'notices.list',
   'notices.seen',
@@ -246,6 +245,7 @@ export const beforeDevice: ReadonlySet<string> = new Set([
 /** What people can do whose time to add a second factor has ended. */
 export const beforeFactor: ReadonlySet<string> = new Set([
   ...beforeDevice,
+  'auth.renewRecoveryCodes',
   'auth.prove',
   'factors.mine',
   'factors.addCode',

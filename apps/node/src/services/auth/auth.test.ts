@@ -11,6 +11,7 @@ import { DpopVerifier } from '../../trust/dpop.ts'
 import { Passwords } from '../../trust/passwords.ts'
 import { newRecoveryCodes } from '../../trust/recovery-codes.ts'
 import { FactorsService } from '../factors/factors.ts'
+import { ownerCaller } from '../factors/factors-fixture.ts'
 import { Passkeys } from '../factors/passkeys.ts'
 import { Attempts } from './attempts.ts'
 import { AuthService } from './auth.ts'
@@ -243,3 +244,13 @@ test.each(['busy', 'rate-limited', 'locked-out'] as const)(
     expect(new Set(await Promise.all(all))).toEqual(new Set([code]))
   },
 )
+
+test('regression: recovery codes stand for a second factor, so the password alone makes none', async () => {
+  using node = await nodeBehind(() => {})
+  const factor = { id: idOf('f', 1), kind: 'code', name: 'phone', key: 'k', counter: 0, drift: 0 }
+  node.machine.control('factor.add', { ...factor, credentialId: null, relyingParty: null, keepSession: '' })
+  await expect(node.auth.renewRecoveryCodes({ password }, ownerCaller)).rejects.toMatchObject({
+    code: 'proof-needed',
+  })
+  await node.auth.renewRecoveryCodes({ password }, { ...ownerCaller, isProven: true })
+})

@@ -256,11 +256,13 @@ export class AuthService implements AuthApi {
     })
   }
 
-  /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited` */
+  /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited`, `proof-needed` */
   async renewRecoveryCodes(
     { password }: { password?: string | undefined },
     caller: Caller,
   ): Promise<{ recoveryCodes: string[] }> {
+    // A code stands for every factor.
+    if (this.hasFactor(caller) && !caller.isProven) throw proofNeeded()
     await this.confirmSelf(password, caller)
     const codes = newRecoveryCodes()
     await this.o.proposer.propose('factor.renewRecoveryCodes', callerActor(caller), {
@@ -283,8 +285,11 @@ export class AuthService implements AuthApi {
   private async confirmSelf(password: string | undefined, caller: Caller): Promise<void> {
     this.o.proposer.admit()
     if (password !== undefined) return this.confirmPassword(password, caller)
-    const hasFactor = this.o.directory.people.get(caller.personId)?.factors.length !== 0
-    if (!caller.isProven || !hasFactor) throw proofNeeded()
+    if (!caller.isProven || !this.hasFactor(caller)) throw proofNeeded()
+  }
+
+  private hasFactor({ personId }: Caller): boolean {
+    return this.o.directory.people.get(personId)?.factors.length !== 0
   }
 
   /** The thief of a session must not find out the password; nor can they keep its owner from signing in. */

@@ -7,7 +7,7 @@ import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { sessionLife } from '../session-life.ts'
 import { dropGivenPowers } from './given-powers.ts'
-import { openPast, openPastBy } from './past.ts'
+import { openPastBy } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import { forgetBrowsers, noteShown, recovered, rememberPlace, removeSession } from './places.ts'
 
@@ -219,7 +219,6 @@ const recover: Handler<{
   dropGivenPowers(applying, person)
   forgetBrowsers(applying, p.personId)
   applying.changed('person', p.personId)
-  openPast(applying, person)
   insertSession(applying, p.session)
   if (presentRulesHold(applying.directory)) noteShown(applying, p.session.id, recovered)
   const left =

@@ -128,6 +128,16 @@ test('nobody removes their last way in, and a password only with a passkey and r
   )
 })
 
+test('regression: the past of somebody who had only a passkey is closed to who sets them a password', () => {
+  using machine = new TestMachine().setUp().populate()
+  add(machine, 'passkey')
+  machine.control('factor.renewRecoveryCodes', { codeHashes: ['c1'] }, annaActor)
+  expect(machine.control('factor.dropPassword', { keepSession: '' }, annaActor)).toEqual({ value: null })
+  machine.control('factor.reset', { id: anna })
+  machine.control('person.setPassword', { id: anna, passwordHash: 'y', mustChange: true, keepSession: null })
+  expect(personIn(machine).pastClosedAt).not.toBeNull()
+})
+
 test('regression: a session that stands for a factor proves no more than the one before, however many are opened', () => {
   using machine = new TestMachine().setUp().populate()
   add(machine, 'code')

@@ -231,7 +231,6 @@ const useRecoveryCode: Handler<{ codeHash: string }> = (applying, { codeHash }, 
     actor.id,
   )
   if (used.changes === 0) refuse('wrong-credentials', 'This recovery code is wrong or was used before.')
-  openPast(applying, personOf(applying, actor.id))
   applying.audit(actor, {
     action: 'factor.recovery-code-used',
     target: actor.id,

@@ -27,6 +27,13 @@ test('regression: who sets a password, signs in with it and chooses another read
   expect(from(machine)).toBe(head + 1)
 })
 
+test('regression: a recovery code that was made since does not show who it is', () => {
+  using machine = reset()
+  machine.control('factor.renewRecoveryCodes', { codeHashes: ['c1'] }, by(anna))
+  expect(machine.control('factor.useRecoveryCode', { codeHash: 'c1' }, by(anna))).toEqual(done)
+  expect(from(machine)).toBeGreaterThan(1)
+})
+
 test('somebody else confirms who has the account, not who set the password', () => {
   using machine = reset()
   const confirm = (actor: string) => machine.control('person.confirm', { id: anna }, by(actor))

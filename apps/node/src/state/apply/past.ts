@@ -1,7 +1,8 @@
 /**
  * Who sets a password for somebody else could sign in with it first, and choose another. Therefore what was said before is
- * closed to that account until it is known who has it: the person signs in on a device that they had before, recovers with a
- * code, or somebody else who may appoint them confirms it. The same holds for who gives a service a password or a token, but for
+ * closed to that account until it is known who has it: the person shows a device or a factor that they had before, or somebody
+ * else who may appoint them confirms it. A recovery code shows nothing: those of before end with the password.
+ * The same holds for who gives a service a password or a token, but for
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
 import { mayConfirm } from '@holdfast/api/contract/policy'
@@ -17,8 +18,9 @@ const confirmers = ({ directory }: Applying, person: PersonRecord, except: strin
 
 /** Closes the conversations that the person is in, up to now, unless nobody else could open them again. */
 export function closePast(applying: Applying, person: PersonRecord, actor: Actor): void {
-  // Without a password nobody has read anything yet; a program never has one.
-  const unused = 'SELECT 1 FROM person WHERE id = ? AND passwordHash IS NULL AND can IS NULL'
+  // Without a password nobody has read anything yet; a program never has one, and who has only a passkey has recovery codes.
+  const unused =
+    'SELECT 1 FROM person WHERE id = ? AND passwordHash IS NULL AND can IS NULL AND lastSeenAt IS NULL AND NOT EXISTS (SELECT 1 FROM recovery_code WHERE personId = person.id)'
   if (applying.get(unused, person.id) !== undefined) return
   if (person.kind === 'service' && applying.directory.people.get(actor.id)?.role === 'owner') return
   if (confirmers(applying, person, actor.id).length === 0) return
