@@ -51,6 +51,16 @@ test('regression: revoking a device ends what was opened, shown or enrolled on i
   expect(all.map((id) => sessions.has(id))).toEqual([false, false, false, false, true])
 })
 
+test('regression: a thief does not make a session forget its device by enrolling others', () => {
+  using machine = new TestMachine().setUp().populate()
+  const stolen = open(machine, { browser: 'b1', shownOn: phone })
+  const key = { personId: anna, name: 'x', platform: '', publicKey: '{}', certificate: null, session: stolen }
+  for (let n = 10; n < 25; n++)
+    machine.control('device.enrol', { ...key, id: idOf('d', n), thumbprint: `t${n}` }, annaActor)
+  machine.control('device.revoke', { id: phone, reason: 'lost' })
+  expect(machine.machine.directory.sessions.has(stolen)).toBe(false)
+})
+
 test('a session is shown on devices of its own person only', () => {
   using machine = new TestMachine().setUp().populate()
   const mine = open(machine)

@@ -7,8 +7,8 @@ import type { SessionPayload } from './auth.ts'
 
 /** Browsers remembered for one person; the one that was quiet longest is forgotten. */
 const maxBrowsersPerPerson = 50
-/** Devices remembered for one session: more than a browser ever has. */
-const maxShown = 10
+/** Devices and edge nodes of one session. With more it ends: one that it forgot could be revoked in vain. */
+const maxShown = 100
 
 /** Stands among the devices of a session that a recovery code opened. */
 export const recovered = 'recovered'
@@ -82,7 +82,11 @@ const sessionsOf = ({ directory }: Applying, { id, personId }: SessionPayload): 
 export function noteShown(applying: Applying, sessionId: string, deviceId: string): void {
   const session = applying.directory.sessions.get(sessionId)
   if (session === undefined || wasShownOn(session, deviceId)) return
-  const shown = [...session.shownOn.trim().split(' '), deviceId].filter((id) => id !== '').slice(-maxShown)
+  const shown = [...session.shownOn.trim().split(' '), deviceId].filter((id) => id !== '')
+  if (shown.length > maxShown) {
+    removeSession(applying, sessionId)
+    return
+  }
   applying.run('UPDATE session SET shownOn = ? WHERE id = ?', `${shown.join(' ')} `, sessionId)
   applying.changed('session', sessionId)
 }
