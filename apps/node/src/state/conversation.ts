@@ -16,6 +16,7 @@ const listening: Refusal = ['forbidden', 'Only posters and managers may write in
 const notPinning: Refusal = ['forbidden', 'Only managers may pin messages in an announcement channel.']
 const notAuthor: Refusal = ['forbidden', 'Only its author may edit a message.']
 const notManager: Refusal = ['forbidden', 'Only its author or a manager of the channel may delete a message.']
+const closed: Refusal = ['not-found', 'This message is older than what you may read in its channel.']
 
 function refusal(action: ConversationAction, channel: ChannelRecord, person: PersonRecord): Refusal | null {
   const membership = channel.members.get(person.no)
@@ -62,6 +63,15 @@ export function admitChange(
 /** The first sequence that somebody reads who is in the channel: what retention has left, and what they were let see. */
 export const firstReadable = ({ floor, members }: ChannelRecord, personNo: number): number =>
   Math.max(floor, members.get(personNo)?.from ?? 1)
+
+/**
+ * An edit is a new entry with the text and the files of its message, and would open what is closed to the person.
+ * A program that only posts gets no entry at all.
+ * @throws HoldfastError `not-found`
+ */
+export function admitRewrite(seq: number, { channel, person }: Participant): void {
+  if (seq < firstReadable(channel, person.no) && person.can?.includes('read') !== false) refuse(closed)
+}
 
 export const isManager = (channel: ChannelRecord, person: PersonRecord): boolean =>
   channel.members.get(person.no)?.role === 'manager'

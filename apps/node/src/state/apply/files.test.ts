@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sensibleCommand } from '../command-fixture.ts'
 import { commandTypes } from '../commands.ts'
+import { facilitySettings } from '../facility-settings.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { isReadable, unusedMs, usesSql } from './files.ts'
 
@@ -120,6 +121,37 @@ test('regression: who left the channel, or finds it archived, takes no file out 
   expect(remove()).toMatchObject({ refused: ['not-member', expect.any(String)] })
   const reader = { personNo: 2, uses: machine.db.prepare(usesSql).pluck().all(plan.id) as number[] }
   expect(isReadable(machine.machine.directory, { no: 2 }, reader)).toBe(false)
+})
+
+test('regression: an own file that is closed to somebody is opened neither as a preview nor by changing its message', () => {
+  using machine = new TestMachine().setUp().populate()
+  add(machine)
+  const [seq] = machine.apply([send('a', [plan.id])]).outcomes
+  const password = { id: anna?.id, passwordHash: 'y', mustChange: true, keepSession: null }
+  machine.control('person.setPassword', password, ben)
+  const reads = () => {
+    const uses = machine.db.prepare(usesSql).pluck().all(plan.id) as number[]
+    return isReadable(machine.machine.directory, { no: 2 }, { personNo: 2, uses })
+  }
+  expect(reads()).toBe(false)
+  machine.control('file.add', { ...plan, id: idOf('f', 2), preview: plan.id }, anna)
+  expect(machine.apply([send('b', [idOf('f', 2)])]).outcomes).toEqual([expect.any(Number)])
+  expect.soft(reads()).toBe(false)
+  // Either makes a new entry with what the message has.
+  const refusal = { refused: ['not-found', expect.any(String)] }
+  expect.soft(machine.apply([[commandTypes.edit, 1, 2, 'c', seq, 'x']]).outcomes).toMatchObject([refusal])
+  expect(machine.control('file.remove', { id: plan.id, entry: 'r' }, anna)).toMatchObject(refusal)
+})
+
+test('regression: a preview counts for the quota of its channel', () => {
+  using machine = new TestMachine().setUp().populate()
+  const { version } = facilitySettings(machine.machine.directory)
+  machine.control('settings.update', { version, policy: { channelFilesGb: 1 }, facility: null })
+  machine.control('file.add', { ...plan, id: idOf('f', 2), size: 1024 ** 3 }, anna)
+  machine.control('file.add', { ...plan, preview: idOf('f', 2) }, anna)
+  expect(machine.apply([send('a', [plan.id])]).outcomes).toMatchObject([
+    { refused: ['too-many', expect.any(String)] },
+  ])
 })
 
 test('a text that only names the files of its message names those that are left', () => {

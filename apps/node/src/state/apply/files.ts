@@ -5,7 +5,7 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import { type Applying, type Handler, refuse } from '../applying.ts'
-import { admitChange, firstReadable, type Participant } from '../conversation.ts'
+import { admit, admitChange, admitRewrite, firstReadable, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
@@ -60,19 +60,23 @@ export function useFiles(
   { channel, person }: Participant,
 ): string {
   let newBytes = 0
-  const views = [...new Set(ids)].map((id): FileView => {
+  const take = (id: string): FileRow | null => {
     const file = applying.get<FileRow>(fileSql, id)
     const uses = applying.all<{ key: number }>(usesSql, id).map(({ key }) => key)
     if (file === undefined || !isReadable(applying.directory, person, { personNo: file.personNo, uses }))
-      return refuse('not-found', 'A file of this message is not there any more; upload it again.')
-    const { size, name, type, preview, held } = file
-    if (!uses.some((key) => channelNoOf(key) === channel.no)) newBytes += size
+      return null
+    if (!uses.some((key) => channelNoOf(key) === channel.no)) newBytes += file.size
+    return file
+  }
+  const views = [...new Set(ids)].map((id): FileView => {
+    const { size, name, type, preview, held } =
+      take(id) ?? refuse('not-found', 'A file of this message is not there any more; upload it again.')
     return {
       id,
       name,
       size,
       type,
-      ...(preview !== null && { preview }),
+      ...(preview !== null && take(preview) !== null && { preview }),
       ...(held !== null && { held: true }),
     }
   })
@@ -173,6 +177,10 @@ interface NewFile {
   held?: string
 }
 
+/** Only such a file can be a preview, which is read and deleted with the file that names it. */
+const isUnsentOf = (applying: Applying, { no }: PersonRecord, id: string): boolean =>
+  applying.get<FileRow>(fileSql, id)?.personNo === no && applying.get(usesSql, id) === undefined
+
 const add: Handler<NewFile> = (applying, { id, size, digest, name, type, preview, held }, actor) => {
   const person = applying.directory.people.get(actor.id)
   if (person?.status !== 'active') return refuse('session-ended', 'This account is suspended.')
@@ -186,8 +194,7 @@ const add: Handler<NewFile> = (applying, { id, size, digest, name, type, preview
     Buffer.from(digest, 'hex'),
     name,
     type,
-    // Of somebody else's file nothing becomes readable by it.
-    preview !== undefined && applying.get<FileRow>(fileSql, preview)?.personNo === person.no ? preview : null,
+    preview !== undefined && isUnsentOf(applying, person, preview) ? preview : null,
     person.no,
     applying.at,
     held ?? null,
@@ -289,8 +296,9 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
   )
   if (uses.length === 0 && file.personNo !== person.no) refuse('not-found', 'There is no such file.')
   for (const { key, sender } of uses) {
-    const channel = applying.directory.channelsByNo.get(channelNoOf(key))
-    admitChange('delete', sender, { channel, person })
+    const by = admit('change', applying.directory.channelsByNo.get(channelNoOf(key)), person)
+    admitChange('delete', sender, by)
+    admitRewrite(seqOf(key), by)
   }
   const edge = applying.directory.edgeOf(actor.remote)?.no
   for (const { key, body, files } of uses) {

@@ -7,7 +7,13 @@ import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
 import type { DeleteCommand, EditCommand, MarksCommand, MessageCommand } from '../commands.ts'
-import { admit, admitChange, type ConversationAction, type Participant } from '../conversation.ts'
+import {
+  admit,
+  admitChange,
+  admitRewrite,
+  type ConversationAction,
+  type Participant,
+} from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { MovedMark } from '../effects.ts'
 import { messageKey } from '../keys.ts'
@@ -81,6 +87,7 @@ export function applyEdit(applying: Applying, command: EditCommand): Stored {
   if (earlier) return earlier
   const row = changeable(applying, channel, target)
   admitChange('edit', row.sender, by)
+  admitRewrite(target, by)
   const stored = append(applying, {
     channel,
     person,
