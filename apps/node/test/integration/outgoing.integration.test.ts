@@ -15,6 +15,8 @@ class Pager {
   readonly taken: { text: string; key: unknown }[] = []
   refused = 0
   token = ''
+  /** What happens before it answers. */
+  meanwhile = async (): Promise<unknown> => null
   #server: Server | null = null
   #port = 0
 
@@ -28,6 +30,7 @@ class Pager {
       if (response.statusCode === 200)
         this.taken.push({ text: JSON.parse(body).text, key: request.headers['idempotency-key'] })
       else this.refused += 1
+      await this.meanwhile()
       response.end()
     })
     await new Promise<void>((done) => server.listen(this.#port, '127.0.0.1', done))
@@ -80,6 +83,31 @@ test('each message is sent once and in order, also after the other server or the
   await eventually('twelve messages', async () => new Set(pager.taken.map(({ key }) => key)).size >= 12)
   const texts = [...new Map(pager.taken.map(({ key, text }) => [key, text])).values()]
   expect(texts).toEqual(Array.from({ length: 12 }, (_, n) => `alarm ${n}`))
+})
+
+test('regression: what has waited is not sent on once its program is suspended', async () => {
+  const { node } = shared
+  const { tokens, people } = node.owner.api
+  const pager = new Pager()
+  const pushTo = await pager.open()
+  const channel = await node.newChannel([])
+  const { token, program } = await tokens.create.mutate({
+    name: 'leak',
+    channels: [channel],
+    can: ['read'],
+    pushTo,
+  })
+  const { id } = program
+  pager.token = token
+  await people.suspend.mutate({ id })
+  const talk = node.sdk(node.owner)
+  for (const text of ['one', 'two', 'three']) await talk.send(channel, text)
+  pager.meanwhile = async () => pager.taken.length === 1 && people.suspend.mutate({ id })
+  await people.resume.mutate({ id })
+  await eventually('the first is noted as sent', async () =>
+    (await tokens.list.query()).some((each) => each.id === id && each.waiting < 3),
+  )
+  expect(pager.taken.map(({ text }) => text)).toEqual(['one'])
 })
 
 test('two webhooks that post to each other come to an end at once', async () => {

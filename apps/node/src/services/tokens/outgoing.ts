@@ -144,6 +144,8 @@ export class Outgoing implements Part {
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         const entries = JSON.parse(`[${text}]`) as Entry[]
         for (const entry of entries) {
+          // It may have lost the right to it while the other server took the one before.
+          if (this.#active(id) === null || !directory.channels.get(channelId)?.members.has(program.no)) break
           if (entry.kind === 'text' && !entry.deleted) await this.#sendOne(program, { channel, entry, line })
           line.sent.set(no, entry.seq)
           marks.mark(no, program.no, entry.seq, 0)
