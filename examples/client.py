@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A small client for Holdfast, written from docs/reference/client-protocol.md alone.
 
-    curl -ko ca.pem https://10.0.0.2:7443/ca.pem    # compare: openssl x509 -noout -fingerprint -sha256 -in ca.pem
+    curl -k https://10.0.0.2:7443/ca.pem | openssl x509 -out ca.pem    # compare: openssl x509 -noout -fingerprint -sha256 -in ca.pem
     client.py login ada --node https://10.0.0.2:7443 --ca ca.pem [--device "Ward display"] < password
     client.py tail                                  # what ada has not read, then what comes
     client.py send ops "Gate 4 is open"

@@ -124,9 +124,11 @@ export const guides = {
   },
   command: {
     title: 'holdfast',
-    file: pem,
-    check: 'openssl x509 -in holdfast-ca.pem -noout -fingerprint -sha256',
+    // The fingerprint of a PEM file is that of its first certificate, whatever stands behind it.
+    file: crt,
+    check: 'sha256sum holdfast-ca.crt',
     steps: [
+      { text: 'Programs take it as PEM:', command: 'openssl x509 -in holdfast-ca.crt -out holdfast-ca.pem' },
       {
         text: 'The command shows the fingerprint when you sign in, and asks. A script names the file:',
         command: 'holdfast login --url https://NODE --user NAME --password-file FILE --ca holdfast-ca.pem',

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -16,6 +16,7 @@ test('a login that is used while the CA is replaced goes on with the new one', a
   const who = ['--url', node.url, '--user', ownerName, '--password-file', password]
   expect(await holdfast('login', ...who, '--ca', ca, '--no-device')).toMatchObject({ code: 0 })
   const { api } = node.owner
+  const channel = await node.newChannel([])
 
   await api.ca.replace.mutate({ domain: 'new.internal' })
   await eventually(
@@ -27,7 +28,8 @@ test('a login that is used while the CA is replaced goes on with the new one', a
       userAgent.startsWith('holdfast-cli'),
     )
   expect(await left()).toHaveLength(1)
-  expect(await holdfast('ca', 'status')).toMatchObject({ code: 0 })
+  // Some scripts do nothing else.
+  expect(await holdfast('send', channel, 'alarm')).toMatchObject({ code: 0 })
   expect(await left()).toEqual([])
 
   expect(await holdfast('ca', 'end', '0', '--password-file', password)).toMatchObject({ code: 0 })
@@ -41,4 +43,7 @@ test('a login that is used while the CA is replaced goes on with the new one', a
       ),
   )
   expect(await holdfast('ca', 'status')).toMatchObject({ code: 0 })
+  // Regression: the CA before, whose key may be stolen, was trusted for ever.
+  const profile = JSON.parse(readFileSync(join(home, 'holdfast/default.json'), 'utf8'))
+  expect(profile.ca).toBe((await node.http().call('/ca.pem', { trustNobody: true })).body)
 })

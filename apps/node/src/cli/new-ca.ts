@@ -1,3 +1,4 @@
+/** A login follows the facility's CA: 1. it takes the new one, for which the one before vouches · 2. at the end it forgets that one. */
 import { X509Certificate } from 'node:crypto'
 import type { Api } from '@holdfast/api/client/api'
 import type { createNodeFetch } from '@holdfast/api/client/node'
@@ -5,23 +6,38 @@ import { loadProfile, type Profile, saveProfile } from './profile.ts'
 
 const pemPattern = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g
 
-/** Whether one of the authorities of a PEM text has this one's key. */
-export const knowsAuthority = (ca: string, authority: X509Certificate): boolean =>
-  (ca.match(pemPattern) ?? []).some((pem) => new X509Certificate(pem).publicKey.equals(authority.publicKey))
+interface Met {
+  /** The certificate that the node has shown, with what came behind it. */
+  shown: X509Certificate
+  url: string
+  fetch: ReturnType<typeof createNodeFetch>
+  api: Api
+}
 
-/**
- * Keeps the CA that has taken the place of the one that a login trusts: the node has shown a certificate of that one, so its word is
- * good for the new one. Then tells the nodes, which count those who still need the one before.
- */
-export async function keepNewCa(
-  name: string,
-  known: Profile,
-  { url, fetch, api }: { url: string; fetch: ReturnType<typeof createNodeFetch>; api: Api },
-): Promise<void> {
-  const [offered] = (await (await fetch(`${url}/ca.pem`, {})).text()).match(pemPattern) ?? []
-  const now = await loadProfile(name)
-  if (offered === undefined || now === null || now.token !== known.token) return
-  await saveProfile(name, { ...now, ca: `${now.ca.trimEnd()}\n${offered}\n` })
+export async function followCa(name: string, known: Profile, { shown, url, fetch, api }: Met): Promise<void> {
+  const bridge = shown.issuerCertificate
+  if (bridge === undefined) {
+    // Step 2: nobody vouches for the new one any more.
+    const { newCa } = known
+    if (newCa !== undefined && shown.verify(new X509Certificate(newCa).publicKey))
+      await change(name, known, { ca: newCa, newCa: undefined })
+    return
+  }
+  const keys = (known.ca.match(pemPattern) ?? []).map((pem) => new X509Certificate(pem).publicKey)
+  // Every edge node can show a good certificate, and put behind it what it likes.
+  const isVouchedFor = bridge.ca && keys.some((key) => bridge.verify(key))
+  if (!isVouchedFor || keys.some((key) => key.equals(bridge.publicKey))) return
+  const offered = new X509Certificate(await (await fetch(`${url}/ca.pem`, {})).text())
+  if (!offered.publicKey.equals(bridge.publicKey) || !offered.verify(bridge.publicKey)) return
+  const newCa = offered.toString()
+  await change(name, known, { ca: `${known.ca.trimEnd()}\n${newCa}`, newCa })
+  // The nodes count those who still need the one before.
   const check = await api.ca.check.query()
-  if (check?.fingerprint === new X509Certificate(offered).fingerprint256) await api.ca.confirm.mutate(check)
+  if (check?.fingerprint === offered.fingerprint256) await api.ca.confirm.mutate(check)
+}
+
+/** A login or logout that came between is left alone. */
+async function change(name: string, known: Profile, trust: Pick<Profile, 'ca' | 'newCa'>): Promise<void> {
+  const now = await loadProfile(name)
+  if (now !== null && now.token === known.token) await saveProfile(name, { ...now, ...trust })
 }

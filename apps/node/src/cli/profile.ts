@@ -16,6 +16,8 @@ const profileSchema = z.object({
   personId: z.string(),
   /** PEM of the facility's CA: the only one that this profile trusts. */
   ca: z.string(),
+  /** While that has two, of which one takes the place of the other: the one that stays. */
+  newCa: z.string().optional(),
   /** Session token; null after `logout`. */
   token: z.string().nullable(),
   /** Whether the token works only together with the device key beside the profile. */

@@ -9,7 +9,7 @@ import type { ProveInput } from '@holdfast/api/contract/auth'
 import { Command } from 'commander'
 import { version } from '../platform/version.ts'
 import { CommandError } from './errors.ts'
-import { keepNewCa, knowsAuthority } from './new-ca.ts'
+import { followCa } from './new-ca.ts'
 import { findNodes } from './nodes.ts'
 import { note } from './output.ts'
 import {
@@ -96,11 +96,11 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
   const nodes =
     only === undefined ? new NodeList(profile.urls, { discover: () => findNodes(ca) }) : new NodeList([only])
   const userAgent = programName()
-  let isNewCa = false
-  const onIssuer = (authority: X509Certificate) => {
-    isNewCa ||= !knowsAuthority(ca, authority)
+  let shown: X509Certificate | undefined
+  const onCertificate = (certificate: X509Certificate) => {
+    shown = certificate
   }
-  const fetch = createNodeFetch({ ca, userAgent, onIssuer })
+  const fetch = createNodeFetch({ ca, userAgent, onCertificate })
   const credentials = { token, ...(deviceKey ? { deviceKey } : {}) }
   const prove = async (): Promise<ProveInput> => {
     const { showAgain } = await import('./session/show-factor.ts')
@@ -126,6 +126,7 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
         ca,
         program: userAgent,
         userAgent,
+        onCertificate,
         firstAttempts,
         ...credentials,
         ...options,
@@ -136,7 +137,7 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
     },
     async [Symbol.asyncDispose]() {
       client?.close()
-      if (isNewCa) await keepNewCa(flags.profile, profile, { url: nodes.best, fetch, api }).catch(tell)
+      if (shown) await followCa(flags.profile, profile, { shown, url: nodes.best, fetch, api }).catch(tell)
       fetch[Symbol.dispose]()
       if (only === undefined) await rememberUrls(flags.profile, profile, nodes.urls).catch(tell)
     },

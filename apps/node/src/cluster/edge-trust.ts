@@ -8,7 +8,7 @@ import { knownNames } from '../state/ca-change.ts'
 import { createKeyPair } from '../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../trust/certificates.ts'
 import { keepCourierKey } from '../trust/edge-key.ts'
-import { adoptTrust, type NodeNames, serves } from '../trust/files.ts'
+import { adoptTrust, type NodeNames, serves, trustPaths, writePair } from '../trust/files.ts'
 
 /** What home is asked for, with a new key, which stays here. */
 export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNames): {
@@ -27,6 +27,7 @@ export class EdgeTrust {
   readonly #home: HomePlace
   /** What home has answered to since the start: it leaves out names that are taken. */
   #asked = ''
+  #wasOverlap = false
 
   constructor(
     core: Pick<Authority, 'folder' | 'directory'>,
@@ -48,8 +49,7 @@ export class EdgeTrust {
     const { nodeName } = folder.identity
     const more = [
       ...(this.#home.address === undefined ? [] : [this.#home.address]),
-      // While systems count that know only the CA before, it has no name in the new domain.
-      ...(domain === null || isOverlap ? [] : [hostOf(nodeName, domain)]),
+      ...(domain === null ? [] : [hostOf(nodeName, domain)]),
     ]
     const names = {
       nodeName,
@@ -57,8 +57,10 @@ export class EdgeTrust {
       ipAddresses: [...ipAddresses, ...more.filter((name) => isIP(name) !== 0)],
     }
     const isPresent = keyHash(ca) === keyHash(authority.certificate)
-    if (isPresent && serves(node.certificate, ca, { ...names, nowMs })) return false
-    const asked = JSON.stringify([keyHash(ca), names])
+    // An overlap has more certificates, and its end fewer.
+    const isPlain = !isOverlap && !this.#wasOverlap && folder.trust.former === null
+    if (isPresent && isPlain && serves(node.certificate, ca, { ...names, nowMs })) return false
+    const asked = JSON.stringify([keyHash(ca), isOverlap, names])
     if (asked === this.#asked && !renewalDue(node.certificate, nowMs)) return false
     const { request, webKey } = certificateRequest(names)
     const issued = await this.#log.certify(request)
@@ -66,6 +68,7 @@ export class EdgeTrust {
     // A node at home may not have the new CA yet.
     if (keyHash(issued.ca) !== keyHash(ca)) return false
     this.#asked = asked
+    this.#wasOverlap = isOverlap
     await adoptTrust(
       folder.path,
       {
@@ -74,6 +77,10 @@ export class EdgeTrust {
       },
       { ...names, nowMs },
     )
+    for (const kind of ['domain', 'former'] as const) {
+      const certificate = issued[kind]
+      if (certificate) await writePair(trustPaths(folder.path)[kind], { certificate, key: webKey })
+    }
     await keepCourierKey(folder.path, issued.courierKey)
     await folder.renewTrust(nowMs, knownNames(directory, nowMs))
     return true

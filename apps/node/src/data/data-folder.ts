@@ -79,7 +79,7 @@ export interface DataFolder {
   /** Names of the settings for which the facility's authority must not issue. */
   foreignNames(): string[]
   /** Issues new certificates when the old ones are due or lack a name; says whether it did. */
-  renewTrust(nowMs: number, known: KnownNames): Promise<boolean>
+  renewTrust(nowMs: number, known: KnownNames, isFormerNeeded?: () => boolean): Promise<boolean>
   close(): void
 }
 
@@ -152,8 +152,8 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
       ...request,
       ...facilityNames(path, known?.nodeName ?? nodeName, {
         ...held,
-        // Until the time is known again, a former authority that is there counts.
-        isOverlap: existsSync(trustPaths(path).formerAuthority),
+        // Until the time is known again, what is there of a former authority counts.
+        isOverlap: [trustPaths(path).formerAuthority, trustPaths(path).former].some(existsSync),
       }),
     })
     const follows =
@@ -184,6 +184,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
       })
     /** Whether one was renewed that nobody was told of, because the other one could not be. */
     let untold = false
+    let wasOverlap = trust.former !== null
     const folder: DataFolder = {
       path,
       clusterFile,
@@ -219,10 +220,13 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
         const permitted = permittedNames(folder.trust.authority.certificate)
         return [...options.publicNames, ...addressOf(membership)].filter((name) => !permits(permitted, name))
       },
-      renewTrust: async (nowMs, inForce) => {
+      renewTrust: async (nowMs, inForce, isFormerNeeded = () => false) => {
         if (inForce.ca !== null) await followAuthority(path, inForce.ca)
         // What is not served any more is told too.
-        if (!inForce.isOverlap && forgetFormerTrust(path)) untold = true
+        untold ||= wasOverlap && !inForce.isOverlap
+        wasOverlap = inForce.isOverlap
+        const isKept = inForce.isOverlap || (existsSync(trustPaths(path).formerAuthority) && isFormerNeeded())
+        if (!isKept && forgetFormerTrust(path)) untold = true
         const { renewed, ...current } = await loadOrRenewTrust(path, {
           nodeName,
           ...withRelays(names(), inForce.relays ?? []),

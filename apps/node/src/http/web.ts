@@ -17,10 +17,10 @@ import type { Files } from '../services/files/files.ts'
 import type { Overview } from '../services/overview/overview.ts'
 import { prometheusText } from '../services/overview/prometheus.ts'
 import type { Presence } from '../services/presence/presence.ts'
-import { knownNames } from '../state/ca-change.ts'
+import { bridgeFor, knownNames } from '../state/ca-change.ts'
 import { facilitySettings } from '../state/facility-settings.ts'
 import type { KeyedCertificate } from '../trust/ca.ts'
-import { hostnamesOf, issuedBy } from '../trust/certificates.ts'
+import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
 import type { BackupFiles, HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
 import { keptOut } from './errors.ts'
@@ -108,10 +108,7 @@ export class Web implements Part {
     const { folder, directory, clock } = this.#o.view
     const { node, authority, domain, former } = folder.trust
     const known = knownNames(directory, clock.now())
-    // With it in the chain, systems that know only the CA before take the certificates of this one.
-    const isVouchedFor =
-      known.isOverlap && known.ca !== null && issuedBy(node.certificate, known.ca.certificate)
-    const bridge = isVouchedFor ? (known.ca?.bridge ?? '') : ''
+    const bridge = bridgeFor(node.certificate, known)
     const named = (pair: KeyedCertificate, chain: string, names = hostnamesOf(pair.certificate)) => ({
       key: pair.key,
       cert: pair.certificate + chain,

@@ -303,12 +303,15 @@ export function nodeParts(options: NodePartsOptions) {
     }),
     caFingerprint: folder.caFingerprint.hex,
   })
+  const duties = new FactorDuties({ directory, proposer, clock, factors, logger, leads: standing.leads })
   const certificates = new CertificateRenewal({
     renew: (nowMs) =>
-      options.home?.trust.renew(nowMs) ?? folder.renewTrust(nowMs, knownNames(directory, nowMs)),
+      options.home?.trust.renew(nowMs) ??
+      folder.renewTrust(nowMs, knownNames(directory, nowMs), () => factors.needsFormerAuthority()),
     foreignNames: () => folder.foreignNames(),
     use: () => {
       web.reloadCertificate()
+      duties.lookSoon()
       processes.restart('its keys have changed')
       options.onNewCertificates?.()
     },
@@ -409,7 +412,7 @@ export function nodeParts(options: NodePartsOptions) {
       name: 'sign-in',
       api: { auth, factors, terminals: new Terminals({ clock, factors, host: () => passkeys.host() }) },
     },
-    duties: new FactorDuties({ directory, proposer, clock, factors, logger, leads: standing.leads }),
+    duties,
     use,
     people: {
       name: 'people',

@@ -1,4 +1,6 @@
 /** The CA that people's systems trust has taken the place of another one. Replicated, for every node to follow. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { issuedBy } from '../trust/certificates.ts'
 import { certainTime } from './agreed-time.ts'
 import type { Directory } from './directory.ts'
 import { facilityDomain } from './facility-settings.ts'
@@ -20,6 +22,12 @@ export const caSetting = 'ca'
 export const caChangeOf = (directory: Pick<Directory, 'setting'>): CaChange | null =>
   directory.setting<CaChange | null>(caSetting, null)
 
+export const beingReplaced = () =>
+  new HoldfastError(
+    'conflict',
+    'The CA is being replaced already: wait for the end of its overlap, or end it.',
+  )
+
 /** What the state says of the facility's names and its CA. */
 export interface KnownNames {
   domain: string | null
@@ -37,3 +45,7 @@ export function knownNames(directory: Directory, now: number): KnownNames {
   const relays = [...directory.edges.values()].filter(({ isRelay, key }) => isRelay && key !== null)
   return { domain: facilityDomain(directory), ca, isOverlap, relays }
 }
+
+/** What a node shows behind its certificate, so that systems which know only the CA before take it; PEM, or empty. */
+export const bridgeFor = (certificate: string, { ca, isOverlap }: KnownNames): string =>
+  isOverlap && ca !== null && issuedBy(certificate, ca.certificate) ? ca.bridge : ''

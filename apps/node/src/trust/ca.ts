@@ -5,7 +5,7 @@
  * that starts with the ones it has.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes } from 'node:crypto'
-import { isIP } from 'node:net'
+import { isIP, SocketAddress } from 'node:net'
 import { domainToASCII } from 'node:url'
 import type { Extension, JsonGeneralName, JsonName } from '@peculiar/x509'
 import { validity } from './certificates.ts'
@@ -311,12 +311,19 @@ function alternativeNames(request: NodeRequest): JsonGeneralName[] {
   return [
     ...[...hostnames].map((value): JsonGeneralName => ({ type: 'dns', value })),
     ...[...addresses].map((value): JsonGeneralName => ({ type: 'ip', value })),
-    { type: 'url', value: `holdfast:node:${encodeURIComponent(request.nodeName)}` },
+    {
+      type: 'url',
+      value: `holdfast:node:${encodeURIComponent(request.nodeName)}`,
+    },
   ]
 }
 
 const hostnamePattern = /^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)(\.[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)*$/
 const plainHostname = (name: string): string => domainToASCII(name).replace(/\.$/, '')
+
+/** A host name or an address in one spelling, as clients compare it. */
+export const comparableName = (name: string): string =>
+  isIP(name) === 6 ? new SocketAddress({ address: name, family: 'ipv6' }).address : plainHostname(name)
 
 /** Whether a certificate can have this name. */
 export function isHostname(name: string): boolean {

@@ -234,13 +234,13 @@ export async function loadOrRenewTrust(
   }
 }
 
-/** The authority before, as this node has it; null: it does not, such as one that joined later. */
+/** The authority before, with its key if this node has that: an edge node does not, nor one that joined later. */
 function readFormer(
   { formerAuthority: file }: ReturnType<typeof trustPaths>,
   { certificate }: { certificate: string },
-): KeyedCertificate | null {
+): FacilityAuthority {
   const former = readPrivateText(file) === null ? null : readPair(file)
-  return former !== null && isSame(former, certificate) ? former : null
+  return former !== null && isSame(former, certificate) ? former : { certificate, key: null }
 }
 
 const isSame = (authority: { certificate: string }, certificate: string): boolean =>

@@ -1,11 +1,18 @@
 /** Another CA takes the place of the facility's, on every node, while people who know either of them are served. */
 import { connect } from 'node:tls'
+import { createApi } from '@holdfast/api/client/api'
+import { createNodeFetch } from '@holdfast/api/client/node'
+import { newCodeSecret } from '@holdfast/api/contract/factors'
 import { expect, test } from 'vitest'
+import { codeOf } from '../../src/services/factors/factors-fixture.ts'
+import { codePeriodMs } from '../../src/trust/one-time-codes.ts'
 import { startCluster } from '../cluster-harness.ts'
-import { eventually, type TestNode } from '../harness.ts'
+import { startEdge } from '../edge-harness.ts'
+import { freePorts } from '../free-ports.ts'
+import { eventually, startNode, type TestNode, testPassword } from '../harness.ts'
 
 /** Whether a system that trusts `ca` alone opens the node by this name; without one by its address. */
-function opens(node: TestNode, ca: string, name?: string): Promise<boolean> {
+function opens(node: Pick<TestNode, 'port'>, ca: string, name?: string): Promise<boolean> {
   return new Promise((resolve) => {
     const by = name === undefined ? {} : { servername: name }
     const socket = connect({ host: '127.0.0.1', port: node.port, ca, ...by }, () => {
@@ -32,7 +39,19 @@ test('a new CA reaches every node, and who needs the one before is known and ser
     (await all(before, 'testbed.internal')).every((isOpen) => isOpen),
   )
 
-  const view = await api.ca.replace.mutate({ domain: 'new.internal', publicNames: ['chat.example.org'] })
+  const secret = newCodeSecret()
+  const code = (ahead: number) => codeOf(secret, Math.floor(Date.now() / codePeriodMs) + ahead)
+  const anna = await first.newPerson({ name: 'anna' })
+  await anna.api.factors.addCode.mutate({ name: 'phone', secret, code: code(0) })
+  // No node has the key of the factors in its memory then.
+  await first.restart()
+  await cluster.whole()
+  const { members } = await cluster.view(first)
+  const follower = nodes[members.find(({ leader }) => leader)?.name === 'node1' ? 1 : 0]
+
+  const view = await cluster
+    .api(follower as TestNode)
+    .ca.replace.mutate({ domain: 'new.internal', publicNames: ['chat.example.org'] })
   expect(view).toMatchObject({ domain: 'new.internal', publicNames: ['chat.example.org'] })
   const offered = async () =>
     new Set(await Promise.all(nodes.map(async (node) => (await node.http().call('/ca.pem')).body)))
@@ -70,4 +89,58 @@ test('a new CA reaches every node, and who needs the one before is known and ser
   expect(await all(after)).toEqual(yes)
   await first.restart()
   expect(await opens(first, after, 'new.internal')).toBe(true)
+
+  // Regression: an early end took the only key that opened the secrets of apps.
+  using fetch = createNodeFetch({ ca: after })
+  const factor = { kind: 'code', code: code(1) } as const
+  await createApi({ urls: [first.url], fetch }).auth.login.mutate({
+    name: 'anna',
+    password: testPassword,
+    factor,
+  })
+})
+
+test('an edge node serves its names in both domains until the end, and is listed while it is cut off', async () => {
+  const [port = 0] = await freePorts(1)
+  await using home = await startNode({ flags: ['--syslog-port', String(port)] })
+  await using edge = await startEdge(home)
+  const { ca } = home.owner.api
+  const before = home.ca
+  // Regression: the one that is refused took the key of the other away.
+  const both = await Promise.allSettled([1, 2].map(() => ca.replace.mutate({ domain: 'new.internal' })))
+  expect(both.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected'])
+  const offered = async (node: TestNode) => (await node.http().call('/ca.pem', { trustNobody: true })).body
+  await eventually('the edge has the new CA', async () => (await offered(edge.node)) !== before)
+  const after = await offered(home)
+  const served = () =>
+    Promise.all([
+      opens(edge.node, before),
+      opens(edge.node, before, 'pier.testbed.internal'),
+      opens(edge.node, after),
+      opens(edge.node, after, 'pier.new.internal'),
+    ])
+  expect(await served()).toEqual([true, true, true, true])
+
+  // Devices that check the certificate go on too.
+  const channels = [await home.newChannel([])]
+  await home.owner.api.tokens.create.mutate({
+    name: 'ups',
+    channels,
+    can: ['post', 'device'],
+    networks: ['127.0.0.1'],
+  })
+  expect(await opens({ port }, before)).toBe(true)
+
+  const isListed = async () =>
+    (await ca.status.query()).former?.laggards.some(({ person }) => person === 'pier') === true
+  expect(await isListed()).toBe(false)
+  edge.line.cut()
+  await edge.node.restart()
+  expect(await served()).toEqual([true, true, true, true])
+  await eventually('it is listed', isListed)
+  edge.line.repair()
+
+  await ca.end.mutate({ days: 0 })
+  await eventually('the end', async () => !(await opens(edge.node, before)))
+  expect(await served()).toEqual([false, false, true, true])
 })

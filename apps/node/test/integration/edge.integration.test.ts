@@ -20,7 +20,7 @@ import { createKeyPair } from '../../src/trust/ca.ts'
 import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
 import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.ts'
 import { effort } from '../effort.ts'
-import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, type Person, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 
 test('people use the facility through an edge node as they would at home', async () => {
@@ -146,20 +146,6 @@ test('what came through an edge node after it was lost says so everywhere, and n
     await reader.next('entry', ({ body }) => body.includes('not marked any more'))
     expect(await doubted(reader)).toEqual([])
   }
-})
-
-test('an edge node serves by the CA that home has now', async () => {
-  await using home = await startNode()
-  await using edge = await startEdge(home)
-  const before = edge.node.ca
-  await home.owner.api.ca.replace.mutate({ domain: 'new.internal' })
-  const offered = async (node: TestNode) => (await node.http().call('/ca.pem', { trustNobody: true })).body
-  await eventually('the edge has the new CA', async () => {
-    const there = await offered(edge.node)
-    return there !== before && there === (await offered(home))
-  })
-  // Those who trust the one before go on.
-  expect((await edge.node.http().call('/healthz')).status).toBe(200)
 })
 
 test('while the line is cut messages wait at the edge, also when it is killed, and are stored in their order', async () => {
@@ -432,12 +418,14 @@ test('regression: a line that has not shown whose it is gets little: few of an a
 })
 
 test('who asks for a place as an edge node needs a code first, and gets nobody else’s name', async () => {
-  await using home = await startNode()
+  await using home = await startNode({ flags: ['--public-names', 'fd00::7'] })
   const invite = (name: string) => home.owner.api.edges.invite.mutate({ name })
   const [{ code }] = [await invite('pier'), await invite('dock')]
+  // However they are written.
+  const addresses = ['node1.local', 'NODE1.Testbed.internal', 'testbed.internal.', 'fd00:0::7']
   const join = (secret: string) =>
     home.owner.api.edges.join.mutate({
-      ...{ secret, key: 'k'.repeat(43), version: '0.2.0', nodeName: 'dock', addresses: ['node1.local'] },
+      ...{ secret, key: 'k'.repeat(43), version: '0.2.0', nodeName: 'dock', addresses },
       webKey: publicKeyText(createKeyPair().publicKey),
     })
   const index = async () => (await home.owner.api.cluster.status.query()).members[0]?.index ?? 0
@@ -449,4 +437,5 @@ test('who asks for a place as an edge node needs a code first, and gets nobody e
   const certificate = own?.certificate ?? ''
   expect(hostnamesOf(certificate)).toEqual(['localhost'])
   expect(new X509Certificate(certificate).subject).toBe('OU=edge node\nCN=pier')
+  expect(new X509Certificate(certificate).checkIP('fd00::7')).toBeUndefined()
 })

@@ -1,5 +1,5 @@
 /** What the SDK needs in Node besides client.ts: sockets and requests that trust the facility's own CA. */
-import type { X509Certificate } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import type { ClientRequest } from 'node:http'
 import { Agent, request as httpsRequest } from 'node:https'
 import type { Socket } from 'node:net'
@@ -28,8 +28,8 @@ export interface NodeTrust {
   checkNode?: (host: string, certificate: PeerCertificate) => Error | undefined
   /** Time for setting up TLS, ms; by default what is plenty on a LAN. */
   connectMs?: number
-  /** Told of the authority that issued the node's certificate, once for each connection. */
-  onIssuer?: (authority: X509Certificate) => void
+  /** Told of the node's certificate, with those that came behind it, whenever one was checked. */
+  onCertificate?: (certificate: X509Certificate) => void
 }
 
 export interface NodeDiscovery {
@@ -64,6 +64,7 @@ export function nodeSocket(trust: NodeTrust): OpenSocket {
     let line: Socket | undefined
     socket.once('upgrade', (answer) => {
       line = answer.socket
+      tellCertificate(trust, line)
     })
     return Object.assign(socket, { bytesReceived: () => line?.bytesRead }) as unknown as SocketLike
   }
@@ -128,14 +129,19 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
       )
       onceConnected(request, trust.connectMs ?? connectTimeoutMs, (socket) => {
         isConnected = true
-        const issuer = trust.onIssuer && socket?.getPeerX509Certificate()?.issuerCertificate
-        if (issuer) trust.onIssuer?.(issuer)
+        tellCertificate(trust, socket)
       })
       request.on('timeout', () => request.destroy(new Error(`no answer in ${requestTimeoutMs / 1000} s`)))
       request.on('error', fail)
       request.end(body)
     })
   return Object.assign(send, { [Symbol.dispose]: () => agent.destroy() })
+}
+
+function tellCertificate({ onCertificate }: NodeTrust, socket: Socket | undefined): void {
+  if (onCertificate === undefined || !(socket instanceof TLSSocket) || socket.isSessionReused()) return
+  const certificate = socket.getPeerX509Certificate()
+  if (certificate) onCertificate(certificate)
 }
 
 /** Bounds the time for setting up TLS, and calls `connected` when it is done, with its socket, or was for a request before. */
@@ -175,6 +181,7 @@ const hintOf = ({ code = '' }: NodeJS.ErrnoException): string => hints[code] ?? 
 /**
  * Fetches the CA that a node offers, over a connection that trusts nobody yet. Nothing secret goes over it. Before
  * the CA is used, a person must compare its fingerprint with the one on the node's console.
+ * @returns the first certificate alone: its fingerprint says nothing of others that stand behind it
  */
 export function fetchUntrustedCa(origin: string, connectMs = connectTimeoutMs): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -197,8 +204,11 @@ export function fetchUntrustedCa(origin: string, connectMs = connectTimeoutMs): 
         })
         answer.on('error', (error) => fail(error.message, error))
         answer.on('end', () => {
-          if (answer.statusCode === 200 && text.includes('-----BEGIN CERTIFICATE-----')) resolve(text)
-          else fail(`/ca.pem was answered with ${answer.statusCode} and no certificate`)
+          try {
+            resolve(new X509Certificate(text).toString())
+          } catch (error) {
+            fail(`/ca.pem was answered with ${answer.statusCode} and no certificate`, error)
+          }
         })
       },
     )

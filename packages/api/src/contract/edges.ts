@@ -90,10 +90,17 @@ export const edgeCertify = z.object({
 })
 export type EdgeCertify = z.output<typeof edgeCertify>
 
-/** PEM of the certificate, and of the facility's CA, which issued it. */
-export interface EdgeCertificate {
-  ca: string
+/** PEM, all for one key. */
+export interface EdgeCertificates {
   certificate: string
+  /** While a CA takes the place of another: for names that only the new one permits, and only the one before. */
+  domain: string | null
+  former: string | null
+}
+
+export interface EdgeCertificate extends EdgeCertificates {
+  /** PEM of the facility's CA. */
+  ca: string
   /** Seals what a courier carries between home and this edge node; base64url. */
   courierKey: string
 }

@@ -59,6 +59,8 @@ async function replace(flags: ReplaceFlags): Promise<void> {
     days: flags.days,
   }
   tell(await remote.api.ca.replace.mutate(value), flags)
+  if (!flags.json)
+    note('Codes of invitations and grants, also that of gateways, name the CA before: make new ones now.')
 }
 
 async function end(days: number, flags: RemoteFlags): Promise<void> {

@@ -28,6 +28,7 @@ async function dns(flags: DnsFlags): Promise<void> {
     printJson(view)
     return
   }
-  if (view.domain === null) throw new CommandError('This facility has no domain.')
+  if (view.domain === null)
+    throw new CommandError('This facility has no domain yet. Give it one: holdfast ca replace --domain NAME')
   for (const line of dnsWriters[flags.format].lines(view.domain, view.records)) print(line)
 }

@@ -6,7 +6,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Clock } from '../../platform/clock.ts'
-import { caChangeOf, knownNames } from '../../state/ca-change.ts'
+import { Turns } from '../../platform/turns.ts'
+import { beingReplaced, caChangeOf, knownNames } from '../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../state/directory.ts'
 import { fingerprint, keyHash } from '../../trust/certificates.ts'
@@ -27,6 +28,8 @@ export interface CaOptions {
 /** The facility's CA, and how another one takes its place while everybody is served. */
 export class CaService implements CaApi {
   private readonly o: CaOptions
+  /** There is one place for the key of a CA that waits: a second one must not take it. */
+  private readonly replacing = new Turns(0)
 
   constructor(options: CaOptions) {
     this.o = options
@@ -49,6 +52,8 @@ export class CaService implements CaApi {
   /** 1 the new CA, vouched for by the present one · 2 every node is told by the log · 3 each takes its key and its own certificates. */
   async replace({ domain, publicNames, days }: CaReplace, caller: Caller): Promise<CaView> {
     const { folder, directory, proposer, clock } = this.o
+    using _ = await this.replacing.take('ca')
+    if (knownNames(directory, clock.now()).isOverlap) throw beingReplaced()
     const prepared = await prepareAuthority(folder.path, {
       facility: directory.setting('facility', ''),
       publicNames: [domain, ...publicNames],
@@ -94,9 +99,16 @@ export class CaService implements CaApi {
   }
 
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {
-    const { people, sessions } = this.o.directory
+    const { people, sessions, edges } = this.o.directory
     const names = new Map([...people.values()].map((person) => [person.id, person.displayName]))
-    const all = [...sessions.values()]
+    // One that is cut off until the end does not know home afterwards.
+    const cutOff = [...edges.values()]
+      .filter(({ key, node }) => key !== null && node === null)
+      .map(({ id: sessionId, name, metAt, createdAt }) => ({
+        ...{ sessionId, person: name, userAgent: 'an edge node that is cut off' },
+        signedInAt: metAt ?? createdAt,
+      }))
+    const signedIn = [...sessions.values()]
       .filter(({ trusts }) => trusts !== id)
       .map(({ id: sessionId, personId, userAgent, createdAt }) => ({
         sessionId,
@@ -105,6 +117,7 @@ export class CaService implements CaApi {
         signedInAt: createdAt,
       }))
       .toSorted((a, b) => a.person.localeCompare(b.person) || b.signedInAt - a.signedInAt)
+    const all = [...cutOff, ...signedIn]
     return { laggards: all.slice(0, maxNamed), others: Math.max(0, all.length - maxNamed) }
   }
 }

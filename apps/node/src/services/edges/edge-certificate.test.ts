@@ -7,7 +7,7 @@ import { openDataFolder } from '../../data/data-folder.ts'
 import { systemClock } from '../../platform/clock.ts'
 import type { Directory } from '../../state/directory.ts'
 import { hostnamesOf } from '../../trust/certificates.ts'
-import { edgeCertificate } from './edge-certificate.ts'
+import { edgeCertificates } from './edge-certificate.ts'
 
 test('only a gateway gets the public names of a node, and not even that one the name by which nodes reach it', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'holdfast-edge-names-'))
@@ -26,7 +26,7 @@ test('only a gateway gets the public names of a node, and not even that one the 
   const namesOf = async (isGateway: boolean) => {
     const edges = new Map([['e', { id: 'e', name: 'pier', isGateway }]])
     const setting = (_: string, otherwise: unknown) => otherwise
-    const certificate = await edgeCertificate({
+    const { certificate } = await edgeCertificates({
       ...{ folder, edge: 'e', nowMs: systemClock.now() },
       directory: { edges, nodes: new Map(), setting } as unknown as Directory,
       config: { publicNames, clusterAddress: 'log.example.lan' },

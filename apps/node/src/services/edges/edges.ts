@@ -51,7 +51,7 @@ import { topologyKind } from '../topology/reports.ts'
 import type { Topology } from '../topology/topology.ts'
 import { CarriedSocket, carry } from './carried-line.ts'
 import { CopyWatch } from './copy-watch.ts'
-import { edgeCertificate } from './edge-certificate.ts'
+import { edgeCertificates } from './edge-certificate.ts'
 import { EdgeDoor, type KnownLine, notKnown, placeSchema, type Wire } from './edge-door.ts'
 import { EdgeLine, type EdgeSocket } from './edge-line.ts'
 import { Feed } from './feed.ts'
@@ -271,11 +271,11 @@ export class Edges implements Part, EdgesApi {
     return edge
   }
 
-  async #certify(value: EdgeCertify, edge: string): Promise<Pick<EdgeCertificate, 'ca' | 'certificate'>> {
+  async #certify(value: EdgeCertify, edge: string): Promise<Omit<EdgeCertificate, 'courierKey'>> {
     const { folder, directory, config, clock, renewed } = this.#o
     await renewed()
-    const certificate = await edgeCertificate({ folder, directory, config, edge, value, nowMs: clock.now() })
-    return { ca: folder.trust.authority.certificate, certificate }
+    const issued = await edgeCertificates({ folder, directory, config, edge, value, nowMs: clock.now() })
+    return { ca: folder.trust.authority.certificate, ...issued }
   }
 
   async line(value: EdgeLineChange, caller: Caller): Promise<void> {

@@ -48,7 +48,7 @@ export class FactorDuties {
     if (this.soon) clearTimeout(this.soon)
   }
 
-  private lookSoon(): void {
+  lookSoon(): void {
     this.soon ??= setTimeout(() => {
       this.soon = null
       void this.look()

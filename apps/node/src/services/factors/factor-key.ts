@@ -41,10 +41,15 @@ export class FactorKey {
 
   /** Seals the key again when another authority has taken the place of the one that it was sealed for. */
   async follow(): Promise<void> {
+    if (!this.needsFormer()) return
+    await this.#keep(this.#key().toString('base64url'), this.#o.directory.setting(factorKeySetting, ''))
+  }
+
+  /** Whether the present authority does not open it yet. */
+  needsFormer(): boolean {
     const sealed = this.#o.directory.setting(factorKeySetting, '')
     const [present] = this.#outerKeys()
-    if (sealed === '' || present === undefined || opened(present, sealed) !== null) return
-    await this.#keep(this.#key().toString('base64url'), sealed)
+    return sealed !== '' && present !== undefined && opened(present, sealed) === null
   }
 
   async #make(): Promise<void> {

@@ -186,6 +186,11 @@ export class FactorsService implements FactorsApi {
     return this.key.follow()
   }
 
+  /** Until it has followed, the secrets of apps would be lost with the key of the authority before. */
+  needsFormerAuthority(): boolean {
+    return this.key.needsFormer()
+  }
+
   /** Stands for a passkey that was just shown, at every node, for a few minutes, and as long as its owner has it. */
   ticketFor(passkeyId: string): Promise<string> {
     return this.key.seal(JSON.stringify([passkeyId, this.o.clock.now()]), ticketPlace)

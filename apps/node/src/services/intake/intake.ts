@@ -11,6 +11,7 @@ import type { Part } from '../../data/part.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { Networks } from '../../platform/networks.ts'
+import { bridgeFor, knownNames } from '../../state/ca-change.ts'
 import type { Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
 import type { Trust } from '../../trust/files.ts'
 import type { SessionUse } from '../auth/session-use.ts'
@@ -92,13 +93,13 @@ export class Intake implements Part {
   }
 
   async start(): Promise<void> {
-    const { config, folder, logger } = this.#o
+    const { config, logger } = this.#o
     for (const name of Object.keys(protocols) as PortName[]) {
       const port = config[name]
       if (port === 0) continue
       const protocol = await protocols[name]()
       const listen = (host: string) =>
-        protocol({ port, host, logger, intake: this, trust: () => folder.trust })
+        protocol({ port, host, logger, intake: this, trust: () => this.#trust() })
       // A machine whose kernel has no IPv6 has every IPv4 address.
       this.#ends.push(
         await listen(config.host).catch((error) =>
@@ -155,6 +156,13 @@ export class Intake implements Part {
         return token ? [{ program, token, networks: new Networks(program.networks) }] : []
       })
     return this.#programs.find(({ networks, token }) => token.expiresAt > now && networks.has(plain(address)))
+  }
+
+  #trust(): Pick<Trust, 'node'> {
+    const { folder, directory, clock } = this.#o
+    const { key, certificate } = folder.trust.node
+    const bridge = bridgeFor(certificate, knownNames(directory, clock.now()))
+    return { node: { key, certificate: certificate + bridge } }
   }
 
   #forget(): void {

@@ -1,6 +1,6 @@
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, refuse } from '../applying.ts'
-import { type CaChange, caChangeOf, caSetting } from '../ca-change.ts'
+import { beingReplaced, type CaChange, caChangeOf, caSetting } from '../ca-change.ts'
 import { storeSetting } from '../store-setting.ts'
 
 const maxPemCharacters = 8000
@@ -21,8 +21,7 @@ const replace: Handler<ReplacePayload> = (applying, p, actor) => {
   if (![certificate, bridge, former, domain].every(isText) || !isLife(p.lifeMs))
     refuse('bad-request', 'A CA comes with its certificates, a domain and an overlap in ms.')
   const now = nowOf(applying)
-  if ((caChangeOf(applying.directory)?.endsAt ?? 0) > now)
-    refuse('conflict', 'The CA is being replaced already: wait for the end of its overlap, or end it.')
+  if ((caChangeOf(applying.directory)?.endsAt ?? 0) > now) throw beingReplaced()
   const formerDomain = applying.directory.setting<string | null>('domain', null)
   const endsAt = now + p.lifeMs
   storeSetting(applying, caSetting, { certificate, bridge, former, formerDomain, endsAt } satisfies CaChange)
