@@ -87,3 +87,14 @@ test('nothing is left by a state that only lags behind', () => {
   write(after, [{ channel: 1, person: 2, id: 7, deletes: false }], 'new')
   expect(leftMessages(before.file, after.file)).toEqual([])
 })
+
+test('regression: the sender is told which files a message had, because it is posted again without them', () => {
+  using before = new TestMachine().setUp().populate()
+  using after = new TestMachine().setUp().populate()
+  const file = { id: idOf('f', 1), size: 9, digest: 'aa'.repeat(32), name: 'plan.pdf', type: 'text/plain' }
+  before.control('file.add', file)
+  before.apply([[commandTypes.message, 1, 1, 'a', 'see this', 0, null, [file.id]]])
+  expect(leftMessages(before.file, after.file)).toMatchObject([
+    { body: 'see this', reason: expect.stringContaining('plan.pdf') },
+  ])
+})

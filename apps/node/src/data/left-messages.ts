@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileNames } from '@holdfast/api/contract/file-name'
 import { OpenError, openDatabase } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import type { FileSteps } from '../peer/file-steps.ts'
@@ -94,11 +95,18 @@ function leftBy(before: string, after: string): Left {
   }
 }
 
+type LeftRow = Omit<LeftMessage, 'channel'> & { files?: string | null }
+
+/** @param files as the row of a message has them */
+const lostWith = (files: string): string =>
+  `The facility continued without it. Only its text is kept; send its files again: ${fileNames(JSON.parse(files))}`
+
 function compare(old: Database.Database, fresh: Database.Database): Left {
   const channelOf = fresh.prepare('SELECT id, no, head, floor, retentionDays FROM channel WHERE id = ?')
   const newestAt = fresh.prepare('SELECT at FROM applied').pluck().get() as number
+  // All columns: a database of 0.1 has none for files.
   const later = old.prepare(
-    `SELECT person.id AS "from", message.clientId AS id, message.body, message.priority, message.at
+    `SELECT message.*, person.id AS "from", message.clientId AS id
      FROM message JOIN person ON person.no = message.sender
      WHERE message.key > ? AND message.key < ? AND message.at >= ? AND message.kind = 0 AND message.body <> '' ORDER BY message.key LIMIT ?`,
   )
@@ -117,10 +125,18 @@ function compare(old: Database.Database, fresh: Database.Database): Left {
     const range = [messageKey(channel.no, shared), messageKey(channel.no + 1, 0)]
     const { retentionDays } = other ?? channel
     const oldest = retentionDays === null ? 0 : newestAt - retentionDays * dayMs
-    const rows = later.all(...range, oldest, keptMessages - left.length) as Omit<LeftMessage, 'channel'>[]
-    for (const row of rows) {
-      if (stored.get(row.from, row.id) !== undefined) continue
-      left.push({ ...row, channel: channel.id })
+    const rows = later.all(...range, oldest, keptMessages - left.length) as LeftRow[]
+    for (const { from, id, body, priority, at, files } of rows) {
+      if (stored.get(from, id) !== undefined) continue
+      left.push({
+        from,
+        id,
+        body,
+        priority,
+        at,
+        channel: channel.id,
+        ...(files && { reason: lostWith(files) }),
+      })
       entries[channel.id] = [Math.max(shared, 0) + 1, channel.head]
     }
   }

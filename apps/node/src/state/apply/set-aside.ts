@@ -16,7 +16,7 @@ export interface LeftMessage {
   priority: number
   /** Milliseconds since 1970, when it was stored first. */
   at: number
-  /** Why the facility refused it; absent: it was stored once. */
+  /** Why the facility refused it, or which files are lost with it; absent: it was stored once, and is whole. */
   reason?: string
 }
 
