@@ -6,6 +6,10 @@ export const peerBounds = {
   requestsPerMember: 32,
   /** TCP connections at once: a few for each of seven members, and room for half-open ones. */
   connections: 128,
+  /** Of them, from one address and not known to be a member's: half, since several members may share an address. */
+  strangerConnections: 64,
+  /** Handshakes of one address that showed no member's key. */
+  strangerHandshakes: { burst: 200, perSecond: 20, maxKeys: 1024 },
   headerBytes: 16 * 1024,
   headersCount: 50,
   /** A generation's name. */

@@ -1,6 +1,8 @@
+import { once } from 'node:events'
+import { connect as connectTcp } from 'node:net'
 import { connect } from 'node:tls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { createKeyPair, issueDeviceCertificate } from '../trust/ca.ts'
 import { peerBounds } from './bounds.ts'
 import { ForeignGenerationError, PeerError } from './errors.ts'
@@ -102,8 +104,9 @@ describe('what members ask of each other', () => {
     const held = new Promise<void>((resolve) => {
       end = resolve
     })
+    const hold = vi.fn(() => held)
     await using peers = await pair({
-      calls: { hold: () => held, large: async () => 'x'.repeat(peerBounds.bodyBytes) },
+      calls: { hold, large: async () => 'x'.repeat(peerBounds.bodyBytes) },
     })
     const { asked, asking, client } = peers
     await expect(client.call('hold', 'x'.repeat(peerBounds.bodyBytes))).rejects.toMatchObject({
@@ -113,13 +116,20 @@ describe('what members ask of each other', () => {
     expect(await rawPost(asked, asking, peerBounds.bodyBytes + 1)).toMatch(/^HTTP\/1\.1 413 /)
     // Several clients, for one has fewer sockets than a member may have requests.
     const clients = Array.from({ length: 5 }, () => asking.clientOf(asked))
-    const many = clients.flatMap((each) =>
-      Array.from({ length: 7 }, () => each.call('hold', 1, { timeoutMs: 60_000 })),
-    )
-    const outcomes = Promise.allSettled(many)
-    await until('some are refused', () => asked.server.refused.busy === 35 - peerBounds.requestsPerMember)
+    const outcomes: Promise<string>[] = []
+    // One after the other: on a busy machine 35 handshakes at once take longer than a client waits for one.
+    for (let n = 1; n <= 35; n++) {
+      const call = clients[n % clients.length]!.call('hold', 1, { timeoutMs: 60_000 })
+      outcomes.push(
+        call.then(
+          () => 'done',
+          ({ code }) => code,
+        ),
+      )
+      await until('it has come', () => hold.mock.calls.length + asked.server.refused.busy === n)
+    }
     end()
-    const codes = (await outcomes).map((o) => (o.status === 'rejected' ? o.reason.code : 'done'))
+    const codes = await Promise.all(outcomes)
     expect(codes.filter((code) => code === 'done')).toHaveLength(peerBounds.requestsPerMember)
     expect(codes.filter((code) => code === 'busy')).toHaveLength(35 - peerBounds.requestsPerMember)
     for (const each of clients) each[Symbol.dispose]()
@@ -297,3 +307,17 @@ function rawPost(asked: TestPeer, asking: TestPeer, bytes: number): Promise<stri
     socket.write(Buffer.alloc(bytes, 'x'))
   })
 }
+
+it('regression: a machine that opens connections and says nothing leaves room for the members', async () => {
+  await using peers = await pair({ status: () => ({ index: 7 }) })
+  using silent = new DisposableStack()
+  for (let i = 0; i < peerBounds.connections; i++) {
+    const socket = connectTcp({ host: '127.0.0.1', port: peers.asked.port, localAddress: '127.0.0.9' })
+    silent.defer(() => void socket.destroy())
+    await once(
+      socket.on('error', () => {}),
+      'connect',
+    )
+  }
+  expect(await peers.client.status()).toEqual({ index: 7 })
+})

@@ -34,6 +34,7 @@ import {
   shownBy,
 } from './peer-tls.ts'
 import { type SnapshotSource, sendSnapshot } from './snapshot-sender.ts'
+import { boundStrangers } from './strangers.ts'
 
 export interface PeerCaller {
   nodeId: string
@@ -160,6 +161,7 @@ export class PeerServer implements AsyncDisposable {
       this.#handshakeFailed(new Error('it shows no certificate of a node'), socket)
       socket.destroy()
     })
+    boundStrangers(server, (socket) => this.#isMember(shownBy(socket)))
     server.on('tlsClientError', (error, socket) => this.#handshakeFailed(error, socket))
     server.on('request', (request, response) => void this.#handle(request, response))
     server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head))
@@ -184,11 +186,8 @@ export class PeerServer implements AsyncDisposable {
     const generation = this.#options.generation()
     const sameGeneration = generation === this.#generation
     this.#generation = generation
-    for (const [nodeId, held] of this.#held) {
-      const member = this.#options.memberOf(nodeId)
-      for (const { shown, cut } of [...held])
-        if (!sameGeneration || member === null || !isNode(shown, member)) cut()
-    }
+    for (const held of this.#held.values())
+      for (const { shown, cut } of [...held]) if (!sameGeneration || !this.#isMember(shown)) cut()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -205,6 +204,12 @@ export class PeerServer implements AsyncDisposable {
     }
     for (const socket of this.#sockets) socket.destroy()
     await closed
+  }
+
+  #isMember(shown: ShownIdentity | null): boolean {
+    if (shown === null) return false
+    const member = this.#options.memberOf(shown.nodeId)
+    return member !== null && isNode(shown, member)
   }
 
   #judge(request: IncomingMessage): Judged | Refused {
