@@ -37,7 +37,7 @@ test('a relay takes home for gone only as long as it is', async () => {
   expect((await relay.node.http().call('/healthz')).status).toBe(200)
 })
 
-test('a relay spreads clients over the nodes, each stays with one, and they go on when it is gone', async () => {
+test('a relay spreads clients over the nodes, each stays with one, and they go on when it is gone, as an edge node does', async () => {
   await using cluster = await startCluster(3)
   const { first, nodes } = cluster
   const anna = await first.newPerson({ name: 'anna' })
@@ -52,7 +52,12 @@ test('a relay spreads clients over the nodes, each stays with one, and they go o
   const served = () => Promise.all(Array.from({ length: 30 }, (_, client) => servedBy(client)))
   await eventually('all nodes have clients', async () => new Set(await served()).size === nodes.length)
   const before = await served()
-  const [gone = ''] = before
+  await using edge = await startEdge(first)
+  const atEdge = await edge.node.connect(anna)
+  const gone = await eventually(
+    'the node that it follows',
+    async () => (await first.owner.api.edges.list.query()).find(({ id }) => id === edge.id)?.node,
+  )
   await nodes[Number(gone.slice('node'.length)) - 1]?.kill('SIGKILL')
   const after = await eventually('its clients are at others', async () => {
     const names = await served().catch(() => [gone])
@@ -65,4 +70,6 @@ test('a relay spreads clients over the nodes, each stays with one, and they go o
     const client = await relay.node.connect(anna).catch(() => null)
     return await client?.say(channel, 'after').catch(() => null)
   })
+  await atEdge.next('entry', ({ body }) => body === 'after')
+  await atEdge.say(channel, 'from the edge')
 })
