@@ -141,6 +141,7 @@ test('what came through an edge node after it was lost says so everywhere, and n
   const who = ['--url', home.url, '--user', home.owner.name, ...proof]
   await command('login', ...who, '--ca', ca, '--no-device')
   await command('edge', 'line', 'dock', '--files', 'none')
+  expect(await command('edge', 'list')).toMatch(/dock +connected/)
   expect(await command('edge', 'remove', 'pier', '--since', 'none', ...proof)).toContain('No message')
   for (const reader of [atHome, atDock]) {
     await reader.next('entry', ({ body }) => body.includes('not marked any more'))

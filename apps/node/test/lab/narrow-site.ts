@@ -14,6 +14,8 @@ export async function urgentBesideFile(plan: {
   kbits: number
   bytes: number
   delayMs?: number
+  /** Share of the packets. */
+  loss?: number
 }): Promise<SiteReport> {
   await using lab = await Lab.create({ nodes: 2 })
   const [home, site] = [new LabNode(lab, 'hf1'), new LabNode(lab, 'hf2')]
@@ -48,6 +50,7 @@ export async function urgentBesideFile(plan: {
   say(JSON.stringify({ url: site.url, ca: home.ca, person, bytes: plan.bytes } satisfies SitePlan))
   await told()
   await lab.narrow(site.host, plan.kbits)
+  if (plan.loss) await lab.lose(site.host, plan.loss)
   say('go')
   return JSON.parse(await told()) as SiteReport
 }
