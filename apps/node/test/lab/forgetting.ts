@@ -43,16 +43,18 @@ export async function forgotten(field: Field, node: LabNode, lose: Loss): Promis
 /** Beside one that is behind, while the only member that has everything is away: the two must elect nobody. */
 export async function forgottenBesideOneBehind(field: Field, node: LabNode, lose: Loss): Promise<Fault> {
   const leader = await field.leader()
-  const behind = field.nodes.filter((each) => each !== node && each !== leader)
+  // It may have been elected since it was chosen; then another one is all that has everything.
+  const away = leader === node ? field.nodes.find((each) => each !== node)! : leader
+  const behind = field.nodes.filter((each) => each !== node && each !== away)
   await Promise.all(behind.map((each) => each.kill()))
   await later(knownMs)
-  await Promise.all([leader.kill(), node.kill()])
+  await Promise.all([away.kill(), node.kill()])
   lose(node)
   await Promise.all([node, ...behind].map((each) => each.start()))
   return new Fault(
-    `${node.host} forgot its log, beside one that is behind, without ${leader.host}`,
+    `${node.host} forgot its log, beside one that is behind, without ${away.host}`,
     async () => {
-      await leader.start()
+      await away.start()
       // The one that was away may be the odd one out, and join again.
       for (const each of field.nodes) await field.voting(each)
     },
