@@ -6,6 +6,8 @@ export interface LanHost {
   address: string
   /** For `podman run --network`. */
   network: string
+  /** Words before a command that make it run there. */
+  within: string[]
 }
 
 /** Marks the namespaces of this process among those of others. */
@@ -33,7 +35,12 @@ export class Lan implements AsyncDisposable {
     const space = `${mark}-${number}`
     const address = `10.99.0.${number}`
     await must(['ip', 'netns', 'add', space])
-    this.hosts.push({ name, address, network: `ns:/run/netns/${space}` })
+    this.hosts.push({
+      name,
+      address,
+      network: `ns:/run/netns/${space}`,
+      within: ['nsenter', `--net=/run/netns/${space}`],
+    })
     const port = `port${number}`
     const peer = ['peer', 'name', 'eth0', 'netns', space]
     await this.#inSwitch('link', 'add', port, 'type', 'veth', ...peer)

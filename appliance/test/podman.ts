@@ -1,7 +1,9 @@
 /** podman with storage of its own, and what this kind of machine allows its containers. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { until } from './debian-machine.ts'
 import { type Finished, must, needs, needsRoot, run } from './programs.ts'
 
 export type Runtime = 'crun' | 'runc'
@@ -15,6 +17,7 @@ export class Podman implements AsyncDisposable {
   readonly #flags: string[]
   readonly #limits: string[]
   #containers: string[] = []
+  #service: ChildProcess | undefined
 
   constructor(folder: string) {
     needsRoot()
@@ -28,8 +31,7 @@ export class Podman implements AsyncDisposable {
     this.#flags.push('--cgroup-manager', 'cgroupfs', '--events-backend', 'none')
     const openFiles = /^Max open files\s+\S+\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]
     const processes = processLimit()
-    this.#limits = ['--ulimit', `nofile=${openFiles}:${openFiles}`]
-    this.#limits.push('--ulimit', `nproc=${processes}:${processes}`)
+    this.#limits = [`nofile=${openFiles}:${openFiles}`, `nproc=${processes}:${processes}`]
   }
 
   /** Runs podman. */
@@ -64,7 +66,41 @@ export class Podman implements AsyncDisposable {
     return this.must(['run', '--rm', ...this.#closed(runtime, more), ...more, image, ...command], { runtime })
   }
 
+  /**
+   * Answers as Docker's engine does, for compose.
+   * @param within words that make it run in the network namespace that its networks are made in
+   * @returns the value of DOCKER_HOST
+   */
+  async serve(within: readonly string[]): Promise<string> {
+    const [socket, settings] = [join(this.#runFolder, 'api.sock'), join(this.#folder, 'containers.conf')]
+    const lines = [
+      '[containers]',
+      `default_ulimits = ${JSON.stringify(this.#limits)}`,
+      'log_driver = "k8s-file"',
+    ]
+    lines.push(
+      '[network]',
+      'network_backend = "netavark"',
+      `network_config_dir = "${join(this.#folder, 'networks')}"`,
+    )
+    writeFileSync(settings, `${lines.join('\n')}\n`)
+    const [program = '', ...args] = [
+      ...within,
+      ...this.#command(
+        ['--events-backend=file', 'system', 'service', '--time=0', `unix://${socket}`],
+        'runc',
+      ),
+    ]
+    this.#service = spawn(program, args, {
+      env: { ...process.env, CONTAINERS_CONF: settings },
+      stdio: 'ignore',
+    })
+    await until('podman listens', async () => existsSync(socket))
+    return `unix://${socket}`
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#service?.kill()
     for (const name of this.#containers) await this.run(['rm', '--force', '--time', '5', name])
     await this.run(['volume', 'rm', '--all', '--force'])
     await run(['umount', join(this.#folder, 'root/overlay')])
@@ -77,7 +113,7 @@ export class Podman implements AsyncDisposable {
     if (!more.includes('--network')) closed.push('--network=none')
     // crun refuses what it cannot govern: a machine with both generations of cgroups.
     const groups = runtime === 'crun' ? ['--cgroups=disabled'] : []
-    return [...closed, ...groups, ...this.#limits]
+    return [...closed, ...groups, ...this.#limits.flatMap((limit) => ['--ulimit', limit])]
   }
 
   #command(args: readonly string[], runtime: Runtime): string[] {
