@@ -37,7 +37,7 @@ interface Container {
 }
 const containers: Record<string, Container> = parse(
   source('services.yaml')
-    .replaceAll(/\$\{HOLDFAST_PUBLIC_NAMES[^}]*\}/g, publicName)
+    .replaceAll(/\$\{HOLDFAST_PUBLIC_NAMES[^}]*\}/g, `${publicName},log`)
     .replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1'),
   { merge: true },
 ).services
@@ -317,4 +317,12 @@ test('while the process with the log restarts, gateways take nothing, clients ke
   })
   expect((await owner.api.messages.page.query({ channel })).entries).toHaveLength(2)
   client.close()
+})
+
+test('regression: a new CA still permits the name of a container', async () => {
+  const { publicNames } = await owner.api.ca.replace.mutate({
+    domain: 'test.internal',
+    publicNames: [publicName],
+  })
+  expect(publicNames).toEqual([publicName, 'log'])
 })

@@ -1,6 +1,7 @@
 'use client'
 
 import { type CaView, caReplace, overlapDays } from '@holdfast/api/contract/ca'
+import { isPublicName } from '@holdfast/api/contract/domain'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -23,7 +24,7 @@ export function ReplaceCaDialog({ present, onClose }: { present: CaView; onClose
     schema: form,
     values: {
       domain: present.domain ?? '',
-      publicNames: present.publicNames?.join(', ') ?? '',
+      publicNames: present.publicNames?.filter(isPublicName).join(', ') ?? '',
       days: overlapDays.usual,
     },
     send: async (value) => {

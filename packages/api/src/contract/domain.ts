@@ -65,6 +65,9 @@ export const publicNamesSchema = z
   )
   .max(maxPublicNames)
 
+/** Whether people may ask for it. The settings of a node can name others, such as that of a container, which is one word. */
+export const isPublicName = (name: string): boolean => publicNamesSchema.safeParse([name]).success
+
 /** What a name of people is in DNS; `other` when nothing of it can be. */
 function labelOf(name: string, other: string): string {
   const plain = name

@@ -1,5 +1,5 @@
 import { type CaLaggard, type CaView, overlapDays } from '@holdfast/api/contract/ca'
-import { domainSchema, publicNamesSchema } from '@holdfast/api/contract/domain'
+import { domainSchema, isPublicName, publicNamesSchema } from '@holdfast/api/contract/domain'
 import { Command } from 'commander'
 import { integer } from '../arguments.ts'
 import { UsageError } from '../errors.ts'
@@ -55,7 +55,10 @@ async function replace(flags: ReplaceFlags): Promise<void> {
   if (domain === null) throw new UsageError('This facility has no domain yet: give one with --domain.')
   const value = {
     domain: valid(domainSchema.safeParse(domain), '--domain'),
-    publicNames: valid(publicNamesSchema.safeParse(flags.permit ?? present.publicNames ?? []), '--permit'),
+    publicNames: valid(
+      publicNamesSchema.safeParse(flags.permit ?? present.publicNames?.filter(isPublicName) ?? []),
+      '--permit',
+    ),
     days: flags.days,
   }
   tell(await remote.api.ca.replace.mutate(value), flags)

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { CaApi, CaLaggard, CaReplace, CaView } from '@holdfast/api/contract/ca'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { checkHost } from '@holdfast/api/contract/domain'
+import { checkHost, isPublicName } from '@holdfast/api/contract/domain'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -56,7 +56,7 @@ export class CaService implements CaApi {
     if (knownNames(directory, clock.now()).isOverlap) throw beingReplaced()
     const prepared = await prepareAuthority(folder.path, {
       facility: directory.setting('facility', ''),
-      publicNames: [domain, ...publicNames],
+      publicNames: [domain, ...publicNames, ...this.shortNames()],
       nowMs: clock.now(),
     })
     await proposer.propose('ca.replace', callerActor(caller), {
@@ -96,6 +96,13 @@ export class CaService implements CaApi {
     const id = keyHash(ca.certificate)
     if (session.trusts !== id)
       await proposer.propose('ca.trusted', systemActor, { session: session.id, ca: id })
+  }
+
+  /** Names that nobody can ask for stay permitted while nodes are reached by them. */
+  private shortNames(): string[] {
+    const { folder, directory } = this.o
+    const used = [...folder.names().hostnames, ...[...directory.nodes.values()].map(({ address }) => address)]
+    return (this.status().publicNames ?? []).filter((name) => !isPublicName(name) && used.includes(name))
   }
 
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {
