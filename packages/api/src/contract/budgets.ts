@@ -158,6 +158,12 @@ export const shares = {
     unit: 'lines of edge nodes that have not shown yet whose they are',
     why: 'A node takes 50 in all; an edge node shows it at once.',
   },
+  setAside: {
+    of: 'person',
+    atOnce: 1000,
+    unit: 'messages from one edge node that are set aside, in the whole facility',
+    why: 'An edge node could invent them. More stay there until the person has posted or discarded some.',
+  },
   proofs: {
     of: 'device',
     atOnce: 16_384,

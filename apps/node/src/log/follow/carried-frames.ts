@@ -29,10 +29,11 @@ export class CarriedFrames {
   /** What a line would carry home, with the numbers of the entries in the outbox. */
   async toHome(): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame> }> {
     const { store, waiting } = this.#o
-    const [place, at, marks] = await Promise.all([
+    const [place, at, marks, signedOut] = await Promise.all([
       store.ask('place', null),
       store.ask('at', null),
       store.ask('takeMoved', { isKept: true }),
+      store.ask('signedOut', null),
     ])
     const readers = new Set(marks.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
@@ -43,10 +44,12 @@ export class CarriedFrames {
       for (let after = 0; ; ) {
         const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
         const last = rows.at(-1)
-        if (last === undefined) return
+        if (last === undefined) break
         yield { t: 'say', said: rows.map((row) => [row.n, JSON.parse(row.command), ...waitedOf(row)]) }
         after = last.n
       }
+      // Behind what was written in them. Every file has them, until a line has told home.
+      for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
     return { since: { index: place.index, branch: place.branch, at }, frames: frames() }
   }

@@ -46,7 +46,8 @@ export type FollowCalls = {
   openSession: { question: { session: SessionPayload; at: number }; answer: boolean }
   endOwnSessions: { question: null; answer: string[] }
   endSession: { question: string; answer: null }
-  toEnd: { question: null; answer: string[] }
+  signedOut: { question: null; answer: string[] }
+  toEnd: { question: number[]; answer: string[] }
   hasEnded: { question: string; answer: null }
   forgetPasswords: { question: null; answer: null }
   takeMoved: { question: { isKept: boolean }; answer: MarkRow[] }

@@ -15,7 +15,9 @@ import { createAuthority, createKeyPair, issueNodeCertificate } from '../../trus
 import { TestClock } from '../../trust/clock-fixture.ts'
 import { edgeUnit } from '../../trust/edge-mark.ts'
 import { FacilityTime } from '../facility-time.ts'
+import { shuttingDown } from '../settle.ts'
 import { FollowLog } from './follow-log.ts'
+import { HomeLine } from './home-line.ts'
 
 const nowMs = Date.now()
 const nowhere = 'https://127.0.0.1:1'
@@ -32,7 +34,7 @@ async function startHome(subject: { unit?: string } = {}) {
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close())
-  return { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, authority, server }
+  return { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, authority, server, sockets }
 }
 
 /** An edge node that has a copy, and follows the nodes at these addresses. */
@@ -82,6 +84,22 @@ test('regression: an edge node does not take another one for home', async () => 
   const { log } = await site(folderWithCopy(), [url], authority.certificate)
   onTestFinished(() => log.stop())
   expect(await first).toBe('left')
+})
+
+test('regression: an edge node that cannot read what it has ends the line, not the process', async () => {
+  const { url, authority, sockets } = await startHome()
+  sockets.removeAllListeners('connection').on('connection', (socket) => socket.send('{"t":"known"}'))
+  const cut = Promise.withResolvers<void>()
+  const line = new HomeLine({
+    ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
+    ...{ urls: () => [url], authorities: () => authority.certificate },
+    ...{ onState: () => {}, onTold: () => {}, onRefused: () => {}, onCut: cut.resolve },
+    ...{ clock: new TestClock(), logger: createLogger({ level: 'silent' }) },
+    place: () => Promise.reject(shuttingDown()),
+  })
+  onTestFinished(() => line.stop())
+  line.start()
+  await cut.promise
 })
 
 test('regression: an edge node that home has removed takes nothing more, says why, and keeps what waits', async () => {

@@ -409,7 +409,7 @@ export class FollowLog implements Log {
 
   async #replay(): Promise<void> {
     await this.#waiting.replay()
-    if (this.#isLive) await this.#sessions.tellEnded()
+    if (this.#isLive) await this.#sessions.tellEnded(this.#waiting.putOff)
   }
 
   #cut(): void {

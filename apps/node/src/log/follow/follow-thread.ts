@@ -5,6 +5,7 @@ import { answerCalls } from '../../platform/thread-calls.ts'
 import type { FollowCalls, FollowData } from './follow-calls.ts'
 import { FollowedState } from './followed-state.ts'
 import { Outbox } from './outbox.ts'
+import { columns, type StateFrame, type WireRecord } from './protocol.ts'
 import { asShown, undoneBy, writerOf } from './writers.ts'
 
 const { databaseFile, outboxFile, edgeId } = workerData as FollowData
@@ -13,6 +14,30 @@ const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMA
 const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
 const state = new FollowedState(stateDb)
 const outbox = new Outbox(outboxDb)
+
+/** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
+let hasGap = true
+
+function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
+  if (hasGap) throw new Error('what home sent before this was not stored')
+  hasGap = true
+  // On the disk before the state loses them.
+  const undone = frames.flatMap((frame) => undoneBy(state, frame))
+  const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
+  const writers = undone.filter((_, i) => kept[i] === 'new').map(({ personNo }) => personNo)
+  const followed = state.store(frames.map(withoutSignedOut))
+  hasGap = false
+  return { ...followed, writers }
+}
+
+/** Home sends a session until it has heard of its end. */
+function withoutSignedOut(frame: StateFrame): StateFrame {
+  if (frame.records === undefined) return frame
+  const hashes = new Set<unknown>(outbox.signedOut())
+  const isKept = (record: WireRecord) =>
+    record[0] !== 'session' || !hashes.has(record[1][columns.session.indexOf('tokenHash')])
+  return { ...frame, records: frame.records.filter(isKept) }
+}
 
 answerCalls<FollowCalls>({
   answers: {
@@ -24,18 +49,15 @@ answerCalls<FollowCalls>({
       own: state.ownSessions(edgeId),
       refused: state.refused,
     }),
-    place: () => state.place(),
+    place: () => {
+      hasGap = false
+      return state.place()
+    },
     refuse: (reason) => {
       state.refused = reason
       return null
     },
-    store: (frames) => {
-      // On the disk before the state loses them.
-      const undone = frames.flatMap((frame) => undoneBy(state, frame))
-      const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
-      const writers = undone.filter((_, i) => kept[i] === 'new').map(({ personNo }) => personNo)
-      return { ...state.store(frames), writers }
-    },
+    store,
     at: () => state.at,
     keep: ({ entries, voices }) =>
       outbox.keep(
@@ -66,11 +88,11 @@ answerCalls<FollowCalls>({
     openSession: ({ session, at }) => state.openSession(session, at),
     endOwnSessions: () => state.endOwnSessions(edgeId),
     endSession: (id) => {
-      const ended = state.endSession(id)
-      if (ended !== null) outbox.ended(ended)
+      state.endSession(id, (ended) => outbox.ended(ended))
       return null
     },
-    toEnd: () => outbox.toEnd(),
+    signedOut: () => outbox.signedOut(),
+    toEnd: (putOff) => outbox.toEnd(putOff),
     hasEnded: (tokenHash) => {
       outbox.hasEnded(tokenHash)
       return null

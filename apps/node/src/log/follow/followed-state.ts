@@ -137,14 +137,14 @@ export class FollowedState implements RowReader {
     return true
   }
 
-  /** Somebody signs out here. @returns by what home knows the session; null: it was over already */
-  endSession(id: string): { tokenHash: string; personNo: number } | null {
-    const [ended = null] = this.all<{ tokenHash: string; personNo: number }>(
+  /** Somebody signs out here. @param note gets by what home knows the session; if it fails, they can try again */
+  endSession(id: string, note: (ended: { tokenHash: string; personNo: number }) => void): void {
+    const [ended] = this.all<{ tokenHash: string; personNo: number }>(
       'SELECT tokenHash, person.no AS personNo FROM session JOIN person ON person.id = personId WHERE session.id = ?',
       id,
     )
+    if (ended !== undefined) note(ended)
     this.#run('DELETE FROM session WHERE id = ?', id)
-    return ended
   }
 
   ownSessions(edgeId: string): string[] {

@@ -169,8 +169,9 @@ export class HomeLine {
   }
 
   #receive(socket: WebSocket, frame: HomeFrame): void {
-    if (frame.t === 'hello') void this.#follow(socket, frame.nonce, frame.at)
-    else if (frame.t === 'known') void this.#tellPlace(socket)
+    const cut = () => socket.terminate()
+    if (frame.t === 'hello') this.#follow(socket, frame.nonce, frame.at).catch(cut)
+    else if (frame.t === 'known') this.#tellPlace(socket).catch(cut)
     else if (frame.t === 'tell') this.#o.onTold(frame)
     else if (frame.t === 'line') this.#settings = frame.settings
     else {

@@ -144,12 +144,19 @@ export class Outbox {
       .run(tokenHash, personNo)
   }
 
-  /** Hashes of the tokens of sessions that home can end: it has what their people wrote. */
-  toEnd(): string[] {
+  /** Hashes of the tokens of sessions that have ended here, and perhaps not at home. */
+  signedOut(): string[] {
+    return this.#db.prepare('SELECT tokenHash FROM ended').pluck().all() as string[]
+  }
+
+  /** Those that home can end: it has what their people wrote, but for the entries that it has put off. */
+  toEnd(putOff: readonly number[]): string[] {
     return this.#db
-      .prepare('SELECT tokenHash FROM ended WHERE personNo NOT IN (SELECT personNo FROM waiting)')
+      .prepare(
+        'SELECT tokenHash FROM ended WHERE personNo NOT IN (SELECT personNo FROM waiting WHERE n NOT IN (SELECT value FROM json_each(?)))',
+      )
       .pluck()
-      .all() as string[]
+      .all(JSON.stringify(putOff)) as string[]
   }
 
   hasEnded(tokenHash: string): void {

@@ -220,3 +220,9 @@ export const isRefusal = (answer: Answer): answer is Extract<Answer, { 3: unknow
 
 /** Home does not hear the one who wrote the entry: it waits until they sign in again. */
 export const isMute = (answer: Answer): boolean => isRefusal(answer) && answer[1] === 'unauthenticated'
+
+/** Home can neither store the entry nor set it aside: after how long it is said again, while others go on. Null: it is not so. */
+export const putOffMs = (answer: Answer): number | null => (isRefusal(answer) ? answer[3] : null)
+
+/** The entry stays in the outbox. */
+export const isUndecided = (answer: Answer): boolean => isMute(answer) || putOffMs(answer) !== null

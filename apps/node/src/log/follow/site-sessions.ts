@@ -72,9 +72,9 @@ export class SiteSessions {
   }
 
   /** Home ends the sessions of who has signed out here, once it has what they wrote: until then they speak for it. */
-  async tellEnded(): Promise<void> {
+  async tellEnded(putOff: number[]): Promise<void> {
     const { store, ask } = this.#o
-    for (const tokenHash of await store.ask('toEnd', null).catch(() => [])) {
+    for (const tokenHash of await store.ask('toEnd', putOff).catch(() => [])) {
       const answer = await ask((n) => ({ t: 'end', n, tokenHash }))
       // Later, then.
       if (answer === null || isRefusal(answer)) return

@@ -9,7 +9,8 @@ import { WaitingEntries, type WaitingEntriesOptions } from './waiting-entries.ts
 const written = 300
 
 /** A site whose line is back after somebody wrote much, and may carry so many entries in this hour. */
-async function site(allowed: number) {
+async function site(allowed: number, { putOff = '', isCutWhileRead = false } = {}) {
+  let isLive = true
   const outbox = new Outbox(new Database(':memory:'))
   const command = (n: number): MessageCommand => [0, 1, 1, `m_${n}`, 'text', 0, null]
   const entries = Array.from({ length: written }, (_, n) => ({
@@ -23,18 +24,19 @@ async function site(allowed: number) {
       ask: async (name: string, question: never) => {
         if (name === 'answered') return outbox.answered(question)
         const { after, limit, isUrgent } = question as { after: number; limit: number; isUrgent: boolean }
+        if (isCutWhileRead && !isUrgent) isLive = false
         return isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit)
       },
     } as unknown as WaitingEntriesOptions['store'],
     clock: systemClock,
     logger: createLogger({ level: 'silent' }),
     onFailure: () => {},
-    isLive: () => true,
+    isLive: () => isLive,
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ([, , , id], _waited, answered) => {
       said.push(id)
-      answered([said.length, said.length, 0])
+      answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])
     },
     tell: () => {},
   })
@@ -47,6 +49,19 @@ test('what waited goes home in its order', async () => {
   const { said, waiting } = await site(1000)
   expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
   expect(waiting.has(1)).toBe(false)
+})
+
+test('an entry that home puts off stays, holds up no other, and is said again on the next line', async () => {
+  const { said, waiting } = await site(1000, { putOff: 'm_5' })
+  await waiting.replay()
+  expect([said.length, waiting.total]).toEqual([written, 1])
+  waiting.cut()
+  await waiting.replay()
+  expect(said.slice(written)).toEqual(['m_5'])
+})
+
+test('regression: nothing is said into a line that was cut while the outbox was read', async () => {
+  expect((await site(1000, { isCutWhileRead: true })).said).toEqual([])
 })
 
 test('regression: an outbox that is larger than an hour of the line does not leave at once', async () => {

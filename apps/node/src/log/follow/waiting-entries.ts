@@ -14,7 +14,7 @@ import type { Effect, PendingEffect } from '../../state/effects.ts'
 import type { Settle } from '../log.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import type { Kept, Signed, WaitingEntry } from './outbox.ts'
-import { type Answer, isMute, isRefusal, type Voice, type Writer } from './protocol.ts'
+import { type Answer, isMute, isRefusal, isUndecided, putOffMs, type Voice, type Writer } from './protocol.ts'
 
 /** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
 const answeredMs = 500
@@ -63,6 +63,8 @@ export class WaitingEntries {
   readonly #counts = new Map<number, number>()
   /** Of whom home does not know that they were here: what they wrote waits until they sign in again. */
   readonly #muted = new Set<number>()
+  /** Entries that home has put off, by number: until when, on the monotonic clock. */
+  readonly #putOff = new Map<number, number>()
   #toKeep: Unanswered[] = []
   #isReplaying = false
   #isDueAgain = false
@@ -85,6 +87,11 @@ export class WaitingEntries {
     return this.#counts.has(personNo)
   }
 
+  /** Numbers of the entries that nothing waits for. */
+  get putOff(): number[] {
+    return [...this.#putOff.keys()]
+  }
+
   /** The newest ones of all people, in their order. */
   async newest(): Promise<PendingEffect[]> {
     const rows = await this.#o.store.ask('unstored', most).catch(() => [])
@@ -93,6 +100,7 @@ export class WaitingEntries {
 
   cut(): void {
     this.#muted.clear()
+    this.#putOff.clear()
   }
 
   signedIn(personNo: number): void {
@@ -164,11 +172,15 @@ export class WaitingEntries {
         if (!isFirst && isTextUsedUp()) break
         const startedAt = clock.monotonic()
         const rows = await store.ask('waiting', { after, limit: this.#atOnce, isUrgent: isFirst })
+        // The next line would begin with these, before it has shown whose it is.
+        if (!isLive()) break
         const last = rows.at(-1)
         if (last !== undefined) after = last.n
         else if (isFirst) [after, isFirst] = [0, false]
         else if (!this.#isDueAgain) break
-        const speaking = rows.filter(({ personNo }) => !this.#muted.has(personNo))
+        const speaking = rows.filter(
+          ({ n, personNo }) => !this.#muted.has(personNo) && (this.#putOff.get(n) ?? 0) <= startedAt,
+        )
         const answers = await Promise.all(speaking.map((row) => this.#sayAgain(row)))
         await this.decide(answers.filter((answer) => answer !== null))
         if (speaking.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
@@ -192,10 +204,13 @@ export class WaitingEntries {
    */
   async decide(answers: readonly Answer[]): Promise<number> {
     const { store, tell, clock } = this.#o
-    const decided = new Map(answers.filter((answer) => !isMute(answer)).map((answer) => [answer[0], answer]))
+    const decided = new Map(
+      answers.filter((answer) => !isUndecided(answer)).map((answer) => [answer[0], answer]),
+    )
     const effects: Effect[] = []
     for (const { n, personNo, command, at } of await store.ask('answered', [...decided.keys()])) {
       this.#count(personNo, -1)
+      this.#putOff.delete(n)
       const answer = decided.get(n)
       if (answer === undefined) continue
       const entry = pendingOf(JSON.parse(command) as Written, at)
@@ -213,6 +228,8 @@ export class WaitingEntries {
       this.#o.say(JSON.parse(command) as Written, waitedOf(row), (answer) => {
         if (answer === null) return resolve(null)
         if (isMute(answer)) this.#muted.add(personNo)
+        const waitMs = putOffMs(answer)
+        if (waitMs !== null) this.#putOff.set(n, this.#o.clock.monotonic() + waitMs)
         const [, ...said] = answer
         resolve([n, ...said] as Answer)
       })

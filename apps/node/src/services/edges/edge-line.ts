@@ -64,7 +64,7 @@ export class EdgeLine {
     this.follower = options.follower
     this.speakers = options.speakers
     const own = { next: (kind: LineClass) => text(this.#next(kind)) }
-    const state = { next: (kind: LineClass, room: number) => text(this.follower.next(kind, room)) }
+    const state = { next: (kind: LineClass, room: number) => text(this.#nextState(kind, room)) }
     this.#paced = new PacedLine({ ...options, sources: [own, state, options.streams] })
     options.socket.once('close', () => {
       this.#isOpen = false
@@ -97,6 +97,22 @@ export class EdgeLine {
     return { t: 'line', settings }
   }
 
+  /** A line may outlast the database of a node that stops. */
+  #nextState(kind: LineClass, room: number): HomeFrame | null {
+    try {
+      return this.#isOpen ? this.follower.next(kind, room) : null
+    } catch (error) {
+      this.#fail(error, 'what an edge node lacks could not be read')
+      return null
+    }
+  }
+
+  #fail(error: unknown, what: string): void {
+    this.#o.logger.error({ err: error, edge: this.follower.edge?.name }, what)
+    this.#isOpen = false
+    this.#o.socket.terminate()
+  }
+
   receive(frame: EdgeFrame): void {
     this.#incoming.push(frame)
     if (this.#incoming.length > mostIncoming) this.#o.socket.pause()
@@ -119,11 +135,7 @@ export class EdgeLine {
       try {
         await this.#handle(frame)
       } catch (error) {
-        this.#o.logger.error(
-          { err: error, edge: this.follower.edge?.name },
-          'a frame of an edge node could not be handled',
-        )
-        this.#o.socket.terminate()
+        this.#fail(error, 'a frame of an edge node could not be handled')
       }
     }
     this.#isTaking = false

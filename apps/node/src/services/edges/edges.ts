@@ -83,7 +83,7 @@ export interface EdgesOptions {
   dpop: DpopVerifier
   sessions: SessionGuard
   conversations: Conversations
-  budgets: Pick<Budgets, 'hold'>
+  budgets: Pick<Budgets, 'hold' | 'note'>
   presence: Presence
   typing: TypingPeers
   loads: Loads

@@ -2,7 +2,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { CourierApi, CourierImported } from '@holdfast/api/contract/local'
 import type { Authority } from '../../data/authority.ts'
 import { courierFile, courierKey, openCourier, writeCourier } from '../../log/follow/courier-file.ts'
-import { isMute, isRefusal, type StateFrame } from '../../log/follow/protocol.ts'
+import { isRefusal, isUndecided, type StateFrame } from '../../log/follow/protocol.ts'
 import { keptAuthorities } from '../../trust/files.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
 import type { Edges } from './edges.ts'
@@ -32,7 +32,7 @@ export function homeCourier(
       async function* answers(): AsyncGenerator<StateFrame> {
         for await (const frame of edges.carried(header.edge, frames)) {
           for (const answer of frame.answers ?? []) {
-            if (answer[0] <= 0 || isMute(answer)) continue
+            if (answer[0] <= 0 || isUndecided(answer)) continue
             entries += 1
             if (isRefusal(answer)) refused += 1
           }

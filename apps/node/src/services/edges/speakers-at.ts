@@ -1,18 +1,23 @@
+import { shares } from '@holdfast/api/contract/budgets'
+import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../log/proposer.ts'
 import { wasShownOn } from '../../state/apply/places.ts'
+import { wasSetAsideSql } from '../../state/apply/set-aside.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { EdgeRecord } from '../../state/directory.ts'
+import type { Budgets } from '../budgets/budgets.ts'
 import { Speakers, type SpeakersOptions } from './speakers.ts'
 
 interface Home extends Pick<SpeakersOptions, 'directory' | 'log' | 'sessions' | 'conversations'> {
   db: Database.Database
   proposer: Proposer
+  budgets: Pick<Budgets, 'note'>
 }
 
 /** The speakers of one line or courier, with what they read from the state and write into it. */
 export function speakersAt(
-  { db, directory, log, sessions, conversations, proposer }: Home,
+  { db, directory, log, sessions, conversations, proposer, budgets }: Home,
   edge: Pick<EdgeRecord, 'id' | 'no' | 'name'>,
   {
     remote,
@@ -21,6 +26,7 @@ export function speakersAt(
   }: { remote: string } & Partial<Pick<SpeakersOptions, 'has' | 'isRemoved'>>,
 ): Speakers {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
+  const before = db.prepare(wasSetAsideSql)
   return new Speakers({
     ...{ edge: edge.no, remote, log, directory, sessions, conversations, has, ...more },
     wasThere: (personId) => known.get(edge.id, personId) !== undefined,
@@ -33,8 +39,13 @@ export function speakersAt(
       const actor = { id: personId, name: directory.people.get(personId)?.name ?? '', remote }
       await proposer.propose('session.end', actor, { id, reason: 'signed out' })
     },
+    wasSetAside: (from, id) => before.get({ from, id }) !== undefined,
     setAside: async (message) => {
-      await proposer.propose('message.setAside', systemActor, { node: edge.name, messages: [message] })
+      const payload = { node: edge.name, messages: [message], most: shares.setAside.atOnce }
+      await proposer.propose('message.setAside', systemActor, payload).catch((error: HoldfastError) => {
+        if (error.code === 'too-many') budgets.note('setAside', message.from)
+        throw error
+      })
     },
   })
 }

@@ -30,6 +30,7 @@ test.each([
       sessions: sessions as unknown as SessionGuard,
       conversations: conversations as unknown as Conversations,
       wasThere: () => false,
+      wasSetAside: () => false,
       noteShown: async () => {},
       endSession: async () => {},
       setAside: async () => {},
@@ -66,6 +67,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     ...{
       has: (no) => no === 1,
       wasThere: () => false,
+      wasSetAside: () => false,
       noteShown: async () => {},
       endSession: async () => {},
     },

@@ -17,6 +17,8 @@ type WrittenFrame = Extract<ClientFrame, { t: 'send' | 'edit' | 'delete' }>
 
 /** Between two tries to propose an entry that is refused for now. */
 const againMs = 100
+/** An entry that can be neither stored nor set aside stays at its site, which says it again after so long. */
+const putOffMs = 3_600_000
 
 /** Whether home may take the same entry later: nothing of it is decided. */
 export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
@@ -39,6 +41,8 @@ export interface SpeakersOptions {
   noteShown: (sessionId: string) => Promise<void>
   /** Ends a session of somebody who has signed out at the edge. */
   endSession: (session: SessionRecord) => Promise<void>
+  /** Whether somebody has got back the entry with this id, whatever they did with it. */
+  wasSetAside: (personId: string, id: string) => boolean
   /** Keeps a message that was refused for its sender. */
   setAside: (message: LeftMessage) => Promise<void>
 }
@@ -215,13 +219,15 @@ export class Speakers {
 
   /** @throws HoldfastError */
   #propose(command: WrittenCommand, writtenAt: number | null, settled: Settled): void {
-    const { directory, conversations, log, has } = this.#o
-    const [, channelNo, personNo] = command
+    const { directory, conversations, log, has, wasSetAside } = this.#o
+    const [, channelNo, personNo, id] = command
     const speaker = this.#speakers.get(personNo)
     const person = directory.peopleByNo.get(personNo)
     if (speaker === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
       throw new HoldfastError('forbidden', 'Its edge node was removed before this came home.')
+    if (writtenAt !== null && wasSetAside(person.id, id))
+      throw new HoldfastError('conflict', 'This was set aside for its sender before.')
     const channel = directory.channelsByNo.get(channelNo)
     if (channel === undefined || !has(channelNo))
       throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
@@ -268,13 +274,15 @@ export class Speakers {
     try {
       // Nothing is kept that no client could have sent.
       frameOf(command, named?.id ?? writer?.channel ?? '')
-      await setAside({ from: from.id, channel, id, at, ...text })
-    } catch (error) {
-      if (error instanceof HoldfastError && isForNow(error)) return answer(error)
+    } catch {
+      return answer(refusal)
     }
-    answer(refusal)
+    answer(await setAside({ from: from.id, channel, id, at, ...text }).then(() => refusal, putOff))
   }
 }
+
+const putOff = ({ code, message }: HoldfastError) =>
+  new HoldfastError(code, message, { retryAfterMs: putOffMs })
 
 /** Who is not known has not said it: the edge keeps it until they sign in again. */
 const notHeard = () => new HoldfastError('unauthenticated', 'This session has ended; sign in again.')

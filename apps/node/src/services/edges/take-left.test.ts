@@ -27,12 +27,15 @@ test('what still waited at an edge node that was removed is set aside for who wr
     judge: () => null,
   }
   const setAside: LeftMessage[] = []
+  const ended: string[] = []
   const speakers = new Speakers({
     ...{ edge: 1, remote: 'courier', directory, log: { admit: () => {} } },
-    ...{ has: () => false, isRemoved: true, noteShown: async () => {}, endSession: async () => {} },
+    ...{ has: () => false, isRemoved: true, noteShown: async () => {} },
+    endSession: async ({ id }) => void ended.push(id),
     sessions: sessions as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
     wasThere: () => false,
+    wasSetAside: () => false,
     setAside: async (message) => {
       setAside.push(message)
     },
@@ -53,6 +56,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     const commands = [message(1, 2, 'kept'), message(1, 3, 'not shown'), message(hidden, 2, 'guessed')]
     commands.push([1, 1, 2, 'edit', 7, 'edit'])
     yield { t: 'say', said: commands.map((command, i) => [i + 1, command, 5, null]) }
+    yield { t: 'end', n: 0, tokenHash: 't9' }
   }
   const answers: Answer[] = []
   for await (const frame of takeLeft(speakers, said())) answers.push(...(frame.answers ?? []))
@@ -62,6 +66,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     [3, 'forbidden'],
     [4, 'forbidden'],
   ])
+  expect(ended).toEqual([idOf('s', 1)])
   // An edge node learns by no number what a channel is called that its people are not in.
   expect(setAside.map(({ id, channel, reason }) => [id, channel, reason])).toEqual([
     ['kept', idOf('c', 1), 'Its edge node was removed before this came home.'],

@@ -18,6 +18,7 @@ export async function* takeLeft(
         // What they wrote stays where it is.
         if (!(error instanceof HoldfastError) || isForNow(error)) throw error
       })
+    if (frame.t === 'end') await speakers.end(frame.tokenHash)
     if (frame.t !== 'say') continue
     const answers: Answer[] = []
     for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
@@ -36,7 +37,7 @@ const answerTo = (
     const settled: Settled = (error, stored, at) => {
       if (error === null) resolve([n, stored, at])
       else if (isForNow(error)) reject(error)
-      else resolve([n, error.code, error.message, null])
+      else resolve([n, error.code, error.message, error.retryAfterMs])
     }
     speakers.say(command, { ...waited, settled, isOpen: () => true }).catch(reject)
   })

@@ -239,8 +239,12 @@ export class Conversations {
     budgets.spend('storedBytes', by.personId, command.length)
     budgets.spend('frames', by.personId, (command.length * audience(channel.no)) / bytesPerFrame)
     const settle: Settle = (error, value, at) => {
-      // A plain message's result is its sequence alone.
-      settled(error, typeof value === 'number' ? { seq: value } : (value as Stored), at)
+      // A plain message's result is its sequence alone, and a refusal has none.
+      settled(
+        error,
+        typeof value === 'number' ? { seq: value } : ((value as Stored | null) ?? { seq: 0 }),
+        at,
+      )
     }
     log.propose(command, settle, by.personId, by.sessionId)
   }

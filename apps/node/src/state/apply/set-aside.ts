@@ -23,11 +23,25 @@ export interface LeftMessage {
 /** Messages that one command brings, so that a batch stays small. */
 export const setAsideRows = 100
 
-const keep: Handler<{ node: string; messages: LeftMessage[] }> = (applying, { node, messages }, actor) => {
+/** Has a row when the message `@id` of the person `@from` is set aside, or was. */
+export const wasSetAsideSql = `SELECT 1 FROM set_aside WHERE personId = @from AND clientId = @id
+  UNION ALL SELECT 1 FROM settled_message WHERE personId = @from AND clientId = @id`
+
+interface KeepPayload {
+  node: string
+  messages: LeftMessage[]
+  /** How many from this node may wait for one person; absent: the node is trusted. */
+  most?: number
+}
+
+const keep: Handler<KeepPayload> = (applying, { node, messages, most }, actor) => {
   if (messages.length > setAsideRows)
     refuse('too-many', `One command sets aside ${setAsideRows} messages at most.`)
   const kept = messages.filter((message) => keepOne(applying, node, message))
   if (kept.length === 0) return 0
+  const beyond = 'SELECT 1 FROM set_aside WHERE personId = ? AND node = ? LIMIT 1 OFFSET ?'
+  if (most !== undefined && kept.some(({ from }) => applying.get(beyond, from, node, most) !== undefined))
+    refuse('too-many', `${most} messages from ${node} are set aside for this person already.`)
   applying.audit(actor, {
     action: 'message.set-aside',
     target: node,
@@ -37,7 +51,7 @@ const keep: Handler<{ node: string; messages: LeftMessage[] }> = (applying, { no
 }
 keep.since = '0.2.0'
 
-/** False when its sender is gone, or when it is stored after all: a client that got no answer sends again by itself. */
+/** False when its sender is gone or has got it back before, or when it is stored after all: a client that got no answer sends again by itself. */
 function keepOne(applying: Applying, node: string, message: LeftMessage): boolean {
   const sender = applying.directory.people.get(message.from)
   if (sender === undefined || sender.status === 'erased') return false
@@ -47,19 +61,20 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     message.id,
   )
   if (stored !== undefined) return false
-  const { changes } = applying.run(
-    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason) VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING',
+  if (applying.get(wasSetAsideSql, { from: sender.id, id: message.id }) !== undefined) return false
+  applying.run(
+    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
     sender.id,
     message.id,
     message.channel,
     message.body,
     message.priority,
-    message.at,
+    Math.min(message.at, applying.at),
     node,
     message.reason ?? null,
   )
-  if (changes > 0) applying.changed('set_aside', `${sender.id} ${message.id}`)
-  return changes > 0
+  applying.changed('set_aside', `${sender.id} ${message.id}`)
+  return true
 }
 
 /** The sender has decided: it is posted again, or discarded. */
@@ -73,6 +88,7 @@ const settle: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
     )
     if (changes === 0) continue
     settled += 1
+    applying.run('INSERT INTO settled_message (personId, clientId) VALUES (?, ?)', actor.id, id)
     applying.changed('set_aside', `${actor.id} ${id}`)
   }
   return settled
@@ -81,6 +97,7 @@ settle.since = '0.2.0'
 
 /** Those of somebody who is erased. */
 export function dropSetAside(applying: Applying, personId: string): void {
+  applying.run('DELETE FROM settled_message WHERE personId = ?', personId)
   const sql = `DELETE FROM set_aside WHERE personId = ? RETURNING ${idSql('set_aside')} AS id`
   for (const { id } of applying.all<{ id: string }>(sql, personId)) applying.changed('set_aside', id)
 }

@@ -1,0 +1,51 @@
+import { dirname, join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { createLogger } from '../../platform/logger.ts'
+import { ThreadCalls } from '../../platform/thread-calls.ts'
+import { threadUrl } from '../../platform/thread-url.ts'
+import { idOf, TestMachine } from '../../state/machine-fixture.ts'
+import { CarriedFrames } from './carried-frames.ts'
+import type { FollowCalls } from './follow-calls.ts'
+import { columns, type StateFrame } from './protocol.ts'
+
+async function startStore() {
+  const machine = new TestMachine().setUp().populate()
+  const store = new ThreadCalls<FollowCalls>({
+    url: threadUrl('follow-thread', import.meta.url),
+    name: 'follow',
+    data: { databaseFile: machine.file, outboxFile: join(dirname(machine.file), 'outbox.db'), edgeId: 'e_1' },
+    logger: createLogger({ level: 'silent' }),
+  })
+  onTestFinished(() => store.stop().then(() => machine[Symbol.dispose]()))
+  return { db: machine.db, store, place: await store.ask('place', null) }
+}
+
+test('regression: nothing is stored behind a frame that could not be, until home goes on from what is here', async () => {
+  const { store, place } = await startStore()
+  const failing: StateFrame = { t: 'state', at: 1, index: 10, entries: [[99, 1, []]] }
+  const next: StateFrame = { t: 'state', at: 1, index: 11 }
+  await Promise.allSettled([store.ask('store', [failing]), store.ask('store', [next])])
+  expect(await store.ask('place', null)).toEqual(place)
+  expect(await store.ask('store', [next])).toMatchObject({ index: 11 })
+})
+
+test('regression: a courier carries a sign-out behind what was written, and home does not undo it meanwhile', async () => {
+  const { db, store } = await startStore()
+  const [sessionId, sessions] = [idOf('s', 1), db.prepare(`SELECT ${columns.session} FROM session`).raw()]
+  const session = sessions.get() as unknown[]
+  const entry = { personNo: 2, channelNo: 1, clientId: 'last', command: '[]', at: 1, isUrgent: false }
+  await store.ask('keep', { entries: [{ ...entry, sessionId }], voices: [] })
+  await store.ask('endSession', sessionId)
+  const { frames } = await new CarriedFrames({
+    ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
+    waiting: { has: () => true, decide: async () => 0 },
+  }).toHome()
+  const carried = []
+  for await (const frame of frames) carried.push(frame)
+  expect.soft(carried.slice(-2)).toMatchObject([{ t: 'say' }, { t: 'end', tokenHash: 't9' }])
+  await store.ask('store', [{ t: 'state', at: 1, index: 10, records: [['session', session]] }])
+  expect(sessions.all()).toEqual([])
+  // On the line it waits for what was written, unless home has put that off.
+  const putOff = (await store.ask('waiting', { after: 0, limit: 1 })).map(({ n }) => n)
+  expect([await store.ask('toEnd', []), await store.ask('toEnd', putOff)]).toEqual([[], ['t9']])
+})
