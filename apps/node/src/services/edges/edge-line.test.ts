@@ -46,10 +46,10 @@ function startHome(failure?: HoldfastError) {
     ...{ metrics: { messageStored: () => {} }, views: { mark: () => null } },
   } as unknown as ConversationsOptions)
   const sessions = {
-    find: async () => directory.sessions.get(idOf('s', 1)),
+    find: async () => ({ id: idOf('s', 1), deviceId: null }),
     authenticateAtEdge: async () => ({ personId: anna.id, sessionId: idOf('s', 1) }),
   } as unknown as SessionGuard
-  const home = { db, directory, log, sessions, conversations, budgets, proposer: new Proposer(log) }
+  const home = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
 
   /** What home answers to entries that have waited. */
   async function bring(commands: unknown[], writtenAt = 5): Promise<Answer[]> {
@@ -84,7 +84,12 @@ function startHome(failure?: HoldfastError) {
 test('regression: what an edge node has set aside for a person is bounded; the rest stays there, and holds up nothing', async () => {
   const { machine, budgets, bring, setAside } = startHome()
   const most = shares.setAside.atOnce
-  await bring(Array.from({ length: most }, (_, n) => forbidden(`m${n}`)))
+  const left = (n: number) => ({ from: anna.id, channel: '', id: `m${n}`, body: 'text', priority: 0, at: 5 })
+  for (let n = 0; n < most; n += 100)
+    machine.control('message.setAside', {
+      node: edge.name,
+      messages: Array.from({ length: 100 }, (_, i) => left(n + i)),
+    })
   expect(await bring([forbidden('m0'), forbidden('more'), allowed('next')])).toEqual([
     [1, expect.any(String), expect.any(String), null],
     [2, 'too-many', expect.any(String), expect.any(Number)],
@@ -104,6 +109,25 @@ test('regression: an old file brings back nothing that its sender has discarded,
   await bring([allowed('third')])
   expect((await bring(file)).map(([, code]) => code)).toEqual(['conflict', 'conflict'])
   expect(setAside()).toEqual([])
+})
+
+test('regression: an old file does not post again what retention has removed', async () => {
+  const { machine, bring, setAside } = startHome()
+  await bring([allowed('one')])
+  machine.db.exec('DELETE FROM message; UPDATE channel SET retentionDays = 1, floor = head + 1')
+  machine.machine.load()
+  expect((await bring([allowed('one')])).map(([, code]) => code)).toEqual(['conflict'])
+  expect(setAside()).toHaveLength(1)
+})
+
+test('regression: an edit or deletion that was stored is not called refused when it comes again', async () => {
+  const { machine, bring } = startHome()
+  const file = [allowed('one'), [1, 1, 2, 'edit', 3, 'other'], [2, 1, 2, 'deletion', 3]]
+  await bring(file)
+  machine.control('person.suspend', { id: anna.id })
+  expect((await bring(file)).map(([, stored]) => stored)).toEqual(
+    [3, 4, 5].map((seq) => ({ seq, duplicate: true })),
+  )
 })
 
 test('regression: nothing is set aside under a time that has not come', async () => {

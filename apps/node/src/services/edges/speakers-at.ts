@@ -9,7 +9,7 @@ import type { EdgeRecord } from '../../state/directory.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import { Speakers, type SpeakersOptions } from './speakers.ts'
 
-interface Home extends Pick<SpeakersOptions, 'directory' | 'log' | 'sessions' | 'conversations'> {
+interface Home extends Pick<SpeakersOptions, 'directory' | 'log' | 'clock' | 'sessions' | 'conversations'> {
   db: Database.Database
   proposer: Proposer
   budgets: Pick<Budgets, 'note'>
@@ -17,7 +17,7 @@ interface Home extends Pick<SpeakersOptions, 'directory' | 'log' | 'sessions' | 
 
 /** The speakers of one line or courier, with what they read from the state and write into it. */
 export function speakersAt(
-  { db, directory, log, sessions, conversations, proposer, budgets }: Home,
+  { db, directory, log, clock, sessions, conversations, proposer, budgets }: Home,
   edge: Pick<EdgeRecord, 'id' | 'no' | 'name'>,
   {
     remote,
@@ -28,7 +28,7 @@ export function speakersAt(
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
   return new Speakers({
-    ...{ edge: edge.no, remote, log, directory, sessions, conversations, has, ...more },
+    ...{ edge: edge.no, remote, log, clock, directory, sessions, conversations, has, ...more },
     wasThere: (personId) => known.get(edge.id, personId) !== undefined,
     noteShown: async (id) => {
       const session = directory.sessions.get(id)

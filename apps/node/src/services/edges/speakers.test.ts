@@ -29,6 +29,7 @@ test.each([
       ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },
       sessions: sessions as unknown as SessionGuard,
       conversations: conversations as unknown as Conversations,
+      clock: { now: () => 0 },
       wasThere: () => false,
       wasSetAside: () => false,
       noteShown: async () => {},
@@ -66,6 +67,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
     ...{
       has: (no) => no === 1,
+      clock: { now: () => 0 },
       wasThere: () => false,
       wasSetAside: () => false,
       noteShown: async () => {},

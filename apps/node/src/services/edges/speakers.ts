@@ -5,6 +5,7 @@ import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Voice, Writer } from '../../log/follow/protocol.ts'
 import type { Log } from '../../log/log.ts'
+import type { Clock } from '../../platform/clock.ts'
 import type { LeftMessage } from '../../state/apply/set-aside.ts'
 import { asCommand } from '../../state/command-shape.ts'
 import { type Command, commandTypes } from '../../state/commands.ts'
@@ -19,6 +20,7 @@ type WrittenFrame = Extract<ClientFrame, { t: 'send' | 'edit' | 'delete' }>
 const againMs = 100
 /** An entry that can be neither stored nor set aside stays at its site, which says it again after so long. */
 const putOffMs = 3_600_000
+const dayMs = 86_400_000
 
 /** Whether home may take the same entry later: nothing of it is decided. */
 export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
@@ -28,6 +30,7 @@ export interface SpeakersOptions {
   edge: number
   remote: string
   log: Pick<Log, 'admit'>
+  clock: Pick<Clock, 'now'>
   directory: Directory
   sessions: SessionGuard
   conversations: Conversations
@@ -219,7 +222,7 @@ export class Speakers {
 
   /** @throws HoldfastError */
   #propose(command: WrittenCommand, writtenAt: number | null, settled: Settled): void {
-    const { directory, conversations, log, has, wasSetAside } = this.#o
+    const { directory, conversations, log, clock, has, wasSetAside } = this.#o
     const [, channelNo, personNo, id] = command
     const speaker = this.#speakers.get(personNo)
     const person = directory.peopleByNo.get(personNo)
@@ -231,6 +234,9 @@ export class Speakers {
     const channel = directory.channelsByNo.get(channelNo)
     if (channel === undefined || !has(channelNo))
       throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
+    // It may have been stored and removed since, and nothing would show that it comes twice.
+    if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
+      throw new HoldfastError('conflict', 'This was written longer ago than its channel keeps messages.')
     const frame = frameOf(command, channel.id)
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
@@ -260,7 +266,7 @@ export class Speakers {
     // The sender sees its name: an edge node must not learn by that which channels there are.
     const channel = named && (has(named.no) || named.members.has(from.no)) ? named.id : ''
     // Only the answer may have been lost.
-    const sent = conversations.sentBefore(channel, from.no, id)
+    const sent = conversations.sentBefore(channel, from.no, id, command[0])
     if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
     if (command[0] === commandTypes.delete) return answer(refusal)
     const text =

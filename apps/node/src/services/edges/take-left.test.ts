@@ -34,6 +34,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     endSession: async ({ id }) => void ended.push(id),
     sessions: sessions as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
+    clock: { now: () => 0 },
     wasThere: () => false,
     wasSetAside: () => false,
     setAside: async (message) => {

@@ -101,7 +101,7 @@ export class Conversations {
   constructor(options: ConversationsOptions) {
     this.options = options
     this.sent = options.db.prepare(
-      'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = 0',
+      'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = ?',
     )
   }
 
@@ -223,9 +223,9 @@ export class Conversations {
     }
   }
 
-  /** Where and when a message with this id was stored in the channel; null when it was not. */
-  sentBefore(channelId: string, personNo: number, id: string): { seq: number; at: number } | null {
-    const row = this.sent.get(personNo, id) as { key: number; at: number } | undefined
+  /** Where and when a message, or an entry of another kind, with this id was stored in the channel; null when it was not. */
+  sentBefore(channelId: string, personNo: number, id: string, kind = 0): { seq: number; at: number } | null {
+    const row = this.sent.get(personNo, id, kind) as { key: number; at: number } | undefined
     const channelNo = this.options.directory.channels.get(channelId)?.no
     return row !== undefined && channelNoOf(row.key) === channelNo
       ? { seq: seqOf(row.key), at: row.at }
