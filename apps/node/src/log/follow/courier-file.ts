@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import { seal, sealingKeyOf, unseal } from '../../trust/sealed.ts'
@@ -70,7 +71,8 @@ export async function openCourier<Key extends Uint8Array>(
       line += 1
       const frame = unsealed(opened, next.value, placeOf(header, line))
       if (frame === null) throw foreign()
-      if (frame.t === lastFrame.t) return
+      // A sign-out has the same `t`.
+      if (isDeepStrictEqual(frame, lastFrame)) return
       yield frame
     }
     throw new HoldfastError('bad-request', 'This file is not whole: copy it again.')
