@@ -23,8 +23,13 @@ export const lacksProof = (directory: Directory, { personId, deviceId }: Shown):
   (directory.people.get(personId)?.can ?? null) === null
 
 /** Whether the session proves a device now, or was opened or shown on one that is approved. */
-export function isOnDevice({ devices }: Directory, session: SessionRecord, deviceId: string | null): boolean {
-  if (deviceId !== null || wasShownOn(session, recovered)) return true
+export function isOnDevice(
+  { devices, people }: Directory,
+  session: SessionRecord,
+  deviceId: string | null,
+): boolean {
+  if (deviceId !== null) return true
+  if (wasShownOn(session, recovered) && people.get(session.personId)?.role === 'owner') return true
   return session.shownOn.split(' ').some((id) => devices.get(id)?.status === 'approved')
 }
 
