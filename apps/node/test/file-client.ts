@@ -15,8 +15,8 @@ interface FileRequest {
   body?: Uint8Array
   /** Cuts the connection when so many bytes of the body were sent. */
   cutAfter?: number
-  /** Called when the node has begun with the request; the rest of the body never comes. */
-  begun?: () => void
+  /** Called when the node has begun with the request; the rest of the body comes only by `goOn`. */
+  begun?: (goOn: () => void) => void
 }
 
 const contentType = 'application/offset+octet-stream'
@@ -66,7 +66,10 @@ export function ask(
       },
     )
     request.on('error', () => resolve(null))
-    if (begun !== undefined) request.on('continue', () => request.write(body?.subarray(0, 1000), begun))
+    if (begun !== undefined)
+      request.on('continue', () =>
+        request.write(body?.subarray(0, 1000), () => begun(() => request.end(body?.subarray(1000)))),
+      )
     else if (cutAfter === undefined || body === undefined) request.end(body)
     else request.write(body.subarray(0, cutAfter), () => setTimeout(() => request.destroy(), 50))
   })

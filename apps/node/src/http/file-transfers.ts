@@ -131,17 +131,19 @@ export class FileTransfers {
 
   /** Requests for one upload come one after the other; a newer one ends the one before. */
   async #inTurn(id: string, running: Running): Promise<void> {
-    const { request } = running
-    const before = this.#turns.get(id)
+    const { request, caller } = running
+    // Nobody ends the request of somebody else.
+    const key = `${caller.personId} ${id}`
+    const before = this.#turns.get(key)
     const { promise: done, resolve } = Promise.withResolvers<void>()
     const turn = { request, done }
-    this.#turns.set(id, turn)
+    this.#turns.set(key, turn)
     if (before?.request.complete === false) before.request.destroy()
     try {
       await before?.done
       await this.#answer(id, running)
     } finally {
-      if (this.#turns.get(id) === turn) this.#turns.delete(id)
+      if (this.#turns.get(key) === turn) this.#turns.delete(key)
       resolve()
     }
   }

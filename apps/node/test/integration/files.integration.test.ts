@@ -252,6 +252,13 @@ test('two clients that finish one upload make one file, which is what both sent'
   expect(readdirSync(join(node.dataDir, 'uploads')).filter((name) => name.startsWith(id))).toEqual([])
 })
 
+test('regression: asking for the upload of somebody else does not interrupt it', async () => {
+  const { node, anna, ben } = await pair()
+  const path = await announce(node, anna, { ...photo, size: content.length })
+  const begun = (goOn: () => void) => void ask(node, ben, path, { method: 'HEAD' }).then(goOn)
+  expect((await patch(node, anna, path, { from: 0, body: content, begun }))?.status).toBe(204)
+})
+
 test('what does not fit is refused, and the upload stays as it was', async () => {
   const { node } = shared
   const { owner } = node
@@ -317,7 +324,7 @@ test('an upload ends with its session', async () => {
   const anna = await node.newPerson()
   const path = await announce(node, anna, { name: 'x', size: content.length })
   const { promise: hasBegun, resolve: begun } = Promise.withResolvers<void>()
-  const running = patch(node, anna, path, { from: 0, body: content, begun })
+  const running = patch(node, anna, path, { from: 0, body: content, begun: () => begun() })
   await hasBegun
   await node.owner.api.people.endSessions.mutate({ id: anna.id })
   expect(await running).toBeNull()
