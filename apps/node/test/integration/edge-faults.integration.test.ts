@@ -1,11 +1,12 @@
 /** What becomes of an edge node when more than its line fails. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test } from 'vitest'
 import { newRecoveryKey } from '../../src/services/backup/recovery-key.ts'
 import { bodiesAt, expectMerged, startEdge, type TestEdge } from '../edge-harness.ts'
+import { upload } from '../file-client.ts'
 import { eventually, ownerName, type Person, startNode, type TestNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
 import { holdfast } from '../node-process.ts'
@@ -191,12 +192,16 @@ test('regression: a home that is restored from a backup gives back what a site w
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
   const later = await home.newChannel([anna, await home.newPerson({ name: 'ben' })])
-  await client.say(channel, 'after the backup')
+  const plan = await upload(home, anna, Buffer.from('plan'), { name: 'plan.txt' })
+  await client.say(channel, 'after the backup', { files: [plan] })
+  const ben = await edge.node.connect(await edge.node.signIn('ben'))
+  await ben.say(later, 'of a later person')
   await client.edit(channel, 1, 'edited')
   await client.say(later, 'in a later channel')
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
   await leave(client, later, 'waiting')
+  await leave(ben, later, 'waiting too')
   await home.stop()
   const [dataDir, keyFile] = [folder(), join(folder(), 'key')]
   writeFileSync(keyFile, secret, { mode: 0o600 })
@@ -227,6 +232,17 @@ test('regression: a home that is restored from a backup gives back what a site w
     'in a later channel',
     'waiting',
   ])
+  const unreturned = readFileSync(join(edge.node.dataDir, 'unreturned.jsonl'), 'utf8').trim().split('\n')
+  expect(unreturned.map((line) => JSON.parse(line))).toMatchObject([
+    { from: 'ben', text: 'waiting too' },
+    { from: 'ben', text: 'of a later person' },
+  ])
+  await eventually('the audit log says where they are', async () =>
+    JSON.stringify(await restored.owner.api.audit.search.query({})).includes('unreturned.jsonl'),
+  )
+  expect(JSON.stringify(await (await restored.signIn('anna')).api.messages.setAside.query())).toContain(
+    'send its files again',
+  )
   await expectMerged(restored, edge, channel)
   const there = await edge.node.signIn(ownerName)
   expect(await allAt(edge.node, there, other)).toEqual([])

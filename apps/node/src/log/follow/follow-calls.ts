@@ -30,8 +30,8 @@ export type FollowCalls = {
   refuse: { question: string | null; answer: null }
   /** When home had the state that is here. */
   at: { question: null; answer: number }
-  /** `writers` has a person's number for each entry that waits again, because home has lost it. */
-  store: { question: StateFrame[]; answer: Followed & { writers: number[] } }
+  /** `writers` has a person's number for each entry that waits again, because home has lost it; `unreturned` counts those kept in a file. */
+  store: { question: StateFrame[]; answer: Followed & { writers: number[]; unreturned: number } }
   keep: {
     question: { entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]; voices: Voice[] }
     answer: Kept[]

@@ -17,7 +17,14 @@ import { LinePeers } from './line-peers.ts'
 import type { LineStream } from './line-stream.ts'
 import type { StreamAbout } from './line-streams.ts'
 import type { Signed } from './outbox.ts'
-import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './protocol.ts'
+import {
+  type Answer,
+  type EdgeFrame,
+  isRefusal,
+  type StateFrame,
+  unreturnedFile,
+  type Voice,
+} from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
 import {
   type Answered,
@@ -361,9 +368,13 @@ export class FollowLog implements Log {
   }
 
   async #take(frames: StateFrame[]): Promise<Effect[]> {
-    const { index, effects, writers, hasStale } = await this.#store.ask('store', frames)
+    const { index, effects, writers, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
     this.#waiting.found(writers.map((personNo) => [personNo, 1]))
+    if (unreturned > 0)
+      this.#o.logger.error(
+        `home was restored and cannot take back ${unreturned} messages; they are in ${unreturnedFile}`,
+      )
     if (hasStale) this.#line.cut()
     return effects
   }

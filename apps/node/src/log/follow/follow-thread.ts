@@ -1,4 +1,5 @@
 /** The one writer of an edge's databases, in a thread of its own, so that a flush never stops the sockets. */
+import { dirname } from 'node:path'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
 import { answerCalls } from '../../platform/thread-calls.ts'
@@ -6,7 +7,11 @@ import type { FollowCalls, FollowData } from './follow-calls.ts'
 import { FollowedState } from './followed-state.ts'
 import { Outbox } from './outbox.ts'
 import { columns, type StateFrame, type WireRecord } from './protocol.ts'
+import { keepUnreturned } from './unreturned.ts'
 import { asShown, undoneBy, writerOf } from './writers.ts'
+
+/** Messages that go back to their senders after a restore, the newest: nobody posts more again one by one. */
+const mostUndone = 10_000
 
 const { databaseFile, outboxFile, edgeId } = workerData as FollowData
 // What a power cut takes of it is asked for again, because the index goes back with the rows.
@@ -22,12 +27,15 @@ function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
   if (hasGap) throw new Error('what home sent before this was not stored')
   hasGap = true
   // On the disk before the state loses them.
-  const undone = frames.flatMap((frame) => undoneBy(state, frame))
+  const lost = frames.flatMap((frame) => undoneBy(state, frame)).sort((a, b) => a.at - b.at)
+  const undone = lost.slice(-mostUndone)
   const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
   const writers = undone.filter((_, i) => kept[i] === 'new').map(({ personNo }) => personNo)
+  const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
+  keepUnreturned(dirname(outboxFile), state, unreturned)
   const followed = state.store(frames.map(withoutSignedOut))
   hasGap = false
-  return { ...followed, writers }
+  return { ...followed, writers, unreturned: unreturned.length }
 }
 
 /** Home sends a session until it has heard of its end. */

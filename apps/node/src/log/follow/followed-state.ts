@@ -96,7 +96,10 @@ export class FollowedState implements RowReader {
   store(frames: readonly StateFrame[]): Followed {
     const changes = new Changed()
     this.#db.transaction(() => {
-      if (frames.some(({ all }) => all !== undefined)) this.#forgetPeople(frames, changes)
+      for (const id of this.peopleGoneWith(frames)) {
+        this.#run('DELETE FROM person WHERE id = ?', id)
+        changes.note('person', id)
+      }
       for (const frame of frames) this.#store(frame, changes)
     })()
     this.#index = frames.at(-1)?.index ?? this.#index
@@ -214,13 +217,14 @@ export class FollowedState implements RowReader {
     }
   }
 
-  /** Of all people, those who do not come. The others keep their passwords. */
-  #forgetPeople(frames: readonly StateFrame[], changed: Changed): void {
+  /** Ids of the people who are here and do not come, when these frames have everybody. The others keep their passwords. */
+  peopleGoneWith(frames: readonly StateFrame[]): string[] {
+    if (frames.every(({ all }) => all === undefined)) return []
     const ids = frames.flatMap(({ records = [] }) =>
       records.flatMap((each) => (each[0] === 'person' ? [each[1][0]] : [])),
     )
-    const sql = 'DELETE FROM person WHERE id NOT IN (SELECT value FROM json_each(?)) RETURNING id'
-    changed.noteAll('person', this.all(sql, JSON.stringify(ids)))
+    const sql = 'SELECT id FROM person WHERE id NOT IN (SELECT value FROM json_each(?))'
+    return this.all<{ id: string }>(sql, JSON.stringify(ids)).map(({ id }) => id)
   }
 
   #storeBranches({ rows, heads }: WireBranches, changed: Changed): void {

@@ -113,6 +113,16 @@ export class Outbox {
       .all(limit) as (WaitingEntry & NewEntry)[]
   }
 
+  /** Entries of the people with these ids. */
+  ofPeople(personIds: readonly string[]): (WaitingEntry & NewEntry)[] {
+    if (personIds.length === 0) return []
+    return this.#db
+      .prepare(
+        "SELECT * FROM waiting WHERE writer ->> 'person' IN (SELECT value FROM json_each(?)) ORDER BY n",
+      )
+      .all(JSON.stringify(personIds)) as (WaitingEntry & NewEntry)[]
+  }
+
   /** How many entries of each person wait. */
   counts(): [personNo: number, entries: number][] {
     return this.#db.prepare('SELECT personNo, count(*) FROM waiting GROUP BY personNo').raw().all() as [

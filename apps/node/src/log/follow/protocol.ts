@@ -17,6 +17,8 @@ import type { ErrorCode } from '@holdfast/api/contract/errors'
 import type { MarkRow } from '../../state/effects.ts'
 
 export const edgePath = '/edge/v1'
+/** In the data folder of an edge node: what a restored home cannot take back. */
+export const unreturnedFile = 'unreturned.jsonl'
 
 /** Columns of the records that leave home. Passwords, factors and addresses of people do not. */
 export const columns = {

@@ -5,9 +5,6 @@ import { messageKey } from '../../state/keys.ts'
 import type { NewEntry, WaitingEntry } from './outbox.ts'
 import type { StateFrame, Writer } from './protocol.ts'
 
-/** Messages of one channel that go back to their senders, the newest: nobody posts more again one by one. */
-const mostUndone = 10_000
-
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
 
 const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
@@ -42,22 +39,41 @@ export function asShown(state: RowReader, entry: WaitingEntry): WaitingEntry {
   return { ...entry, command: JSON.stringify([type, 0, 0, ...rest]) }
 }
 
+/** What a command has of the files in a message's row. */
+const idsOf = (files: string | null): [string[]] | [] =>
+  files === null ? [] : [(JSON.parse(files) as { id: string }[]).map(({ id }) => id)]
+
 /** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
 export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
   return back.flatMap(([channelNo, head]) =>
     state
-      .all<{ personNo: number; clientId: string; body: string; priority: number; at: number }>(
-        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, coalesce(m.writtenAt, m.at) AS at
+      .all<{
+        personNo: number
+        clientId: string
+        body: string
+        priority: number
+        files: string | null
+        at: number
+      }>(
+        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, t.files, coalesce(m.writtenAt, m.at) AS at
          FROM message m JOIN message t ON t.key = iif(m.kind = 0, m.key, @base + m.target)
          WHERE m.key > @base + @head AND m.key < @end AND m.edge = @edgeNo AND t.body <> ''
            AND (m.kind = 0 OR (m.kind = 1 AND m.target <= @head AND t.revision = m.key - @base))
-         ORDER BY m.key DESC LIMIT @mostUndone`,
-        { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo, mostUndone },
+         ORDER BY m.key`,
+        { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo },
       )
-      .toReversed()
-      .map(({ personNo, clientId, body, priority, at }) => ({
+      .map(({ personNo, clientId, body, priority, files, at }) => ({
         ...{ personNo, channelNo, clientId, at, isUrgent: false },
-        command: JSON.stringify([commandTypes.message, channelNo, personNo, clientId, body, priority, null]),
+        command: JSON.stringify([
+          commandTypes.message,
+          channelNo,
+          personNo,
+          clientId,
+          body,
+          priority,
+          null,
+          ...idsOf(files),
+        ]),
         writer: writerOf(state, { personNo, channelNo }, null),
       })),
   )

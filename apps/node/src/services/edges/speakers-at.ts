@@ -1,6 +1,7 @@
 import { shares } from '@holdfast/api/contract/budgets'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type Database from 'better-sqlite3'
+import { unreturnedFile } from '../../log/follow/protocol.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { wasShownOn } from '../../state/apply/places.ts'
 import { wasSetAsideSql } from '../../state/apply/set-aside.ts'
@@ -27,6 +28,7 @@ export function speakersAt(
 ): Speakers {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
+  let hasUnknown = false
   return new Speakers({
     ...{ edge: edge.no, remote, log, clock, directory, sessions, conversations, has, ...more },
     wasThere: (personId) => known.get(edge.id, personId) !== undefined,
@@ -38,6 +40,20 @@ export function speakersAt(
     endSession: async ({ id, personId }) => {
       const actor = { id: personId, name: directory.people.get(personId)?.name ?? '', remote }
       await proposer.propose('session.end', actor, { id, reason: 'signed out' })
+    },
+    onUnknown: () => {
+      // Once for a line: an edge node must not fill the audit log.
+      if (hasUnknown) return
+      hasUnknown = true
+      const why = `${edge.name} has messages of somebody who is not known here; it keeps them in ${unreturnedFile}`
+      const event = {
+        action: 'access.refused',
+        target: edge.id,
+        detail: { tried: 'frame.send', why },
+      } as const
+      proposer.propose('security.event', { id: edge.id, name: edge.name, remote }, event).catch(() => {
+        hasUnknown = false
+      })
     },
     wasSetAside: (from, id) => before.get({ from, id }) !== undefined,
     setAside: async (message) => {

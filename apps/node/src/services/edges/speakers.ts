@@ -46,6 +46,8 @@ export interface SpeakersOptions {
   endSession: (session: SessionRecord) => Promise<void>
   /** Whether somebody has got back the entry with this id, whatever they did with it. */
   wasSetAside: (personId: string, id: string) => boolean
+  /** An entry is of somebody whom this state does not have, as after a restore. */
+  onUnknown?: () => void
   /** Keeps a message that was refused for its sender. */
   setAside: (message: LeftMessage) => Promise<void>
 }
@@ -260,6 +262,7 @@ export class Speakers {
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
     const [, channelNo, personNo, id] = command
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
+    if (from === undefined) this.#o.onUnknown?.()
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
     if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
     const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
@@ -271,7 +274,11 @@ export class Speakers {
     if (command[0] === commandTypes.delete) return answer(refusal)
     const text =
       command[0] === commandTypes.message
-        ? { body: command[4], priority: command[5], reason: refusal.message }
+        ? {
+            body: command[4],
+            priority: command[5],
+            reason: refusal.message + (command[7] ? withoutFiles : ''),
+          }
         : {
             body: command[5],
             priority: 0,
@@ -286,6 +293,8 @@ export class Speakers {
     answer(await setAside({ from: from.id, channel, id, at, ...text }).then(() => refusal, putOff))
   }
 }
+
+const withoutFiles = ' Only its text is kept; send its files again.'
 
 const putOff = ({ code, message }: HoldfastError) =>
   new HoldfastError(code, message, { retryAfterMs: putOffMs })
