@@ -18,6 +18,7 @@ import type { Pace } from '@holdfast/api/contract/overview'
 import { codeMembers } from '../../cluster/client-addresses.ts'
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
 import { encodeJoinCode } from '../../cluster/join-code.ts'
+import { leaderOperation } from '../../cluster/leader-operation.ts'
 import { Members } from '../../cluster/members.ts'
 import { rejoinCall } from '../../cluster/raft-check.ts'
 import { type PendingRecovery, recoveryPlan, writePendingRecovery } from '../../cluster/recovery.ts'
@@ -26,6 +27,7 @@ import { hurryCall } from '../../cluster/rotation.ts'
 import { sealCode } from '../../cluster/sealed-code.ts'
 import { clusterView, whyNotInvited } from '../../cluster/view.ts'
 import { nextGeneration } from '../../data/membership.ts'
+import type { PeerCall } from '../../peer/peer-server.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
 import { type Actor, callerActor, systemActor } from '../../state/commands.ts'
 import { fingerprint } from '../../trust/certificates.ts'
@@ -57,29 +59,34 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     super(options)
     const { core, cluster } = options
     const members = new Members(core, cluster)
-    cluster.calls['cluster.invite'] = async (payload) => {
-      const { minutes, actor } = payload as { minutes: number; actor: Actor }
-      return members.invite(minutes, actor)
+    const operations: Record<string, PeerCall> = {
+      'cluster.invite': (payload) => {
+        const { minutes, actor } = payload as { minutes: number; actor: Actor }
+        return members.invite(minutes, actor)
+      },
+      'cluster.admit': (payload) => {
+        const { value, remote } = payload as { value: ClusterAdmit; remote: string }
+        return members.admit(value, remote)
+      },
+      'cluster.handOver': async () => {
+        await members.handOver()
+        return null
+      },
+      'cluster.remove': async (payload) => {
+        const { nodeId, stolen, actor } = payload as { nodeId: string; stolen?: boolean; actor: Actor }
+        await members.remove(nodeId, actor, stolen)
+        return null
+      },
+      [rejoinCall]: (_, from) => members.rejoin(from.nodeId),
+      'cluster.setAddress': async (payload) => {
+        const { nodeId, address, actor } = payload as { nodeId: string; address: string; actor: Actor }
+        await members.setAddress(nodeId, address, actor)
+        return null
+      },
     }
-    cluster.calls['cluster.admit'] = async (payload) => {
-      const { value, remote } = payload as { value: ClusterAdmit; remote: string }
-      return members.admit(value, remote)
-    }
-    cluster.calls['cluster.handOver'] = async () => {
-      await members.handOver()
-      return null
-    }
-    cluster.calls['cluster.remove'] = async (payload) => {
-      const { nodeId, stolen, actor } = payload as { nodeId: string; stolen?: boolean; actor: Actor }
-      await members.remove(nodeId, actor, stolen)
-      return null
-    }
-    cluster.calls[rejoinCall] = (_, from) => members.rejoin(from.nodeId)
-    cluster.calls['cluster.setAddress'] = async (payload) => {
-      const { nodeId, address, actor } = payload as { nodeId: string; address: string; actor: Actor }
-      await members.setAddress(nodeId, address, actor)
-      return null
-    }
+    for (const [op, operation] of Object.entries(operations))
+      cluster.calls[op] = (payload, from) =>
+        leaderOperation(core.folder.identity.nodeName, async () => operation(payload, from))
   }
 
   status(): Promise<ClusterView> {
@@ -262,26 +269,22 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const by = { nodeId: leader.id, nodeName: leader.name, forwarded: leader.id !== cluster.nodeId }
     if (!by.forwarded) {
       const from = { nodeId: cluster.nodeId, name: core.folder.identity.nodeName }
-      return { result: await wholly(cluster.calls[op]?.(payload, from)), by }
+      return {
+        result: await leaderOperation(leader.name, async () => cluster.calls[op]?.(payload, from)),
+        by,
+      }
     }
     const { address, peerPort, peerKey } = leader
     if (address === null || peerPort === null)
       throw new HoldfastError(
-        'internal',
+        'no-quorum',
         `The address of ${leader.name} is not known yet; try again in a moment.`,
+        { retryAfterMs: 1000 },
       )
     using client = cluster.clientOf({ nodeId: leader.id, address, peerPort, peerKey })
-    return { result: await wholly(client.call(op, payload, { timeoutMs: forwardMs })), by }
-  }
-}
-
-/** An operation has several steps: one that ends without a majority may be half done, and is not to be made again unseen. */
-async function wholly(operation: Promise<unknown> | undefined): Promise<unknown> {
-  try {
-    return await operation
-  } catch (error) {
-    if (error instanceof HoldfastError && error.code === 'no-quorum')
-      throw new HoldfastError('no-quorum', error.message, { cause: error })
-    throw error
+    const result = await leaderOperation(leader.name, () =>
+      client.call(op, payload, { timeoutMs: forwardMs }),
+    )
+    return { result, by }
   }
 }
