@@ -60,8 +60,18 @@ export function append(applying: Applying, entry: NewEntry): Stored {
   )
   if (inserted.changes === 0) return duplicate(applying, entry)
   const row = {
-    ...{ key, clientId, fromId: person.id, at, kind, priority, target, revision: null, body, files },
-    ...{ writtenAt, lostNode: null },
+    key,
+    clientId,
+    fromId: person.id,
+    at,
+    kind,
+    priority,
+    target,
+    revision: null,
+    body,
+    files,
+    writtenAt,
+    lostNode: null,
   }
   applying.appended(channel, seq, `{"t":"entry",${entryText(row, channel.id)}`)
   return { seq }
