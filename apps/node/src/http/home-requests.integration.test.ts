@@ -49,3 +49,26 @@ test('regression: a client of an edge node that leaves in the middle of an answe
   await server[Symbol.asyncDispose]()
   expect(error).not.toHaveBeenCalled()
 })
+
+test('regression: a request that announces a trailer and has none is handed on without it, and ends no process', async () => {
+  const answering = createServer((_, response) => void response.end())
+  answering.listen(0, '127.0.0.1')
+  await once(answering, 'listening')
+  onTestFinished(() => void answering.close().closeAllConnections())
+  const home = new HomeRequests({
+    connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
+    isOpen: () => true,
+    whenSilent: () => () => {},
+    onSignIn: async () => {},
+  })
+  await using server = await startHttp({ home })
+  const statusOf = async (line: string, rest: string) => {
+    const client = await server.connectTls()
+    client.write(`${line} HTTP/1.1\r\nHost: localhost\r\nTrailer: x\r\n${rest}`)
+    const [answer] = await once(client, 'data')
+    client.destroy()
+    return String(answer).split(' ')[1]
+  }
+  expect(await statusOf('GET /files/f_1', '\r\n')).toBe('200')
+  expect(await statusOf('GET /trpc', 'Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n')).toBe('200')
+})

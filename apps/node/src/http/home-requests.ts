@@ -20,7 +20,7 @@ import { downloadPrefix } from './downloads.ts'
 import { filesPrefix } from './file-transfers.ts'
 import { hooksPrefix } from './hooks.ts'
 import { putThrough } from './put-through.ts'
-import { decodePath, pathOf } from './request.ts'
+import { decodePath, onwardHeaders, pathOf } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
 
 const signInPath = `${trpcPrefix}auth.login`
@@ -136,13 +136,13 @@ export class HomeRequests {
   }
 
   #ask(request: IncomingMessage, connection = 'close'): ClientRequest {
-    const { method = 'GET', url: path = '/', headers } = request
+    const { method = 'GET', url: path = '/' } = request
     const isFile = [filesPrefix, downloadPrefix].some((prefix) => path.startsWith(prefix))
     const line = this.#o.connect({ from: clientAddress(request.socket), isFile })
     if (line === null) throw cutOff()
     return httpRequest({
       ...{ method, path, createConnection: () => line },
-      headers: { ...headers, connection },
+      headers: { ...onwardHeaders(request), connection },
     })
   }
 }

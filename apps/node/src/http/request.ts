@@ -1,5 +1,5 @@
 /** What a request says about itself: its path, who sent it, with which credentials, and from which pages. */
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Origin } from '@holdfast/api/contract/calls'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
@@ -78,6 +78,15 @@ export function browserCookie(token: string): string {
 export function sessionCookie(token: string | null, maxAgeSeconds: number): string {
   const age = token === null ? 0 : Math.max(0, Math.ceil(maxAgeSeconds))
   return `${cookieName}=${token ?? ''}; Path=/; Max-Age=${age}; HttpOnly; Secure; SameSite=Strict`
+}
+
+/**
+ * The headers of a request that is handed on. Trailers are not, and Node throws when one is announced for a body without chunks: as late as
+ * in a listener of the stream, where that ends the process.
+ */
+export function onwardHeaders({ headers }: IncomingMessage): IncomingHttpHeaders {
+  const { trailer: _, ...onward } = headers
+  return onward
 }
 
 /** Path of a request without its query. */

@@ -23,7 +23,7 @@ import { believe, clientAddress } from './client-address.ts'
 import { filesPrefix } from './file-transfers.ts'
 import { hooksPrefix } from './hooks.ts'
 import { putThrough } from './put-through.ts'
-import { decodePath } from './request.ts'
+import { decodePath, onwardHeaders } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
 
 export interface ServiceRequestsOptions {
@@ -99,11 +99,14 @@ export class ServiceRequests {
   }
 
   #ask(socketPath: string, request: IncomingMessage): ClientRequest {
-    const { method, url: path, headers } = request
+    const { method, url: path } = request
     return httpRequest({
       ...{ agent: this.#agent, socketPath, method, path },
       // The name of an edge node may have any letters.
-      headers: { ...headers, 'x-forwarded-for': encodeURIComponent(clientAddress(request.socket)) },
+      headers: {
+        ...onwardHeaders(request),
+        'x-forwarded-for': encodeURIComponent(clientAddress(request.socket)),
+      },
     })
   }
 }
