@@ -75,6 +75,24 @@ export function ask(
   })
 }
 
+/** A call whose session the node has looked up, and whose input is not whole yet. @returns sends the rest, and tells the status */
+export async function heldCall(
+  node: TestNode,
+  person: Pick<Person, 'token'>,
+  path: string,
+  input: object,
+): Promise<() => Promise<number | undefined>> {
+  const { promise, resolve: begun } = Promise.withResolvers<() => void>()
+  const body = Buffer.from(' '.repeat(1000) + JSON.stringify(input))
+  const headers = { 'content-type': 'application/json' }
+  const answer = ask(node, person, path, { method: 'POST', headers, body, begun })
+  const goOn = await promise
+  return async () => {
+    goOn()
+    return (await answer)?.status
+  }
+}
+
 /** A download that has begun and waits; `rest` takes what still comes, and says whether it is whole. */
 export async function begunDownload(
   node: TestNode,

@@ -1,4 +1,5 @@
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
+import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Services } from '@holdfast/api/contract/services'
 import type { WebSocket } from 'ws'
 import type { Config } from '../config/config.ts'
@@ -91,6 +92,8 @@ export interface HttpDependencies {
   services: Services
   /** Finds the live session of the credentials; throws HoldfastError when there is none. */
   authenticate(credentials: Credentials, origin: Origin): Promise<Caller>
+  /** Why somebody who was let in would not be now, or not as the same; null: they would. */
+  lapseOf(caller: Caller): HoldfastError | null
   /** Origins of other servers' pages that may come in with a token, separated by spaces. */
   allowedOrigins(): string
   budgets: Budgets

@@ -32,7 +32,12 @@ export async function handleHook(
     ...{ request, response, tooLarge },
     maxBytes: limits.frameBytes,
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
-    work: (caller, text) => dependencies.services.messages.post(messageOf(request, channel, text), caller),
+    work: (caller, text) => {
+      // The token may have been revoked while the body came.
+      const lapse = dependencies.lapseOf(caller)
+      if (lapse !== null) throw lapse
+      return dependencies.services.messages.post(messageOf(request, channel, text), caller)
+    },
   })
 }
 

@@ -138,6 +138,7 @@ export async function startHttp(overrides: Partial<HttpDependencies> = {}): Prom
       if (!caller) throw new HoldfastError('session-ended', 'Your session has ended.')
       return caller
     },
+    lapseOf: () => null,
     budgets: new Budgets({
       clock: systemClock,
       logger: createLogger({ level: 'silent' }),

@@ -81,12 +81,13 @@ export function requestContext(
   const context: Context = {
     services: dependencies.services,
     ...called,
+    lapse: () => called.caller && dependencies.lapseOf(called.caller),
     origin: { ...originOf(request), ...(browser !== null && { browser }) },
     turn: () => dependencies.slices.turn(ownerOf(called, request)),
     callAs: (caller, { action, input }) =>
       callTRPCProcedure({
         router: appRouter,
-        ctx: { ...context, caller, refusal: null },
+        ctx: { ...context, caller, refusal: null, lapse: () => null },
         path: action,
         type: 'mutation',
         getRawInput: () => Promise.resolve(input),

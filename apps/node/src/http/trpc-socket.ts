@@ -83,6 +83,7 @@ export class TrpcSockets {
         services: this.#dependencies.services,
         caller,
         refusal: null,
+        lapse: () => this.#dependencies.lapseOf(caller),
         origin: originOf(request),
         turn: () => this.#dependencies.slices.turn(caller.personId),
         setSessionCookie: onlyOverHttp,

@@ -149,6 +149,7 @@ export class Web implements Part {
         presence.seen(caller.personId, caller.deviceId)
         return caller
       },
+      lapseOf: (caller) => sessions.judge(caller)?.error ?? null,
       allowedOrigins: () => facilitySettings(directory).allowedOrigins,
       budgets,
       slices,

@@ -6,6 +6,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { runCommand } from '../command.ts'
+import { heldCall } from '../file-client.ts'
 import {
   eventually,
   ownerName,
@@ -81,6 +82,21 @@ describe('what ends sessions cuts live connections within a second', () => {
     await node.owner.api.people.suspend.mutate({ id: anna.id })
     expect(await page.closed).toBe(revoked)
     await eventually('Anna offline', async () => (await stateOfAnna()) === 'offline')
+  })
+
+  test('regression: calls that were begun before, and whose input comes afterwards', async () => {
+    const { node } = shared
+    const [ended, demoted] = [await node.newPerson(), await node.newPerson({ role: 'security' })]
+    const channel = await node.newChannel([ended])
+    const { version } = await node.owner.api.settings.get.query()
+    const goOn = [
+      await heldCall(node, ended, '/trpc/auth.renewRecoveryCodes', { password: testPassword }),
+      await heldCall(node, ended, '/api/v1/messages.page', { channel }),
+      await heldCall(node, demoted, '/trpc/settings.update', { version }),
+    ]
+    await node.owner.api.people.endSessions.mutate({ id: ended.id })
+    await node.owner.api.people.setRole.mutate({ id: demoted.id, role: 'member' })
+    expect(await Promise.all(goOn.map((each) => each()))).toEqual([401, 401, 401])
   })
 
   test('signing out, of this session only', async () => {

@@ -3,7 +3,7 @@ import { refusalOf } from '../contract/access.ts'
 import type { SignedIn } from '../contract/auth.ts'
 import type { Caller, Origin } from '../contract/calls.ts'
 import { type ErrorCode, errorStatus, HoldfastError } from '../contract/errors.ts'
-import type { Action } from '../contract/policy.ts'
+import { type Action, allowed } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
 
@@ -14,6 +14,8 @@ export interface Context {
   caller: Caller | null
   /** Why there is no caller although the request brought credentials. */
   refusal: HoldfastError | null
+  /** Why the caller is not what they were when the request began; null: they are. */
+  lapse(): HoldfastError | null
   origin: Origin
   /** Resolves when it is this caller's turn to have a call carried out. */
   turn(): Promise<void>
@@ -89,7 +91,13 @@ const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
   const [area = ''] = path.split('.')
   if (!(area in ctx.services))
     throw toTrpcError(new HoldfastError('not-found', `This node does not serve ${area}; ask another one.`))
-  const result = await next()
+  // A client can hold its input back for as long as a request may take, and send it after a revocation.
+  const demandCaller = () => {
+    const lapse = allowed(path, null) ? null : ctx.lapse()
+    if (lapse !== null) throw toTrpcError(lapse)
+  }
+  demandCaller()
+  const result = await next({ getRawInput: () => getRawInput().finally(demandCaller) })
   if (!result.ok && result.error.cause instanceof HoldfastError) throw toTrpcError(result.error.cause)
   return result
 })
