@@ -4,6 +4,7 @@ import { hash as argon2 } from '@node-rs/argon2'
 import { expect, test } from 'vitest'
 import type { Log } from '../../log/log.ts'
 import { Proposer } from '../../log/proposer.ts'
+import { settleOne } from '../../log/settle.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
@@ -47,7 +48,7 @@ async function nodeBehind(
       if (siteUntil !== null && name === 'session.create') payload.expiresAt = siteUntil
       const { outcomes, at } = machine.apply([[type, name, actor, payload]])
       const [outcome] = outcomes
-      settle(null, typeof outcome === 'number' ? null : (outcome ?? null), at)
+      settleOne(settle, outcome, at)
     },
   }
   const { db } = machine
@@ -247,10 +248,33 @@ test.each(['busy', 'rate-limited', 'locked-out'] as const)(
 
 test('regression: recovery codes stand for a second factor, so the password alone makes none', async () => {
   using node = await nodeBehind(() => {})
+  const { sessionId: keepSession } = await node.login('olga')
   const factor = { id: idOf('f', 1), kind: 'code', name: 'phone', key: 'k', counter: 0, drift: 0 }
-  node.machine.control('factor.add', { ...factor, credentialId: null, relyingParty: null, keepSession: '' })
+  node.machine.control('factor.add', { ...factor, credentialId: null, relyingParty: null, keepSession })
   await expect(node.auth.renewRecoveryCodes({ password }, ownerCaller)).rejects.toMatchObject({
     code: 'proof-needed',
   })
-  await node.auth.renewRecoveryCodes({ password }, { ...ownerCaller, isProven: true })
+  await node.auth.renewRecoveryCodes({ password }, { ...ownerCaller, sessionId: keepSession, isProven: true })
+})
+
+test.each([
+  ['signing in', 'wrong-credentials'],
+  ['new recovery codes', 'session-ended'],
+  ['a change of the password', 'session-ended'],
+] as const)('regression: %s fails when the password is replaced while it is checked', async (what, code) => {
+  using node = await nodeBehind(() => {})
+  const { sessionId } = await node.login('olga')
+  const caller = { ...ownerCaller, sessionId }
+  const before = node.asked.hashes
+  const begun = {
+    'signing in': () => node.login('olga'),
+    'new recovery codes': () => node.auth.renewRecoveryCodes({ password }, caller),
+    'a change of the password': () =>
+      node.auth.changePassword({ current: password, next: 'kV9#mq2$Lx77' }, caller),
+  }[what]()
+  // No answer of the thread that hashes comes between these turns.
+  while (node.asked.hashes === before) await Promise.resolve()
+  const another = { id: caller.personId, passwordHash: 'another', mustChange: false, keepSession: null }
+  node.machine.control('person.setPassword', another)
+  await expect(begun).rejects.toMatchObject({ code })
 })

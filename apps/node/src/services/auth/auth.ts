@@ -18,7 +18,7 @@ import type { Proposer } from '../../log/proposer.ts'
 import { isWithoutMajority } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { codeNeeded, type ShownFactor } from '../../state/apply/auth.ts'
+import { codeNeeded, type ShownFactor, wrongPassword } from '../../state/apply/auth.ts'
 import { type Actor, callerActor } from '../../state/commands.ts'
 import type { DeviceRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
@@ -93,6 +93,7 @@ export class AuthService implements AuthApi {
       const session = await this.openSession(person, device, {
         ...origin,
         isBrowser: value.cookie,
+        passwordHash: hash,
         ...(factor && { factor }),
         ...(factor === 'session' && caller && { after: caller.sessionId }),
       })
@@ -188,7 +189,7 @@ export class AuthService implements AuthApi {
   async openSession(
     person: PersonRecord,
     device: DeviceRecord | null,
-    origin: Origin & { isBrowser: boolean; factor?: ShownFactor; after?: string },
+    origin: Origin & { isBrowser: boolean; passwordHash?: string; factor?: ShownFactor; after?: string },
   ): Promise<SignedIn> {
     const { session, secrets } = newSession(person, device, { ...origin, ...this.life() })
     const { proposer, directory, home } = this.o
@@ -267,6 +268,7 @@ export class AuthService implements AuthApi {
     const codes = newRecoveryCodes()
     await this.o.proposer.propose('factor.renewRecoveryCodes', callerActor(caller), {
       codeHashes: codes.map(({ hash }) => hash),
+      session: caller.sessionId,
     })
     return { recoveryCodes: codes.map(({ code }) => code) }
   }
@@ -462,7 +464,6 @@ const actorOf = (person: PersonRecord, origin: Origin): Actor => ({
   remote: origin.remote,
 })
 
-const wrongPassword = 'Name or password is wrong.'
 /** The password may be right: of staff, and of those who never signed in here, a site cannot know. It says the same of every name. */
 const notKnownHere = () =>
   new HoldfastError(

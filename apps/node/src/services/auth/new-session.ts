@@ -9,6 +9,8 @@ const dayMs = 86_400_000
 
 interface Opening extends Origin {
   isBrowser: boolean
+  /** The hash that the password was checked against. */
+  passwordHash?: string
   factor?: ShownFactor
   /** The session in which the factor was shown. */
   after?: string
@@ -21,7 +23,7 @@ interface Opening extends Origin {
 export function newSession(
   person: PersonRecord,
   device: DeviceRecord | null,
-  { remote, userAgent, browser, isBrowser, factor, after, now, days }: Opening,
+  { remote, userAgent, browser, isBrowser, passwordHash, factor, after, now, days }: Opening,
 ): { session: SessionPayload; secrets: { token: string; browser?: string } } {
   const token = newSessionToken()
   // A browser cannot prove a key with each request, so what its cookie holds is bound to none.
@@ -35,6 +37,7 @@ export function newSession(
     remote,
     expiresAt: now + days * dayMs,
     ...(device && !isBound && { shownOn: device.id }),
+    ...(passwordHash !== undefined && { checked: hashToken(passwordHash) }),
     ...(factor && { factor }),
     ...(after !== undefined && { after }),
   }

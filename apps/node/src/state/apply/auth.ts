@@ -1,5 +1,6 @@
 /** Sessions, failed logins and the making of the facility. */
 import type { FactorProof } from '@holdfast/api/contract/factors'
+import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, refuse } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
@@ -19,6 +20,8 @@ export interface SessionPayload {
   userAgent: string
   remote: string
   expiresAt: number
+  /** SHA-256 of the hash that the password was checked against, hex; absent: none was asked for. */
+  checked?: string
   /** What was shown besides the password. */
   factor?: ShownFactor
   /** The session that stands for the factor. */
@@ -31,6 +34,7 @@ export interface SessionPayload {
 /** `session`: one that was opened with a factor a moment before. */
 export type ShownFactor = FactorProof['kind'] | 'session'
 
+export const wrongPassword = 'Name or password is wrong.'
 export const codeNeeded = 'Enter the code of your app as well.'
 
 /** Sessions that one person may have; the oldest goes when another comes. */
@@ -67,6 +71,11 @@ function insertSession(applying: Applying, s: SessionPayload, provenAt: number |
   applying.changed('session', s.id)
 }
 
+function checkedNow(applying: Applying, personId: string): string {
+  const sql = 'SELECT passwordHash FROM person WHERE id = ?'
+  return hashToken(applying.get<{ passwordHash: string | null }>(sql, personId)?.passwordHash ?? '')
+}
+
 const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   const person = personOf(applying, s.personId)
   if (person.status !== 'active') refuse('forbidden', 'This account is suspended; ask an administrator.')
@@ -76,6 +85,9 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
     refuse('locked-out', 'Too many wrong passwords; wait and try again.')
   if (s.deviceId !== null && applying.directory.devices.get(s.deviceId)?.status !== 'approved')
     refuse('device-revoked', 'This device is not approved.')
+  // Checking takes a while, and the node that asked may be behind.
+  if (isPresent && s.checked !== undefined && s.checked !== checkedNow(applying, person.id))
+    refuse('wrong-credentials', wrongPassword)
   // The node that asked may not have known yet that there is a factor.
   if (person.factors.length > 0 && s.factor === undefined) refuse('code-needed', codeNeeded)
   const before = applying.directory.sessions.get(s.after ?? '')

@@ -10,6 +10,7 @@ import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
 import { openPast } from './past.ts'
 import { endSessions, mayChange, personOf } from './people.ts'
+import { demandSession } from './places.ts'
 
 /** Periods before and after the expected one whose codes are taken: a minute for typing and for clocks that drift. */
 export const codeWindow = 2
@@ -209,8 +210,13 @@ const codesLeft = (applying: Applying, personId: string): number =>
   )?.n ?? 0
 
 /** All old codes are deleted, used or not: the old sheet is worthless. */
-const renewRecoveryCodes: Handler<{ codeHashes: string[] }> = (applying, { codeHashes }, actor) => {
+const renewRecoveryCodes: Handler<{ codeHashes: string[]; session?: string }> = (
+  applying,
+  { codeHashes, session },
+  actor,
+) => {
   const person = personOf(applying, actor.id)
+  demandSession(applying, session)
   applying.run('DELETE FROM recovery_code WHERE personId = ?', person.id)
   insertRecoveryCodes(applying, person.id, codeHashes)
   applying.audit(actor, {

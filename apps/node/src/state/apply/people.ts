@@ -14,7 +14,7 @@ import { presentRulesHold } from '../present-rules.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { closePast } from './past.ts'
-import { forgetBrowsers, removeSession } from './places.ts'
+import { demandSession, forgetBrowsers, removeSession } from './places.ts'
 import { dropSetAside } from './set-aside.ts'
 
 export interface PersonAddPayload {
@@ -274,6 +274,7 @@ const setPassword: Handler<{
 }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
   refuseProgram(person, 'Make another token instead of a password.')
+  demandSession(applying, p.keepSession)
   const mustChange =
     actor.id === p.id ? p.mustChange : setByAnother(applying, { person, actor, asked: p.mustChange })
   if (actor.id !== p.id && presentRulesHold(applying.directory)) closePast(applying, person, actor)

@@ -1,5 +1,5 @@
 /** Where sessions were opened and shown: what a person has signed in from, and what ends with a lost device. */
-import type { Applying } from '../applying.ts'
+import { type Applying, refuse } from '../applying.ts'
 import type { SessionRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
@@ -16,6 +16,12 @@ export const recovered = 'recovered'
 export function removeSession(applying: Applying, id: string): void {
   applying.run('DELETE FROM session WHERE id = ?', id)
   applying.changed('session', id)
+}
+
+/** What waited for the hash of a password must not undo what has ended its session meanwhile, such as a new password. */
+export function demandSession({ directory }: Applying, id: string | null | undefined): void {
+  if (id != null && presentRulesHold(directory) && !directory.sessions.has(id))
+    refuse('session-ended', 'This session has ended; sign in again.')
 }
 
 /**
