@@ -17,6 +17,8 @@ const dayMs = 86_400_000
 /** Reads one number of the database. */
 export type Sum = (sql: string, ...args: unknown[]) => number
 
+const ownSql = 'SELECT coalesce(sum(bytes), 0) FROM file_sum WHERE personNo = ?'
+
 interface NewFile {
   name: string
   size: number
@@ -33,8 +35,7 @@ export function admitFile(rules: FileRules, { name, size, personNo }: NewFile, s
   if (ending !== undefined && refusedFileTypes.split(' ').includes(ending))
     refuse('forbidden', `Files of the type ${ending} are not taken here.`)
   if (size > largestFileMb * mb) refuse('too-large', `A file can have ${largestFileMb} MB at most here.`)
-  const own = () => sum('SELECT coalesce(sum(bytes), 0) FROM file_sum WHERE personNo = ?', personNo)
-  if (personFilesGb > 0 && own() + size > personFilesGb * gb)
+  if (personFilesGb > 0 && sum(ownSql, personNo) + size > personFilesGb * gb)
     refuse(
       'too-many',
       `Your files would take more than ${personFilesGb} GB together; delete some that are not needed any more.`,
@@ -42,6 +43,22 @@ export function admitFile(rules: FileRules, { name, size, personNo }: NewFile, s
   const all = () => sum('SELECT coalesce(sum(bytes), 0) FROM file_sum')
   if (facilityFilesGb > 0 && all() + size > facilityFilesGb * gb)
     refuse('too-many', `The files of the facility would take more than ${facilityFilesGb} GB together.`)
+}
+
+/**
+ * Uploads that are not finished take room too. With them a person may have twice their quota, so that one which broke off hinders no second try.
+ * @throws HoldfastError `too-many`
+ */
+export function admitComing(
+  { personFilesGb }: FileRules,
+  { comingBytes, personNo }: { comingBytes: number; personNo: number },
+  sum: Sum,
+): void {
+  if (personFilesGb > 0 && sum(ownSql, personNo) + comingBytes > 2 * personFilesGb * gb)
+    throw new HoldfastError(
+      'too-many',
+      `Your unfinished uploads are far more than the ${personFilesGb} GB that your files may take; finish or cancel one, or wait a day.`,
+    )
 }
 
 /** Why a message with files of so many bytes cannot go to the channel whose keys these are. */

@@ -187,9 +187,13 @@ test('an upload that nobody continues is given up, and its room is free again', 
   await patch(node, owner, path, { from: 0, body: content.subarray(0, 300_000) })
   const expires = (await ask(node, owner, path, { method: 'HEAD' }))?.headers['upload-expires']
   expect(Date.parse(String(expires))).toBeGreaterThan(Date.now())
+  const whole = await upload(node, owner, content, photo)
   await node.stop()
   const record = join(node.dataDir, 'uploads', `${path.split('/').at(-1)}.json`)
-  writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), expiresAt: 1 }))
+  const expired = { ...JSON.parse(readFileSync(record, 'utf8')), expiresAt: 1 }
+  writeFileSync(record, JSON.stringify(expired))
+  // Regression: a node that ends just after the log has taken a file still has the record of its upload.
+  writeFileSync(join(node.dataDir, 'uploads', `${whole}.json`), JSON.stringify({ ...expired, id: whole }))
   await node.startAgain()
   const id = other.split('/').at(-1) ?? ''
   await eventually('its room is free', async () =>
@@ -197,6 +201,7 @@ test('an upload that nobody continues is given up, and its room is free again', 
   )
   expect((await ask(node, owner, path, { method: 'HEAD' }))?.status).toBe(404)
   expect((await ask(node, owner, other, { method: 'HEAD' }))?.status).toBe(200)
+  expect((await ask(node, owner, `/files/${whole}`))?.body.equals(content)).toBe(true)
 })
 
 test('what a node took is whole after a power cut, and a download goes on where it was', async () => {

@@ -14,7 +14,7 @@ import { Turns } from '../../platform/turns.ts'
 import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor } from '../../state/commands.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
-import { admitFile, type Sum } from '../../state/file-rules.ts'
+import { admitComing, admitFile, type Sum } from '../../state/file-rules.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import type { FileKeys } from './file-keys.ts'
 import type { FileStore } from './file-store.ts'
@@ -161,8 +161,10 @@ export class FileUploads {
     await this.drop(id)
   }
 
+  /** A record may outlast its upload, when the node ends or the log answers late: the content of a file stays. */
   async drop(id: string): Promise<void> {
-    await this.#o.store.ask('remove', { ids: [id] })
+    await this.#finishing.get(id)?.catch(() => {})
+    if (this.#o.row(id) === undefined) await this.#o.store.ask('remove', { ids: [id] })
     await this.#o.records.remove(id)
   }
 
@@ -215,6 +217,7 @@ export class FileUploads {
       promised.others + 2 * (promised.own + size),
       'half of what is left is kept for others',
     )
+    this.#demandQuota(upload)
     const made = await store.ask('create', { id, recipients: await keys.orNew() })
     if (made === 'full') throw noRoom()
     await records.add(upload)
@@ -227,6 +230,14 @@ export class FileUploads {
         'too-many',
         `${uploadsPerPerson} of your uploads are not finished; finish or cancel one.`,
       )
+  }
+
+  #demandQuota({ personId, size }: Upload): void {
+    const { core, records, row } = this.#o
+    const own = records.all().filter((each) => each.personId === personId && row(each.id) === undefined)
+    const comingBytes = own.reduce((bytes, each) => bytes + each.size, size)
+    const personNo = core.directory.people.get(personId)?.no ?? 0
+    admitComing(facilitySettings(core.directory), { comingBytes, personNo }, this.#sum)
   }
 
   /** An upload of the caller; null: it has become a file already. */
