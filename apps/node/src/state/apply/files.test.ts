@@ -79,6 +79,20 @@ test('regression: a small picture that is removed by itself is named by no messa
   expect(JSON.parse(carried(machine, second) as string)).toEqual([view])
 })
 
+test('regression: a file that is removed takes its preview out of no message that shows it besides', () => {
+  using machine = new TestMachine().setUp().populate()
+  const [unsent, other] = [idOf('f', 2), idOf('f', 3)]
+  add(machine)
+  for (const id of [unsent, other]) machine.control('file.add', { ...plan, id, preview: plan.id }, anna)
+  machine.apply([send('a', [plan.id, other]), send('b', [plan.id], 3)])
+  const uses = () => machine.db.prepare(usesSql).pluck().all(plan.id)
+  for (const id of [unsent, other]) {
+    expect(machine.control('file.remove', { id, entry: id }, anna)).toEqual({ value: null })
+    expect(uses()).toHaveLength(2)
+  }
+  expect(filesOf(machine)).toEqual([plan.id])
+})
+
 test('only who may read a file can send it', () => {
   using machine = new TestMachine().setUp().populate()
   add(machine)

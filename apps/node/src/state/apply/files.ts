@@ -221,6 +221,7 @@ const decide: Handler<{ id: string; isReleased: boolean }> = (applying, { id, is
     })
     applying.run('UPDATE message SET files = ? WHERE key = ?', JSON.stringify(views), key)
     applying.changed('messages', `${key}-${key}`)
+    releaseUnshown(applying, key, views)
   }
   if (isReleased) applying.run('UPDATE file SET held = NULL WHERE id = ?', id)
   else drop(applying, file)
@@ -267,12 +268,21 @@ export function eraseFilesOf(applying: Applying, personNo: number): void {
   forgetUnused(applying, ids)
 }
 
-/** A file and its preview are gone from every message. It may itself be the preview of another one. */
+/** A message carries nothing but what it still shows. */
+function releaseUnshown(applying: Applying, key: number, views: readonly FileView[]): void {
+  const shown = JSON.stringify(views.filter(({ expired }) => !expired).flatMap(withPreview))
+  applying.run(
+    'DELETE FROM file_use WHERE key = ? AND fileId NOT IN (SELECT value FROM json_each(?))',
+    key,
+    shown,
+  )
+}
+
+/** A file that no message shows any more goes, and its preview unless one shows that. It may itself be the preview of another one. */
 function drop(applying: Applying, file: FileRow): void {
-  const gone = withPreview(file)
-  for (const id of gone) applying.run('DELETE FROM file_use WHERE fileId = ?', id)
+  applying.run('DELETE FROM file_use WHERE fileId = ?', file.id)
   applying.run('UPDATE file SET preview = NULL WHERE preview = ?', file.id)
-  forgetUnused(applying, gone)
+  forgetUnused(applying, withPreview(file))
 }
 
 /** Uploads that were never sent. */
@@ -322,6 +332,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
       edge,
     })
     applying.run('UPDATE message SET body = ?, files = ?, revision = ? WHERE key = ?', text, views, seq, key)
+    releaseUnshown(applying, key, left)
   }
   drop(applying, file)
   applying.audit(actor, {
