@@ -18,7 +18,7 @@ test('an export has each message once, as it stands now, and says who took it', 
   const { owner } = node
   const channel = await node.newChannel([])
   const client = node.sdk(owner)
-  const texts = ['=1+1', 'a, "b"\nc', 'Größe 🚢', ...Array.from({ length: 400 }, (_, n) => `message ${n}`)]
+  const texts = ['=1+1\n', 'a, "b"\nc', 'Größe 🚢', ...Array.from({ length: 400 }, (_, n) => `message ${n}`)]
   const stored = await Promise.all(texts.map((text) => client.send(channel, text)))
   await client.edit(channel, stored[3]?.seq ?? 0, 'edited')
   await client.delete(channel, stored[4]?.seq ?? 0)
@@ -29,7 +29,7 @@ test('an export has each message once, as it stands now, and says who took it', 
   const table = Papa.parse<string[]>((await take(owner, { channel, format: 'csv' })).trim()).data
   expect(table.map(([, , , text]) => text)).toEqual([
     'text',
-    "'=1+1",
+    "'=1+1\n",
     ...texts.slice(1, 3),
     'edited',
     ...texts.slice(5),

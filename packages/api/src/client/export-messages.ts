@@ -55,5 +55,6 @@ const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>
     ? ''
     : `${Papa.unparse(
         rows.map((row) => columns.map((column) => (column === 'files' ? row.files.join('; ') : row[column]))),
-        { escapeFormulae: true },
+        // The library's own pattern misses texts of several lines.
+        { escapeFormulae: /^[=+\-@\t\r\n]/ },
       )}\r\n`
