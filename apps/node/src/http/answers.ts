@@ -1,6 +1,7 @@
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { errorStatus, type HoldfastError } from '@holdfast/api/contract/errors'
+import { httpBounds } from './bounds.ts'
 
 /** Answers with text of one media type; a HEAD request gets the headers alone. */
 export function answer(
@@ -54,6 +55,9 @@ export function methodAllowed(
 /** Answers on a bare socket, where there is no response object, and closes it. */
 export function answerRaw(socket: Duplex, status: number, text: string): void {
   const body = `${text}\n`
+  // Nobody reads from it any more, so that not even the end of its client would be noticed.
+  const timer = setTimeout(() => socket.destroy(), httpBounds.lingerMs).unref()
+  socket.once('close', () => clearTimeout(timer))
   socket.end(
     `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n` +
       'Connection: close\r\n' +

@@ -23,7 +23,7 @@ export const httpBounds = {
   refusalMs: 1_000,
   /** Refused connections that are closed so late; more are closed at once. */
   refusedConnections: 1_000,
-  /** A stranger whose body is not read has so long to read the answer; then the connection is cut. */
+  /** A stranger whose body is not read, or whose upgrade is refused, has so long to read the answer; then the connection is cut. */
   lingerMs: 2_000,
   /** How often connections are looked over for the header and request timeouts. */
   timeoutCheckMs: 5_000,

@@ -73,6 +73,19 @@ test('regression: floods of pings, pongs, fragments and broken frames end their 
   expect(await unbounded(server, floods)).toEqual([])
 })
 
+test('regression: a connection whose upgrade or request is refused ends, though its client never closes it', async () => {
+  await using server = await startHttp()
+  for (const text of [head('GET /nowhere', 'Upgrade: websocket', 'Connection: Upgrade'), 'junk\r\n\r\n']) {
+    const socket = await server.connectTls()
+    onTestFinished(() => void socket.destroy())
+    socket.allowHalfOpen = true
+    socket.write(text)
+    await once(socket, 'data')
+  }
+  const metrics = async () => (await server.call('/metrics')).body
+  await expect.poll(metrics, { timeout: 20_000, interval: 250 }).toContain('holdfast_http_connections 1\n')
+})
+
 test('a ping is answered, and a few requests in a row are, in their order', async () => {
   await using server = await startHttp()
   const client = server.webSocket('/client/v1')
