@@ -6,6 +6,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { JWK } from 'jose'
 import { expect, test } from 'vitest'
 import { prover } from '../trust/relay-proof.ts'
+import { httpBounds } from './bounds.ts'
 import { startHttp, type TestServer, testConfig, testToken } from './http-fixture.ts'
 import { helloBytes, provenHeader } from './proxy-header.ts'
 import { readStart } from './read-start.ts'
@@ -158,4 +159,19 @@ test('a header without the proof of a relay speaks for nobody', async () => {
   })
   expect(await addressSeen({ ...server, port: relay.port }, [])).toBe('10.1.2.3')
   expect(await addressSeen(server, [heard])).toBe('127.0.0.1')
+})
+
+test('regression: a connection that is reset after its first bytes, while it waits for its handshake, ends no process', async () => {
+  await using server = await behind(['127.0.0.0/8'])
+  const sockets = Array.from({ length: httpBounds.handshakesPerAddress + 1 }, () =>
+    connectTcp(server.port, '127.0.0.1'),
+  )
+  for (const socket of sockets) socket.write(head([10, 1, 2, 3]))
+  const expectOpen = (others: number) =>
+    expect
+      .poll(async () => (await server.call('/metrics')).body, { timeout: 20_000 })
+      .toContain(`holdfast_http_connections ${others + 1}\n`)
+  await expectOpen(sockets.length)
+  for (const socket of sockets) socket.resetAndDestroy()
+  await expectOpen(0)
 })

@@ -20,11 +20,10 @@ export function readStart(
     if (!isEnough(said)) return
     clearTimeout(late)
     socket.removeListener('readable', look)
-    socket.removeListener('error', ignore)
     goOn(said)
   }
   const late = setTimeout(() => socket.destroy(), timeoutMs)
-  // A close follows.
+  // A close follows. This stays: the system goes on reading, also while the socket waits for its next listener.
   socket.on('error', ignore)
   socket.on('readable', look)
   socket.once('close', () => clearTimeout(late))
