@@ -83,6 +83,7 @@ export class ReadableFiles {
 
   /** Content that lies at this node. @throws HoldfastError when it does not, or is not what was stored */
   async *readHere(id: string, size: number, start = 0, end = size): AsyncGenerator<Uint8Array> {
+    if (start >= end) return
     const part = (at: number) =>
       this.#o.store.ask('read', { id, size, start: at, end: Math.min(end, at + partBytes) })
     // The next part is read while this one is sent.
