@@ -33,7 +33,10 @@ export function ChangePasswordForm() {
       await api.auth.changePassword.mutate({ ...(hasPassword && { current }), next: password })
       void queryClient.invalidateQueries(trpc.auth.sessions.pathFilter())
       void queryClient.invalidateQueries(trpc.factors.pathFilter())
-      toasts.success('Your password is changed', 'You stay signed in here; other sessions have ended.')
+      toasts.success(
+        'Your password is changed',
+        'Other sessions have ended. If somebody else knew the old password, check your factors and make new recovery codes: these stay valid.',
+      )
       return empty
     },
   })
