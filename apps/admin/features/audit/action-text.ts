@@ -327,7 +327,7 @@ const known: Record<string, ActionWords> = {
   },
   'file.removed': {
     title: 'File deleted',
-    meaning: 'It was taken out of every message that carried it; the detail has its name and size.',
+    meaning: 'It was taken out of every message that carried it; the detail has its size.',
   },
   'file.repaired': {
     title: 'File repaired',

@@ -271,7 +271,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     { requiredKeys: ['id', 'size', 'digest', 'name', 'type'] },
   ),
   'file.forget': fc.record({ ids: fc.array(fileId, { maxLength: 2 }) }),
-  'file.repaired': fc.record({ id: fileId, name: line, node: line }),
+  'file.repaired': fc.record({ id: fileId, node: line }),
   'file.decide': fc.record({ id: fileId, isReleased: fc.boolean() }),
   'file.expire': fc.record({ channel: channelId }),
   'file.remove': fc.record({ id: fileId, entry: hash }),

@@ -130,9 +130,9 @@ export class Files implements Part, FilesApi {
           () => null,
         ),
       isSound: async ({ id, size, digest }) => (await store.ask('check', { id, size, digest })) === 'sound',
-      repair: async ({ id, name }) => {
+      repair: async ({ id }) => {
         if (!(await this.copies?.renew(id))) return false
-        await proposer.propose('file.repaired', systemActor, { id, name, node: folder.identity.nodeName })
+        await proposer.propose('file.repaired', systemActor, { id, node: folder.identity.nodeName })
         return true
       },
     })

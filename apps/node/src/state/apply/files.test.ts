@@ -93,6 +93,17 @@ test('regression: a file that is removed takes its preview out of no message tha
   expect(filesOf(machine)).toEqual([plan.id])
 })
 
+test('regression: the audit log has no name of a file that is removed', () => {
+  using machine = new TestMachine().setUp().populate()
+  add(machine)
+  machine.control('file.remove', { id: plan.id, entry: 'r' }, anna)
+  const events = machine.db
+    .prepare("SELECT event FROM audit_event WHERE action = 'file.removed'")
+    .pluck()
+    .all()
+  expect(events).toEqual([expect.not.stringContaining(plan.name)])
+})
+
 test('only who may read a file can send it', () => {
   using machine = new TestMachine().setUp().populate()
   add(machine)

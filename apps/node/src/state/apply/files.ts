@@ -338,7 +338,8 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
   applying.audit(actor, {
     action: 'file.removed',
     target: id,
-    detail: { name: file.name, bytes: file.size, messages: uses.length },
+    // No name: it says much of a conversation, and auditors read none.
+    detail: { bytes: file.size, messages: uses.length },
   })
 }
 
@@ -374,8 +375,8 @@ const expire: Handler<{ channel: string }> = (applying, p, actor) => {
 }
 
 /** A node found its copy damaged or missing, and has another one now. */
-const repaired: Handler<{ id: string; name: string; node: string }> = (applying, { id, name, node }, actor) =>
-  applying.audit(actor, { action: 'file.repaired', target: id, detail: { name, node } })
+const repaired: Handler<{ id: string; node: string }> = (applying, { id, node }, actor) =>
+  applying.audit(actor, { action: 'file.repaired', target: id, detail: { node } })
 
 export const fileHandlers = {
   'file.key': addKey,
