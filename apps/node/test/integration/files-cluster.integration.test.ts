@@ -84,7 +84,7 @@ test(
     damaged.writeUInt8(damaged.readUInt8(damaged.length / 2) ^ 1, damaged.length / 2)
     writeFileSync(pathOf(other, id), damaged)
     const answer = await ask(other, owner, `/files/${id}`)
-    expect(answer === null || answer.body.equals(content)).toBe(true)
+    expect(answer?.body.equals(content)).toBe(true)
   },
   minutes(3),
 )

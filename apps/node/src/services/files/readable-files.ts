@@ -131,8 +131,9 @@ export class ReadableFiles {
     let at = start
     try {
       for await (const bytes of this.readHere(id, size, start, end)) {
-        yield bytes
+        // Who takes them may free them, and then they have no length.
         at += bytes.length
+        yield bytes
       }
       return
     } catch (error) {
