@@ -65,6 +65,12 @@ async function takePhoto(page: Page): Promise<Buffer> {
 }
 const place = '58N 8E'
 
+/** A second of it as WAV: one channel, 8000 samples of one byte. */
+function silence(): Buffer {
+  const head = '52494646641f000057415645666d74201000000001000100401f0000401f00000100080064617461401f0000'
+  return Buffer.concat([Buffer.from(head, 'hex'), Buffer.alloc(8000, 128)])
+}
+
 /** A picture of few bytes that would need more than a gigabyte of memory. */
 function bomb(): Buffer {
   const side = 20_000
@@ -225,7 +231,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
     // As older programs save it.
     buffer: Buffer.from('<b>14:02</b> Druck fällt', 'latin1'),
   }
-  await attach(ana.page, [photo, notes])
+  await attach(ana.page, [photo, notes, { name: 'noise.wav', mimeType: 'audio/wav', buffer: silence() }])
   await expect(attached(ana.page)).toContainText('Sent without its location.')
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('The fault')
   await send(ana.page)
@@ -247,6 +253,9 @@ test('a photo goes without its place, is small in the talk and whole in the view
   await expectAccessible(ben.page)
   await ben.page.keyboard.press('ArrowRight')
   await expect(viewer).toContainText('<b>14:02</b> Druck fällt')
+  await ben.page.keyboard.press('ArrowRight')
+  await expect(viewer.locator('audio')).toHaveJSProperty('duration', 1)
+  await expect(viewer.locator('audio')).toBeVisible()
   await ben.page.keyboard.press('Escape')
   await expect(viewer).toHaveCount(0)
 
