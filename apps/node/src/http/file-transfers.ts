@@ -74,6 +74,7 @@ export class FileTransfers {
       )
       isSignedIn = true
       whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
+      if (isUpload && isOtherVersion(request)) return refuseVersion(response)
       const running = { caller, request, response }
       this.#running.add(running)
       try {
@@ -161,7 +162,9 @@ export class FileTransfers {
 
   async #answer(id: string, running: Running): Promise<void> {
     const { request, response, caller } = running
-    const { method, headers } = request
+    const { headers } = request
+    // Clients in Java cannot say PATCH.
+    const method = (request.method === 'POST' && headers['x-http-method-override']) || request.method
     if (method === 'DELETE') {
       await this.#files.uploads.cancel(id, caller)
       return end(response, 204)
@@ -179,7 +182,9 @@ export class FileTransfers {
     const from = numberOf(request, 'upload-offset')
     const body = await this.#bodyOf(running)
     if (body === null) return refuseChecksum(response)
-    response.setHeader('Upload-Offset', await this.#files.uploads.append(id, from, body, caller))
+    const { offset, expiresAt } = await this.#files.uploads.append(id, from, body, caller)
+    response.setHeader('Upload-Offset', offset)
+    response.setHeader('Upload-Expires', new Date(expiresAt).toUTCString())
     end(response, 204)
   }
 
@@ -257,6 +262,14 @@ function freeing({ socket }: ServerResponse, bytes: Uint8Array): () => void {
   return () => {
     if (socket instanceof TLSSocket) freeBytes(bytes)
   }
+}
+
+const isOtherVersion = ({ method, headers }: IncomingMessage) =>
+  method !== 'OPTIONS' && (headers['tus-resumable'] ?? version) !== version
+
+function refuseVersion(response: ServerResponse): void {
+  response.setHeader('Tus-Version', version)
+  answer(response, { status: 412, body: `This node speaks tus ${version}.\n` })
 }
 
 const refuseChecksum = (response: ServerResponse) =>

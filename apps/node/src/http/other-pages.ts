@@ -31,7 +31,7 @@ export function answerPage(
   response.setHeader('Access-Control-Expose-Headers', fileHeaders.answered.join())
   response.setHeader('Vary', 'Origin')
   if (request.method !== 'OPTIONS') return false
-  response.setHeader('Access-Control-Allow-Methods', 'GET, HEAD, PATCH, POST')
+  response.setHeader('Access-Control-Allow-Methods', 'DELETE, GET, HEAD, PATCH, POST')
   response.setHeader(
     'Access-Control-Allow-Headers',
     ['authorization', 'content-type', ...fileHeaders.asked].join(),

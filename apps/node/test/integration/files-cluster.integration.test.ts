@@ -85,6 +85,15 @@ test(
     writeFileSync(pathOf(other, id), damaged)
     const answer = await ask(other, owner, `/files/${id}`)
     expect(answer?.body.equals(content)).toBe(true)
+    await eventually('the repair is audited', async () => {
+      const { rows } = await owner.api.audit.search.query({ action: 'file.repaired', target: id })
+      return rows.length > 0
+    })
+    // No node waits for a file that there is not.
+    await owner.api.files.remove.mutate({ id })
+    client.send({ t: 'send', channel, id: nextId(), body: 'again', files: [id] })
+    await eventually('it is refused', async () => client.all('error').length > 0)
+    expect(client.all('error')).toMatchObject([{ code: 'not-found' }])
   },
   minutes(3),
 )
@@ -186,7 +195,11 @@ test(
         await client.say(channel, 'others talk on')
       }
       expect(client.all('error')).toMatchObject([
-        { id, code: 'no-quorum', message: expect.stringMatching(/^Too few nodes could store the files/) },
+        {
+          id,
+          code: 'no-quorum',
+          message: expect.stringMatching(/^Too few .*: node2 has no room, node3 has no room/),
+        },
       ])
     } finally {
       for (const volume of volumes) volume[Symbol.dispose]()

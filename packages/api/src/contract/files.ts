@@ -42,6 +42,6 @@ export interface FilesApi {
   list(value: FilesQuery, caller: Caller): Promise<{ files: SentFile[]; more: boolean }>
   /** Replaces the facility's key for files; then every node changes the heads of its own. */
   renewKey(caller: Caller): Promise<void>
-  /** Takes a file out of all messages that carry it; their texts stay. */
+  /** Takes a file out of all messages that carry it; their texts stay. Also cancels an unfinished upload of the caller. */
   remove(value: { id: string }, caller: Caller): Promise<void>
 }

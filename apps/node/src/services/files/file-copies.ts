@@ -8,6 +8,8 @@ export interface FileCopies {
   spread(ids: readonly string[]): Promise<void>
   /** The log knows of new files. */
   added(ids: readonly string[]): void
+  /** Whether this node has a copy, sound or not. */
+  isHere(id: string): Promise<boolean>
   /** Replaces a damaged or missing file by that of another node; says whether it is sound now. */
   renew(id: string): Promise<boolean>
   ask: AskNodes

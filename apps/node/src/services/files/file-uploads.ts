@@ -26,6 +26,8 @@ import type { Upload, UploadRecords } from './upload-records.ts'
 
 /** An upload that nobody continues is given up after so long, ms. */
 const uploadMs = 24 * 3600_000
+/** One that goes on has its time renewed so often, ms. */
+const renewMs = 3600_000
 /** Uploads of one person that are not finished. */
 const uploadsPerPerson = 20
 /** Between two looks at the disk while an upload comes in. */
@@ -97,7 +99,7 @@ export class FileUploads {
     await this.#announce(upload)
     if (beginning === undefined) return { id, size, expiresAt, offset: 0 }
     try {
-      return { id, size, expiresAt, offset: await this.append(id, 0, beginning, caller) }
+      return { id, ...(await this.append(id, 0, beginning, caller)) }
     } catch (error) {
       await this.drop(id)
       throw error
@@ -121,10 +123,10 @@ export class FileUploads {
 
   /**
    * Stores what comes, which may be nothing. When the source breaks off, what it gave is kept.
-   * @returns the new offset; the file is known to the log when it equals the size
+   * @returns how far it is then; the file is known to the log when the offset equals the size
    * @throws HoldfastError `conflict` when the upload stands elsewhere than at `from`
    */
-  async append(id: string, from: number, source: Readable, caller: Caller): Promise<number> {
+  async append(id: string, from: number, source: Readable, caller: Caller): Promise<Progress> {
     const begun = this.#begun(id, caller)
     const { size, upload } = begun
     const { folder } = this.#o.core
@@ -142,6 +144,7 @@ export class FileUploads {
         }
         if (given + bytes.length > size) throw tooLong(size)
         await storing
+        await this.#renew(id)
         storing = this.#store({ id, size, from: given, bytes })
         // It is told below, however long the next part takes.
         storing.catch(() => {})
@@ -152,8 +155,9 @@ export class FileUploads {
     }
     const offset = given === from ? await this.#offsetOf(id, begun) : await storing
     if (given === from && offset !== from) throw refusalOf('moved')
+    const { expiresAt } = this.#o.records.get(id) ?? begun
     if (offset === size && upload !== null) await this.#finish(upload, caller)
-    return offset
+    return { offset, size, expiresAt }
   }
 
   async cancel(id: string, caller: Caller): Promise<void> {
@@ -161,17 +165,32 @@ export class FileUploads {
     await this.drop(id)
   }
 
+  /** Whether the caller has begun an upload with this id here that is no file yet. */
+  isUnfinished(id: string, { personId }: Caller): boolean {
+    return this.#o.records.get(id)?.personId === personId && this.#o.row(id) === undefined
+  }
+
   async drop(id: string): Promise<void> {
-    await this.#o.store.ask('remove', { ids: [id] })
+    // The record outlives its upload when the process ends, or the log's answer is lost, just as it becomes a file.
+    if (this.#o.row(id) === undefined) await this.#o.store.ask('remove', { ids: [id] })
     await this.#o.records.remove(id)
   }
 
   /** Gives up what nobody continues. */
   async sweep(): Promise<void> {
-    const { core, records } = this.#o
+    const { core, records, row } = this.#o
     const isErased = (personId: string) => core.directory.people.get(personId)?.status === 'erased'
     for (const { id, personId, expiresAt } of records.all())
-      if (expiresAt < core.clock.now() || isErased(personId)) await this.drop(id)
+      if (expiresAt < core.clock.now() || isErased(personId) || row(id) !== undefined) await this.drop(id)
+  }
+
+  /** A large file on a narrow line takes longer than a day. */
+  async #renew(id: string): Promise<void> {
+    const { core, records } = this.#o
+    const upload = records.get(id)
+    const expiresAt = core.clock.now() + uploadMs
+    if (upload !== undefined && expiresAt - upload.expiresAt > renewMs)
+      await records.renew({ ...upload, expiresAt })
   }
 
   /** Stores a small file in one step, if all of it came. @returns null when it is a file now, otherwise what came of it */
@@ -222,11 +241,12 @@ export class FileUploads {
 
   #demandFew(personId: string): void {
     const own = this.#o.records.all().filter((upload) => upload.personId === personId)
-    if (own.length >= uploadsPerPerson)
-      throw new HoldfastError(
-        'too-many',
-        `${uploadsPerPerson} of your uploads are not finished; finish or cancel one.`,
-      )
+    if (own.length < uploadsPerPerson) return
+    const { id, name } = own.reduce((a, b) => (b.expiresAt < a.expiresAt ? b : a))
+    throw new HoldfastError(
+      'too-many',
+      `${uploadsPerPerson} of your uploads are not finished; finish or cancel one. The oldest is ${name}: it is given up after a day, or by "holdfast files delete ${id}".`,
+    )
   }
 
   /** An upload of the caller; null: it has become a file already. */

@@ -80,12 +80,13 @@ export class Files implements Part, FilesApi {
   readonly #fetches: Fetches
   readonly #scanner: Scanner
   readonly #leftovers = new Leftovers(unusedMs)
+  readonly #repairs = new Map<string, Promise<boolean>>()
   #timer: NodeJS.Timeout | null = null
 
   constructor(options: FilesOptions) {
     this.#o = options
     const { core } = options
-    const { folder, logger, values, clock, alerts, proposer } = core
+    const { folder, logger, values, clock, alerts } = core
     this.folder = join(folder.path, 'files')
     this.#records = new UploadRecords(join(folder.path, 'uploads'))
     this.#logFolder = join(folder.path, 'file-log')
@@ -103,7 +104,11 @@ export class Files implements Part, FilesApi {
       uncheckedFiles: () => facilitySettings(core.directory).uncheckedFiles,
     })
     const [store, keys, scanner, records] = [this.store, this.keys, this.#scanner, this.#records]
-    this.readable = new ReadableFiles({ core, store, fetches: this.#fetches, copies: () => this.copies })
+    this.readable = new ReadableFiles({
+      ...{ core, store, fetches: this.#fetches },
+      copies: () => this.copies,
+      repair: (file) => this.#repair(file),
+    })
     this.uploads = new FileUploads({
       ...{ core, store, keys, scanner, records },
       row: (id) => this.readable.row(id),
@@ -130,11 +135,7 @@ export class Files implements Part, FilesApi {
           () => null,
         ),
       isSound: async ({ id, size, digest }) => (await store.ask('check', { id, size, digest })) === 'sound',
-      repair: async ({ id, name }) => {
-        if (!(await this.copies?.renew(id))) return false
-        await proposer.propose('file.repaired', systemActor, { id, name, node: folder.identity.nodeName })
-        return true
-      },
+      repair: (file) => this.#repair(file),
     })
   }
 
@@ -170,6 +171,7 @@ export class Files implements Part, FilesApi {
 
   async remove({ id }: { id: string }, caller: Caller): Promise<void> {
     demandDevice(this.#o.core.directory, caller)
+    if (this.uploads.isUnfinished(id, caller)) return this.uploads.cancel(id, caller)
     await this.#o.core.proposer.propose('file.remove', callerActor(caller), { id, entry: newId('e') })
   }
 
@@ -201,6 +203,19 @@ export class Files implements Part, FilesApi {
   /** Where a file grows that comes from another node. */
   incoming(id: string): string {
     return join(this.#records.folder, id + incomingEnding)
+  }
+
+  /** Replaces a damaged file by that of another node, once for all who find it so. @returns whether it is sound now */
+  #repair({ id, name }: { id: string; name: string }): Promise<boolean> {
+    const { folder, proposer } = this.#o.core
+    const repair = async () => {
+      if (!(await this.copies?.renew(id))) return false
+      await proposer.propose('file.repaired', systemActor, { id, name, node: folder.identity.nodeName })
+      return true
+    }
+    const running = this.#repairs.get(id) ?? repair().finally(() => this.#repairs.delete(id))
+    this.#repairs.set(id, running)
+    return running
   }
 
   #personNo(caller: Caller): number {

@@ -19,6 +19,7 @@ import type { FileCopies } from './file-copies.ts'
 import type { Files } from './files.ts'
 import { receiveFile } from './receive-file.ts'
 import { demandRoom } from './room.ts'
+import { spread } from './spread.ts'
 import type { AskNodes } from './stored-files.ts'
 
 const haveCall = 'files.have'
@@ -29,11 +30,10 @@ const contentStream = 'file-content'
 
 /** Files that are read from others at once. */
 const pullsAtOnce = 2
-/** Between two looks for files that are missing here, and between two tries to get one. */
+/** Between two looks for files that are missing here. */
 const lookEveryMs = 60_000
-const tryAgainMs = 1000
-/** A member is given so long to get the files of a message, and all together, until the sender hears that it does not work. */
-const spreadMs = 55_000
+/** A member that is still fetching the files of a message says so after this time. */
+const copyingMs = 10_000
 /** A file that is still unknown to the log here after so long is not waited for. */
 const knownMs = 10_000
 
@@ -69,21 +69,18 @@ export class MemberFiles implements Part, FileCopies {
     this.#cluster = cluster
     this.#files = files
     files.copies = this
-    cluster.calls[haveCall] = async (payload, { nodeId }) => {
-      const { ids } = idsSchema.parse(payload)
-      await Promise.all(ids.map((id) => this.#ensure(id, nodeId)))
-    }
+    cluster.calls[haveCall] = (payload, { nodeId }) => this.#have(idsSchema.parse(payload).ids, nodeId)
     const { storedFiles } = files.api
     cluster.calls['files.state'] = () => storedFiles.state()
     cluster.calls['files.about'] = async (payload) => storedFiles.about(idSchema.parse(payload).id)
     cluster.streams[storedStream] = async (question) => {
       const { id, start } = placeSchema.parse(Object.fromEntries(question))
-      return (await this.#isHere(id)) ? createReadStream(this.#path(id), { start }) : null
+      return (await this.isHere(id)) ? createReadStream(this.#path(id), { start }) : null
     }
     cluster.streams[contentStream] = async (question) => {
       const { id, start, end } = placeSchema.parse(Object.fromEntries(question))
       const known = this.#known(id)
-      return known !== null && (await this.#isHere(id))
+      return known !== null && (await this.isHere(id))
         ? files.readable.readHere(id, known.size, start, end)
         : null
     }
@@ -106,42 +103,26 @@ export class MemberFiles implements Part, FileCopies {
   }
 
   async spread(ids: readonly string[]): Promise<void> {
+    const areKnown = () => ids.every((id) => this.#known(id) !== null)
+    // They may have been uploaded at another node just now.
+    if (!areKnown())
+      await this.#core.log.readIndex().catch((cause: unknown) => {
+        throw new HoldfastError('no-quorum', 'Too few nodes answer; send the message again.', { cause })
+      })
     const voters = this.#cluster.etcdMembers.filter(({ learner }) => !learner).map(({ name }) => name)
     const others = this.#cluster.peers().filter(({ nodeId }) => voters.includes(nodeId))
-    const isHere = (await Promise.all(ids.map((id) => this.#isHere(id)))).every(Boolean)
-    const needed = quorumOf(Math.max(1, voters.length)) - (isHere ? 1 : 0)
-    if (needed <= 0) return
-    const giveUpAt = performance.now() + spreadMs
-    const has = async (nodeId: string): Promise<void> => {
-      while (performance.now() < giveUpAt && !this.#stopping.signal.aborted) {
-        const peer = this.#cluster.peers().find((each) => each.nodeId === nodeId)
-        if (peer !== undefined) {
-          using client = this.#cluster.clientOf(peer)
-          const timeoutMs = Math.max(1, Math.ceil(giveUpAt - performance.now()))
-          try {
-            await client.call(haveCall, { ids }, { timeoutMs })
-            return
-          } catch (error) {
-            this.#core.logger.debug(
-              { err: error, node: nodeId },
-              'a node could not take the files of a message yet',
-            )
-          }
-        }
-        await sleep(tryAgainMs)
-      }
-      throw new Error('it does not have them')
-    }
-    if (
-      !(await succeed(
-        others.map(({ nodeId }) => has(nodeId)),
-        needed,
-      ))
-    )
-      throw new HoldfastError(
-        'no-quorum',
-        'Too few nodes could store the files of this message, so it was not sent; send it again when more nodes are there.',
-      )
+    const isHere = (await Promise.all(ids.map((id) => this.isHere(id)))).every(Boolean)
+    await spread({
+      needed: quorumOf(Math.max(1, voters.length)) - (isHere ? 1 : 0),
+      takers: others.map(({ nodeId }) => ({
+        name: this.#nameOf(nodeId),
+        take: (timeoutMs) => this.#give(nodeId, ids, timeoutMs),
+      })),
+      // What a message names of files that are gone is for the state machine to judge: it may be stored already.
+      isWanted: areKnown,
+      now: () => performance.now(),
+      pause: (ms) => sleep(ms, undefined, { signal: this.#stopping.signal }),
+    })
   }
 
   async renew(id: string): Promise<boolean> {
@@ -156,7 +137,7 @@ export class MemberFiles implements Part, FileCopies {
       this.#cluster.peers().map(async (peer) => {
         using client = this.#cluster.clientOf(peer)
         const answer = await client.call(call, payload, { timeoutMs: askMs }).catch(() => null)
-        return { node: this.#core.directory.nodes.get(peer.nodeId)?.name ?? peer.nodeId, answer }
+        return { node: this.#nameOf(peer.nodeId), answer }
       }),
     )
 
@@ -178,16 +159,40 @@ export class MemberFiles implements Part, FileCopies {
     throw new HoldfastError('not-found', 'No node that can be reached has the content of this file now.')
   }
 
+  /** Has a member fetch files. @returns as its `#have` */
+  async #give(nodeId: string, ids: readonly string[], timeoutMs: number): Promise<boolean> {
+    const peer = this.#cluster.peers().find((each) => each.nodeId === nodeId)
+    if (peer === undefined) throw new Error('it is no member any more')
+    using client = this.#cluster.clientOf(peer)
+    return (await client.call(haveCall, { ids }, { timeoutMs })) === true
+  }
+
+  /** @returns true: they are here; false: not yet, but more of them has come. @throws when they cannot be got */
+  async #have(ids: readonly string[], from: string): Promise<boolean> {
+    const bytes = async () => {
+      const sizes = await Promise.all(
+        ids.flatMap((id) => [this.#files.incoming(id), this.#path(id)]).map(sizeOf),
+      )
+      return sizes.reduce((all, size) => all + size, 0)
+    }
+    const before = await bytes()
+    const whole = Promise.all(ids.map((id) => this.#ensure(id, from))).then(() => true)
+    if (await Promise.race([whole, sleep(copyingMs, false, { ref: false })])) return true
+    return (await bytes()) > before ? false : whole
+  }
+
   /** Ends when the file is here. @throws when it cannot be got */
   async #ensure(id: string, from: string): Promise<void> {
     for (let waited = 0; this.#known(id) === null; waited += 50) {
       if (waited > knownMs) throw new HoldfastError('not-found', 'The log knows no such file here.')
       await sleep(50)
     }
-    if (await this.#isHere(id)) return
+    if (await this.isHere(id)) return
     this.#missing.delete(id)
     await this.#pull(id, from)
-    if (!(await this.#isHere(id))) throw new HoldfastError('not-found', 'The file could not be read.')
+    if (await this.isHere(id)) return
+    demandRoom(dirname(this.#files.incoming(id)), this.#known(id)?.size)
+    throw new HoldfastError('not-found', 'The file could not be read.')
   }
 
   /** Finds what is missing, also after a restart or a repair. */
@@ -203,7 +208,7 @@ export class MemberFiles implements Part, FileCopies {
       if (next === undefined) return
       const [id, from] = next
       this.#missing.delete(id)
-      if (!(await this.#isHere(id))) void this.#pull(id, from).then(() => this.#pullNext())
+      if (!(await this.isHere(id))) void this.#pull(id, from).then(() => this.#pullNext())
     }
   }
 
@@ -250,8 +255,9 @@ export class MemberFiles implements Part, FileCopies {
     return row === undefined ? null : { size: row.size, digest: row.digest.toLowerCase() }
   }
 
+  readonly #nameOf = (nodeId: string): string => this.#core.directory.nodes.get(nodeId)?.name ?? nodeId
   readonly #path = (id: string): string => join(this.#files.folder, id)
-  readonly #isHere = async (id: string): Promise<boolean> => (await sizeOf(this.#path(id))) > 0
+  readonly isHere = async (id: string): Promise<boolean> => (await sizeOf(this.#path(id))) > 0
 }
 
 const sizeOf = (path: string): Promise<number> =>
@@ -259,20 +265,3 @@ const sizeOf = (path: string): Promise<number> =>
     ({ size }) => size,
     () => 0,
   )
-
-/** Whether so many of them succeed; the rest is not waited for. */
-function succeed(tries: readonly Promise<void>[], needed: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    let [done, failed] = [0, 0]
-    const failedOne = () => {
-      failed += 1
-      if (tries.length - failed < needed) resolve(false)
-    }
-    if (tries.length < needed) resolve(false)
-    for (const each of tries)
-      each.then(() => {
-        done += 1
-        if (done >= needed) resolve(true)
-      }, failedOne)
-  })
-}

@@ -39,6 +39,8 @@ export interface ReadableFilesOptions {
   store: FileStore
   fetches: Fetches
   copies: () => FileCopies | null
+  /** Replaces a damaged file by that of another node, and records that. */
+  repair: (file: { id: string; name: string }) => Promise<boolean>
 }
 
 export class ReadableFiles {
@@ -75,7 +77,7 @@ export class ReadableFiles {
       read: (start, end) => {
         // Browsers fetch the small pictures of a talk without being asked to.
         if (this.#previews.get(id, id) === undefined) this.#o.fetches.note(id, caller.personId)
-        return this.#readAs(caller, id, this.#read(id, size, start, end))
+        return this.#readAs(caller, id, this.#read({ id, name, size }, start, end))
       },
       sha256: () => this.#sha256(id, size),
     }
@@ -127,7 +129,12 @@ export class ReadableFiles {
     }
   }
 
-  async *#read(id: string, size: number, start: number, end: number): AsyncGenerator<Uint8Array> {
+  async *#read(
+    file: Pick<FileRow, 'id' | 'name' | 'size'>,
+    start: number,
+    end: number,
+  ): AsyncGenerator<Uint8Array> {
+    const { id, size } = file
     let at = start
     try {
       for await (const bytes of this.readHere(id, size, start, end)) {
@@ -145,8 +152,9 @@ export class ReadableFiles {
         'not-found',
         'The content of this file is missing: it was not in the backup from which this node was restored, or the disk lost it.',
       )
-    // Another node has it; the copy here is replaced meanwhile.
-    void copies.renew(id).catch(() => false)
+    // Another node has it; the copy here is replaced meanwhile. One that has not come yet is no damage.
+    const renewed = (await copies.isHere(id)) ? this.#o.repair(file) : copies.renew(id)
+    renewed.catch(() => {})
     yield* copies.read(id, at, end)
   }
 

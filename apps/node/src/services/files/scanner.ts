@@ -60,7 +60,7 @@ export class Scanner {
       void this.look()
       throw new HoldfastError(
         'busy',
-        'The malware scanner does not answer. The file is stored, and waits to be checked: try again.',
+        'The malware scanner does not answer, and the file waits to be checked. If that lasts, tell an administrator.',
       )
     }
   }

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
-import { ensureDir } from '../../platform/files.ts'
+import { atomicWriteFile, ensureDir } from '../../platform/files.ts'
 
 const ending = '.json'
 const uploadSchema = z.object({
@@ -30,6 +30,8 @@ export class UploadRecords {
   async load(): Promise<void> {
     await ensureDir(this.folder)
     for (const name of await readdir(this.folder)) {
+      // What `renew` had not finished.
+      if (name.startsWith('.')) await rm(join(this.folder, name), { force: true })
       if (!name.endsWith(ending)) continue
       const text = await readFile(join(this.folder, name), 'utf8')
       const upload = uploadSchema.safeParse(parsed(text)).data
@@ -61,6 +63,12 @@ export class UploadRecords {
   async add(upload: Upload): Promise<void> {
     await writeFile(this.#path(upload.id), JSON.stringify(upload), { mode: 0o600 })
     this.#uploads.set(upload.id, upload)
+  }
+
+  /** Replaces a record as a whole: hours of content may hang on it by now. */
+  async renew(upload: Upload): Promise<void> {
+    this.#uploads.set(upload.id, upload)
+    await atomicWriteFile(this.#path(upload.id), JSON.stringify(upload))
   }
 
   /** Counts an upload that comes at once, until the end of what is returned. */
