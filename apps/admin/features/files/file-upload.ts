@@ -14,6 +14,8 @@ export interface FileUpload {
   /** Bytes per second; null while it is not known. */
   rate: number | null
   isPaused: boolean
+  /** Why the node does not take it for now, in words; it is tried again by itself. */
+  delay: string | null
   /** Why it stopped, in words. */
   failure: string | null
   /** What becomes of the place where a photo was taken; null: it has none. */
@@ -44,8 +46,8 @@ export interface SendOptions {
   onFound: (found: { hasPlace: boolean; picture: Blob | null }) => void
   onBegun: (begun: Begun) => void
   onProgress: (sent: number) => void
-  /** Called when nothing goes on for a while, because the node cannot be reached. */
-  onBreak: () => void
+  /** Called when nothing goes on for a while, with the node's reason if it gave one. */
+  onBreak: (reason?: string) => void
   /** With the reason `paused` the node keeps what it has. */
   signal: AbortSignal
 }

@@ -1,7 +1,7 @@
 import { UnreachableError } from '@holdfast/api/client/errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
-import { noteFailure } from '../../lib/api.ts'
+import { api, noteFailure } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import type { SendFile } from './file-upload.ts'
 
@@ -48,6 +48,9 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
     throw new Error(failureOf(error).text, { cause: error })
   }
 }
+
+/** What cannot be removed now is given up by the node after a day. */
+export const removeFile = (id: string): void => void api.files.remove.mutate({ id }).catch(() => {})
 
 /** A picture whose preview is refused is sent all the same. */
 function withoutPreview(error: unknown): undefined {

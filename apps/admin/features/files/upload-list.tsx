@@ -39,7 +39,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
               {file.name}
             </span>
             {file.failure === null ? (
-              <span className={css.facts}>{uploadText(file)}</span>
+              <span className={css.facts}>{(file.id === null && file.delay) || uploadText(file)}</span>
             ) : (
               <span className={css.failure} role="alert">
                 {file.failure}{' '}

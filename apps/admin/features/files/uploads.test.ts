@@ -47,14 +47,15 @@ async function page(shelf = memoryShelf()) {
     newest(name)?.reject(new Error(why))
     await setTimeout()
   }
-  const uploads = new Uploads(send, shelf)
+  const removed: string[] = []
+  const uploads = new Uploads(send, shelf, (id) => removed.push(id))
   const attach = async (place: string, ...names: string[]) => {
     uploads.add(place, names.map(file))
     await setTimeout()
   }
   uploads.start()
   await setTimeout()
-  return { uploads, shelf, tried, ended, attach, finish, refuse }
+  return { uploads, shelf, tried, ended, removed, attach, finish, refuse }
 }
 
 test('a few files are uploaded at a time, and the next one when there is room', async () => {
@@ -114,6 +115,30 @@ test('what is removed or given up is not sent on, and who waits for it learns of
   ])
   await expect(arrived).rejects.toThrow('Attach them again')
   expect(await shelf.load()).toEqual([])
+})
+
+test('regression: while the node lets a file wait, its reason is known', async () => {
+  const { uploads, tried, attach } = await page()
+  await attach('channel', 'a')
+  tried[0]?.onBreak('The malware scanner does not answer.')
+  expect(uploads.at('channel')).toMatchObject([
+    { delay: 'The malware scanner does not answer.', failure: null },
+  ])
+  tried[0]?.onProgress(3)
+  expect(uploads.at('channel')).toMatchObject([{ delay: null }])
+})
+
+test('regression: the node keeps nothing of what is removed when it is whole, paused or refused', async () => {
+  const { uploads, removed, attach, finish, refuse } = await page()
+  await attach('channel', 'whole', 'paused', 'refused')
+  await finish('whole')
+  await refuse('refused', 'There is no room.')
+  uploads.pause(uploads.at('channel')[1]!.key, true)
+  for (const { key } of uploads.at('channel')) uploads.remove('channel', key)
+  await attach('sent', 'kept')
+  await finish('kept')
+  uploads.drop('sent')
+  expect(removed).toEqual(['f_whole', 'paused', 'refused'])
 })
 
 test('a photo that is sent with its place goes again, from its beginning', async () => {

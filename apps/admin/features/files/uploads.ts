@@ -16,13 +16,14 @@ const progressMs = 250
 
 /** For a place without any: always the same, so that nothing draws again for it. */
 const noUploads: readonly FileUpload[] = []
-const notRunning = { sent: 0, rate: null, isPaused: false, failure: null, picture: null }
+const notRunning = { sent: 0, rate: null, isPaused: false, delay: null, failure: null, picture: null }
 
 type Shelf = Pick<UploadShelf, 'open' | 'close' | 'load' | 'content' | 'keep' | 'drop'>
 
 export class Uploads {
   readonly #send: SendFile
   readonly #shelf: Shelf
+  readonly #removeFile: (id: string) => void
   readonly #listeners = new Set<() => void>()
   readonly #running = new Map<number, AbortController>()
   #places: ReadonlyMap<string, readonly FileUpload[]> = new Map()
@@ -30,7 +31,9 @@ export class Uploads {
   #restored: Promise<void> | null = null
   #isStopped = true
 
-  constructor(send: SendFile, shelf: Shelf) {
+  /** @param removeFile has the node remove a file, or an upload that is not finished */
+  constructor(send: SendFile, shelf: Shelf, removeFile: (id: string) => void) {
+    this.#removeFile = removeFile
     this.#send = send
     this.#shelf = shelf
   }
@@ -84,6 +87,7 @@ export class Uploads {
 
   remove(place: string, key: number): void {
     const files = this.at(place)
+    this.#takeBack(key)
     this.#forget(files.filter((file) => file.key === key))
     this.#set(
       place,
@@ -108,6 +112,7 @@ export class Uploads {
 
   /** Sends a photo again, with the place where it was taken or without it. */
   keepPhotoPlace(key: number, keeps: boolean): void {
+    this.#takeBack(key)
     this.#halt(key)
     const photoPlace = keeps ? 'kept' : 'removed'
     this.#change(key, { photoPlace, id: null, begun: null, sent: 0, rate: null, failure: null })
@@ -122,6 +127,11 @@ export class Uploads {
     this.#set(from, [])
     this.#set(to, files)
     return true
+  }
+
+  /** Has the node remove what it has of the files at a place, which no message is to carry. */
+  withdraw(place: string): void {
+    for (const { key } of this.at(place)) this.#takeBack(key)
   }
 
   /** Gives up what is at a place. */
@@ -171,6 +181,7 @@ export class Uploads {
     const change = (next: Partial<FileUpload>) => {
       if (!signal.aborted) this.#change(key, next)
     }
+    change({ delay: null })
     let speed = new Speed()
     let shownAt = 0
     const options: SendOptions = {
@@ -185,12 +196,12 @@ export class Uploads {
         const now = performance.now()
         if (now - shownAt < progressMs) return
         shownAt = now
-        change({ sent, rate: speed.at(sent, now) })
+        change({ sent, rate: speed.at(sent, now), ...(sent > 0 && sent < size && { delay: null }) })
       },
       // The time until it goes on says nothing of the line.
-      onBreak: () => {
+      onBreak: (reason) => {
         speed = new Speed()
-        change({ rate: null })
+        change({ rate: null, delay: reason ?? null })
       },
     }
     try {
@@ -203,6 +214,15 @@ export class Uploads {
       if (this.#running.get(key) === running) this.#running.delete(key)
       this.#pump()
     }
+  }
+
+  /** Otherwise it would count for a day against what the person may have. */
+  #takeBack(key: number): void {
+    const { id, begun } = [...this.#places.values()].flat().find((file) => file.key === key) ?? {}
+    // One that runs is removed when it is stopped; a whole one takes its preview along.
+    const address = this.#running.has(key) ? undefined : begun?.address
+    const ids = id == null ? [address?.split('/').at(-1), begun?.preview] : [id]
+    for (const each of ids) if (each !== undefined) this.#removeFile(each)
   }
 
   /** Stops an upload that runs; without a reason the node forgets it. */

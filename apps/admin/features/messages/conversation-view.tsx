@@ -217,7 +217,7 @@ export function ConversationView(props: ConversationViewProps) {
       },
       onAllRead: () => messaging.markAllRead(id),
       onRetry: (pending) => messaging.retry(id, pending),
-      onDiscard: (pendingId) => messaging.discard(id, pendingId),
+      onDiscard: (pendingId) => messaging.cancel(id, pendingId),
     }),
     [messaging, id, onJump, tried, noteShown],
   )

@@ -4,7 +4,7 @@ import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { onRecovery } from '../../lib/reachability.ts'
-import { sendFile } from '../files/send-file.ts'
+import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
@@ -35,7 +35,7 @@ function Connection({ onChange }: { onChange: (messaging: Messaging | null) => v
   const key = useApprovedKey()
   const isAway = useIsAway()
   const messaging = useContext(MessagingContext)
-  const [uploads] = useState(() => new Uploads(sendFile, new UploadShelf(personId)))
+  const [uploads] = useState(() => new Uploads(sendFile, new UploadShelf(personId), removeFile))
   useEffect(() => {
     uploads.start()
     const ending = onRecovery(() => uploads.retry())

@@ -1,6 +1,6 @@
-import type { Client } from '@holdfast/api/client'
+import type { Client, SendOptions } from '@holdfast/api/client'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Uploads } from '../files/uploads.ts'
 import { Messaging } from './messaging.ts'
 import type { Unsent } from './unsent.ts'
@@ -40,4 +40,36 @@ test('regression: a message that is stored while the newest page is read is show
   await messaging.open(channel)
   expect(messaging.state.conversations.get(channel)?.entries).toEqual([entry])
   messaging.stop()
+})
+
+test('regression: a message whose files are being copied says what hinders it, and can be cancelled', async () => {
+  const sent = Promise.withResolvers<SendOptions>()
+  const client = {
+    on: () => () => {},
+    start: () => {},
+    close: () => {},
+    send: (_channel: string, _body: string, options: SendOptions) => {
+      sent.resolve(options)
+      return new Promise(() => {})
+    },
+  }
+  const withdrawn: string[] = []
+  const uploads = {
+    move: () => true,
+    arrived: async () => [{ id: 'f_1' }],
+    withdraw: (place: string) => withdrawn.push(place),
+    drop: () => {},
+  }
+  const messaging = new Messaging(client as unknown as Client, {
+    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    uploads: uploads as unknown as Uploads,
+  })
+  messaging.start()
+  onTestFinished(() => messaging.stop())
+  messaging.send(channel, { body: 'the pump', priority: 'normal', reply: null })
+  const { id = '', signal, onDelayed } = await sent.promise
+  onDelayed?.({ code: 'no-quorum', message: 'Too few nodes.' })
+  expect(messaging.state.sends.get(channel)).toMatchObject([{ delay: 'Too few nodes.', failure: null }])
+  messaging.cancel(channel, id)
+  expect([signal?.aborted, withdrawn, messaging.state.sends.size]).toEqual([true, [id], 0])
 })

@@ -39,7 +39,7 @@ import {
   onTyping,
   setConversation,
 } from './live-state.ts'
-import { begin, discard, fail, idsWithFiles, type PendingSend, settle } from './sends.ts'
+import { begin, delay, discard, fail, idsWithFiles, type PendingSend, settle } from './sends.ts'
 import type { Unsent } from './unsent.ts'
 
 /** Entries fetched at once: about two screens. */
@@ -74,6 +74,8 @@ export class Messaging {
   readonly #opened = new Set<string>()
   /** Pages being fetched, so that scrolling does not ask twice. */
   readonly #loading = new Set<string>()
+  /** What cancels a message with files, by its id. */
+  readonly #cancels = new Map<string, AbortController>()
   #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
@@ -242,7 +244,14 @@ export class Messaging {
     void this.#submit(channel, send)
   }
 
-  discard(channel: string, id: string): void {
+  /** Gives up a message that is not stored. A node that still copies its files refuses it once they are gone. */
+  cancel(channel: string, id: string): void {
+    this.#cancels.get(id)?.abort()
+    this.uploads.withdraw(id)
+    this.#discard(channel, id)
+  }
+
+  #discard(channel: string, id: string): void {
     this.#update((state) => ({ ...state, sends: discard(state.sends, channel, id) }))
   }
 
@@ -303,18 +312,26 @@ export class Messaging {
       const files = withFiles === true ? await this.uploads.arrived(id) : []
       // Another connection has taken over what waits.
       if (this.#endings.length === 0) return
+      const cancel = new AbortController()
+      this.#cancels.set(id, cancel)
+      const onDelayed = ({ message: reason }: { message: string }) =>
+        this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason }) }))
       const { duplicate } = await this.#client.send(channel, body, {
         id,
         ...(priority === 'normal' ? {} : { priority }),
         ...(reply === null ? {} : { reply }),
-        ...(files.length === 0 ? {} : { files: files.map((file) => file.id) }),
+        ...(files.length === 0
+          ? {}
+          : { files: files.map((file) => file.id), signal: cancel.signal, onDelayed }),
       })
       // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a
       // message which the node had already was there before.
-      if (duplicate) this.discard(channel, id)
+      if (duplicate) this.#discard(channel, id)
     } catch (error) {
       const failure = error instanceof Error ? error.message : String(error)
       this.#update((state) => ({ ...state, sends: fail(state.sends, channel, { id, failure }) }))
+    } finally {
+      this.#cancels.delete(id)
     }
   }
 

@@ -32,7 +32,9 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
   const isFailed = send.failure !== null
   const isConnected = useLive((state) => state.link.state === 'live')
   const waitsHere = useWaitsHere()
-  const place = send.isKept === true ? waitsHere : isConnected ? 'Sending…' : waitsOnDevice
+  const hasFiles = files.length > 0 && send.isKept !== true
+  const onItsWay = hasFiles ? (send.delay ?? 'Copying its files…') : 'Sending…'
+  const place = send.isKept === true ? waitsHere : isConnected ? onItsWay : waitsOnDevice
   return (
     <div className={`${css.message} ${css.opens}`}>
       <div className={css.gutter}>
@@ -58,7 +60,7 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
           <span className={css.subtle}>
             {send.isKept !== true && <Spinner isInline size="sm" aria-hidden="true" />}{' '}
             {isUploading ? 'It goes when its files are there.' : place}{' '}
-            {isUploading && (
+            {hasFiles && (
               <Button variant="link" isInline size="sm" onClick={onDiscard}>
                 Cancel
               </Button>

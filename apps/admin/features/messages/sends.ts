@@ -13,6 +13,8 @@ export interface PendingSend {
   at: number
   /** The node keeps it until the site's line to the facility is back. */
   isKept?: boolean
+  /** Why the nodes do not take it for now, in words. */
+  delay?: string
   /** Why it failed, in words; null while it is on its way. */
   failure: string | null
 }
@@ -35,7 +37,7 @@ function change(
 }
 
 /** Adds a send that is handed to the connection, or puts a failed one back on its way. */
-export const begin = (sends: Sends, channel: string, send: PendingSend): Sends =>
+export const begin = (sends: Sends, channel: string, { delay: _, ...send }: PendingSend): Sends =>
   change(sends, channel, (pending) => [
     ...pending.filter((known) => known.id !== send.id),
     { ...send, failure: null },
@@ -47,6 +49,11 @@ export const fail = (
   { id, failure }: { id: string; failure: string },
 ): Sends =>
   change(sends, channel, (pending) => pending.map((send) => (send.id === id ? { ...send, failure } : send)))
+
+export const delay = (sends: Sends, channel: string, { id, reason }: { id: string; reason: string }): Sends =>
+  change(sends, channel, (pending) =>
+    pending.map((send) => (send.id === id ? { ...send, delay: reason } : send)),
+  )
 
 export const keep = (sends: Sends, channel: string, id: string): Sends =>
   change(sends, channel, (pending) =>

@@ -210,6 +210,10 @@ test('a program sends files and reads them, also when its node is killed meanwhi
     expect(Buffer.concat(pieces).equals(contents[n]!)).toBe(true)
   }
   await expect(wall.download('f_00000000000000000000').next()).rejects.toMatchObject({ code: 'not-found' })
+  const cancel = new AbortController()
+  const cancelled = { name: 'cancelled', signal: cancel.signal, onProgress: () => cancel.abort() }
+  await expect(camera.upload(contents[3]!, cancelled)).rejects.toThrow()
+  expect(await node.owner.api.storedFiles.nodes.query()).toMatchObject([{ state: { uploads: [] } }])
 })
 
 test('holdfast.py sends a picture', async () => {

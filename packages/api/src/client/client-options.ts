@@ -2,6 +2,7 @@ import type { ChannelState, Entry, PresenceState, ServerFrame } from '../contrac
 import type { Priority } from '../contract/names.ts'
 import type { ConnectionOptions, StateChange } from './connection.ts'
 import type { Gap } from './entry-feed.ts'
+import type { OnDelayed } from './outbox.ts'
 
 export interface ClientOptions extends ConnectionOptions {
   /** The newest sequence the application has, by channel id: the client goes on behind it. */
@@ -37,6 +38,8 @@ export interface SendOptions extends ChangeOptions {
   reply?: number
   /** Ids of uploaded files that it carries. */
   files?: readonly string[]
+  /** Told each time that a node refuses it for now; it is sent again all the same. */
+  onDelayed?: OnDelayed
 }
 
 /**

@@ -16,7 +16,7 @@ import { closedByProgram, entryStream } from './entry-stream.ts'
 import { ConnectionStoppedError } from './errors.ts'
 import { Marks } from './marks.ts'
 import { createMessageIds } from './message-id.ts'
-import { type Acknowledgement, Outbox, type Submission } from './outbox.ts'
+import { type Acknowledgement, type OnDelayed, Outbox, type Submission } from './outbox.ts'
 import { OutboxPump } from './outbox-pump.ts'
 import { faultOf, messageFrame } from './outgoing.ts'
 import { type BranchOf, Places } from './places.ts'
@@ -186,7 +186,7 @@ export class Client {
    */
   send(channel: string, body: string, options: SendOptions = {}): Promise<Acknowledgement> {
     const id = options.id ?? this.#nextId()
-    return this.#submit(messageFrame(channel, id, body, options), options.signal)
+    return this.#submit(messageFrame(channel, id, body, options), options.signal, options.onDelayed)
   }
 
   /** Replaces the text of an own entry. */
@@ -278,13 +278,13 @@ export class Client {
     return this.state === 'live' || this.state === 'read-only'
   }
 
-  #submit(frame: Submission, signal?: AbortSignal): Promise<Acknowledgement> {
+  #submit(frame: Submission, signal?: AbortSignal, onDelayed?: OnDelayed): Promise<Acknowledgement> {
     if (this.#stopped) return Promise.reject(this.#stopped)
     const fault = faultOf(frame)
     if (fault !== null) return Promise.reject(new HoldfastError('bad-request', fault))
     let settled: Promise<Acknowledgement>
     try {
-      settled = this.#outbox.add(frame, signal)
+      settled = this.#outbox.add(frame, signal, onDelayed)
     } catch (error) {
       return Promise.reject(error)
     }

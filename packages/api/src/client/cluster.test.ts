@@ -366,6 +366,10 @@ describe('without a quorum', () => {
       code: 'no-quorum',
       message: expect.stringMatching(/may still be stored.*There is no quorum\./),
     })
+    const refusal = await new Promise(
+      (onDelayed) => void client.send(channel, 'y', { onDelayed }).catch(() => {}),
+    )
+    expect(refusal).toMatchObject({ code: 'no-quorum', message: 'There is no quorum.' })
   })
 })
 

@@ -20,6 +20,8 @@ export interface Acknowledgement {
   duplicate: boolean
 }
 
+export type OnDelayed = (refusal: { code: ErrorCode; message: string }) => void
+
 interface Pending {
   frame: Submission
   bytes: number
@@ -27,6 +29,7 @@ interface Pending {
   /** Refusals with a code that passes. */
   refusals: number
   lastRefusal: { code: ErrorCode; message: string } | null
+  onDelayed: OnDelayed | undefined
   settled: Promise<Acknowledgement>
   resolve(value: Acknowledgement): void
   reject(error: HoldfastError): void
@@ -96,9 +99,9 @@ export class Outbox {
    * @throws HoldfastError `busy` when the outbox is full, `conflict` when another message has this id, and the reason of
    * a signal that is aborted already.
    */
-  add(frame: Submission, signal?: AbortSignal): Promise<Acknowledgement> {
+  add(frame: Submission, signal?: AbortSignal, onDelayed?: OnDelayed): Promise<Acknowledgement> {
     signal?.throwIfAborted()
-    const settled = this.#take(frame)
+    const settled = this.#take(frame, onDelayed)
     if (!signal) return settled
     const onAbort = (): void => {
       const { code = 'conflict', message = '' } = this.#pending.get(frame.id)?.lastRefusal ?? {}
@@ -111,7 +114,7 @@ export class Outbox {
     return settled
   }
 
-  #take(frame: Submission): Promise<Acknowledgement> {
+  #take(frame: Submission, onDelayed: OnDelayed | undefined): Promise<Acknowledgement> {
     const known = this.#pending.get(frame.id)
     if (known) {
       if (JSON.stringify(known.frame) === JSON.stringify(frame)) return known.settled
@@ -133,6 +136,7 @@ export class Outbox {
       sent: false,
       refusals: 0,
       lastRefusal: null,
+      onDelayed,
       settled: promise,
       resolve,
       reject,
@@ -204,6 +208,7 @@ export class Outbox {
       }
       pending.refusals += 1
       pending.lastRefusal = error
+      pending.onDelayed?.(error)
       return { kept: true, refusals: pending.refusals }
     }
     this.#remove(id)

@@ -31,8 +31,8 @@ export interface UploadOptions {
   size?: number
   /** Called as it goes on, with the node that takes it; `sent` goes back to 0 when another node begins again. */
   onProgress?: (sent: number, total: number, node: string) => void
-  /** Called when it stops for a while, because a connection broke or a node is away; `onProgress` tells when it goes on. */
-  onBreak?: () => void
+  /** Called when it stops for a while, with the node's reason if it gave one; `onProgress` tells when it goes on. */
+  onBreak?: (reason?: string) => void
   /** Ends the upload. What the node has of it is removed, and stays with the reason `paused`, to go on later. */
   signal?: AbortSignal
   /** Address of an upload of the same content that was begun before, to go on with it. */
@@ -90,7 +90,7 @@ export async function upload(content: Content, options: UploadOptions): Promise<
     } catch (error) {
       failures += 1
       if (!passes(error) || failures === attempts || options.signal?.aborted) throw error
-      options.onBreak?.()
+      options.onBreak?.(error instanceof HoldfastError ? error.message : undefined)
       nodes.failed(node)
     }
   }
@@ -207,7 +207,7 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
       const refusal = refusalOf(error)
       // After a connection that broke the node may still be writing, and says so.
       const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
-      if (isTried) onBreak?.()
+      if (isTried) onBreak?.(refusal?.code === 'conflict' ? undefined : refusal?.message)
       return isTried
     },
     onProgress: (sent, total) => {

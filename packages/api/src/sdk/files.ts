@@ -12,6 +12,8 @@ const partBytes = 4 * 1024 * 1024
 /** Requests that fail one after the other, and the longest wait between two of them. */
 const tries = 10
 const longestWaitMs = 8000
+/** How long a node may take to remove an upload that has failed. */
+const cancelMs = 3000
 const uploadsPath = '/files/uploads'
 const contentType = 'application/offset+octet-stream'
 /** Status for a range that the file does not have. */
@@ -62,12 +64,19 @@ export async function uploadFile(
     isSure = true
     return at === size
   }
-  for (let isDone = false; !isDone; onProgress?.(at, size))
-    isDone = await again(step, signal, (error) => {
-      if (path === null || !(error instanceof HoldfastError)) return false
-      if (error.code === 'not-found') path = null
-      return error.code === 'not-found' || error.code === 'conflict'
-    })
+  try {
+    for (let isDone = false; !isDone; onProgress?.(at, size))
+      isDone = await again(step, signal, (error) => {
+        if (path === null || !(error instanceof HoldfastError)) return false
+        if (error.code === 'not-found') path = null
+        return error.code === 'not-found' || error.code === 'conflict'
+      })
+  } catch (error) {
+    // Nobody can go on with it, and it would count for a day among the few that a person may have.
+    if (path !== null)
+      await ask(access, path, { method: 'DELETE', signal: AbortSignal.timeout(cancelMs) }).catch(() => {})
+    throw error
+  }
   return (path ?? '').split('/').at(-1) ?? ''
 }
 

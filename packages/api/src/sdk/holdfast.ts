@@ -2,7 +2,7 @@
 import { type Client, type ClientOptions, connect as connectClient } from '../client/client.ts'
 import { deferred } from '../client/deferred.ts'
 import { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
-import type { Acknowledgement, Submission } from '../client/outbox.ts'
+import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
@@ -132,7 +132,11 @@ class ProgramClient implements Holdfast {
   }
 
   async send(channel: string, text: string, options: SendOptions = {}): Promise<Stored> {
-    return this.#stored(this.#client.send(this.#find(channel).id, text, options))
+    // The connection's state does not tell that too few nodes take its files.
+    const onDelayed: OnDelayed = ({ code, message }) => {
+      if (options.files !== undefined) this.#fail(new HoldfastError(code, message))
+    }
+    return this.#stored(this.#client.send(this.#find(channel).id, text, { ...options, onDelayed }))
   }
 
   async edit(channel: string, seq: number, text: string, options: CancelOptions = {}): Promise<Stored> {
