@@ -10,6 +10,7 @@ export class TransferLine implements Disposable {
   #speed = new Speed()
   #drawnAt = Number.NEGATIVE_INFINITY
   #node: string | null = null
+  #reason: string | null = null
   #isDrawn = false
 
   constructor(name: string) {
@@ -37,8 +38,10 @@ export class TransferLine implements Disposable {
     this.#isDrawn = true
   }
 
-  /** The time until it goes on says nothing of the line. */
-  broke(): void {
+  /** The time until it goes on says nothing of the line. A reason that the node gave is told once. */
+  broke(reason?: string): void {
+    if (reason !== undefined && reason !== this.#reason) note(`holdfast: ${reason}`)
+    this.#reason = reason ?? this.#reason
     this.#speed = new Speed()
   }
 

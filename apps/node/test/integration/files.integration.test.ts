@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import {
@@ -10,6 +10,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -177,7 +178,7 @@ test('an upload that breaks off goes on where it stopped, also after the node wa
   expect((await ask(node, owner, `/files/${path.split('/').at(-1)}`))?.body.equals(content)).toBe(true)
 })
 
-test('an upload that nobody continues is given up, and its room is free again', async () => {
+test('an upload that nobody continues is given up, and none that goes on or has become a file', async () => {
   await using node = await startNode()
   const { owner } = node
   const [path, other] = [
@@ -187,16 +188,27 @@ test('an upload that nobody continues is given up, and its room is free again', 
   await patch(node, owner, path, { from: 0, body: content.subarray(0, 300_000) })
   const expires = (await ask(node, owner, path, { method: 'HEAD' }))?.headers['upload-expires']
   expect(Date.parse(String(expires))).toBeGreaterThan(Date.now())
+  const file = await upload(node, owner, content, photo)
   await node.stop()
-  const record = join(node.dataDir, 'uploads', `${path.split('/').at(-1)}.json`)
-  writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), expiresAt: 1 }))
+  const recordOf = (of: string) => join(node.dataDir, 'uploads', `${of.split('/').at(-1)}.json`)
+  const change = (of: string, more: object, to = of) =>
+    writeFileSync(
+      recordOf(to),
+      JSON.stringify({ ...JSON.parse(readFileSync(recordOf(of), 'utf8')), ...more }),
+    )
+  change(path, { expiresAt: 1 })
+  change(other, { expiresAt: Date.now() + 3600_000 })
+  // As a process leaves it that is killed just when the log has taken the file.
+  change(path, { id: file }, file)
   await node.startAgain()
   const id = other.split('/').at(-1) ?? ''
   await eventually('its room is free', async () =>
     readdirSync(join(node.dataDir, 'uploads')).every((name) => name.startsWith(id)),
   )
   expect((await ask(node, owner, path, { method: 'HEAD' }))?.status).toBe(404)
-  expect((await ask(node, owner, other, { method: 'HEAD' }))?.status).toBe(200)
+  expect((await ask(node, owner, `/files/${file}`))?.body.equals(content)).toBe(true)
+  const continued = await patch(node, owner, other, { from: 0, body: content.subarray(0, 300_000) })
+  expect(Date.parse(String(continued?.headers['upload-expires']))).toBeGreaterThan(Date.now() + 23 * 3600_000)
 })
 
 test('what a node took is whole after a power cut, and a download goes on where it was', async () => {
@@ -272,10 +284,12 @@ test('what does not fit is refused, and the upload stays as it was', async () =>
   expect(await refused({ from: 0, body: Buffer.alloc(20_000_000) })).toBe(413)
   expect(await refused({ from: 0, body: ten, headers: { 'upload-checksum': 'sha1 AAAA' } })).toBe(460)
   expect(await refused({ from: 0, body: ten, headers: { 'content-type': 'text/plain' } })).toBe(415)
+  expect(await refused({ from: 0, body: ten, headers: { 'tus-resumable': '0.2.2' } })).toBe(412)
   const other = await node.newPerson()
   expect((await ask(node, other, path, { method: 'HEAD' }))?.status).toBe(404)
   expect((await patch(node, other, path, { from: 0, body: ten }))?.status).toBe(404)
-  expect((await patch(node, owner, path, { from: 0, body: ten }))?.status).toBe(204)
+  const asJava = { method: 'POST', headers: { 'x-http-method-override': 'PATCH' } }
+  expect((await patch(node, owner, path, { from: 0, body: ten, ...asJava }))?.status).toBe(204)
   expect((await ask(node, owner, path, { method: 'DELETE' }))?.status).toBe(404)
 })
 
@@ -286,6 +300,9 @@ test('one person has at most 20 unfinished uploads, however many begin at once',
   const paths = begun.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []))
   expect(paths.length).toBe(20)
   await ask(node, anna, paths[0] ?? '', { method: 'DELETE' })
+  await begin()
+  const [, id = ''] = /files delete (f_\w+)/.exec(await begin().catch(String)) ?? []
+  await anna.api.files.remove.mutate({ id })
   await begin()
 })
 
@@ -389,12 +406,19 @@ test('the command sends, lists, saves and deletes files', async () => {
   const { home, file, holdfast, json } = machine
   await json('channel', 'create', 'plans')
   const plan = file('plan.pdf', Buffer.alloc(200_000, 'plan'))
+  const before = stored(shared.node.dataDir)
+  // Nothing stays of a message that cannot be sent.
+  for (const wrong of [[join(home, 'none')], ['--reply', '99']])
+    expect(await holdfast('send', 'plans', '--file', plan, ...wrong)).toMatchObject({ code: 1 })
+  await eventually('its files are gone', async () =>
+    stored(shared.node.dataDir).every((id) => before.includes(id)),
+  )
   await json('send', 'plans', '--file', plan)
-  await json('send', 'plans', 'two of them', '--file', plan, join(home, 'ca.pem'))
+  await json('send', 'plans', 'two of them', '--file', plan, file('empty', ''))
   const files = await json('files', 'list', 'plans')
   expect(files).toMatchObject([
     { name: 'plan.pdf', size: 200_000, type: 'application/pdf', seq: 2 },
-    { name: 'ca.pem', seq: 2 },
+    { name: 'empty', size: 0, seq: 2 },
     { name: 'plan.pdf', seq: 1 },
   ])
   const id = String(files[0]?.id)
@@ -411,6 +435,13 @@ test('the command sends, lists, saves and deletes files', async () => {
     expect(readFileSync(copy).equals(readFileSync(plan))).toBe(true)
     rmSync(copy)
   }
+  // What is no file is written to, not replaced.
+  const pipe = join(home, 'pipe')
+  execFileSync('mkfifo', [pipe])
+  const piped = readFile(pipe)
+  await json('files', 'get', id, '--out', pipe)
+  expect(statSync(pipe).isFIFO()).toBe(true)
+  expect((await piped).equals(readFileSync(plan))).toBe(true)
   await json('files', 'delete', id)
   expect(await json('files', 'list', 'plans')).toHaveLength(2)
   expect(await holdfast('files', 'get', id, '--out', '-')).toMatchObject({ code: 1 })
@@ -436,7 +467,7 @@ test('regression: a download that was interrupted leaves nothing in the next fil
   expect(readFileSync(copy).equals(content)).toBe(true)
 })
 
-test('regression: an upload that is interrupted is cancelled at the node', async () => {
+test('regression: an upload that is interrupted is cancelled at the node, and one that is killed goes on', async () => {
   const { node } = shared
   await using machine = await terminal(node)
   const { home, json, interrupt } = machine
@@ -449,4 +480,10 @@ test('regression: an upload that is interrupted is cancelled at the node', async
   const hasBegun = () => uploads().length > before.length
   const code = await interrupt(['send', 'films', '--file', film], 'SIGINT', hasBegun)
   expect({ code, uploads: uploads() }).toEqual({ code: 130, uploads: before })
+  const begun = () => uploads().find((name) => !before.includes(name) && !name.includes('.')) ?? ''
+  const hasContent = () => begun() !== '' && statSync(join(node.dataDir, 'uploads', begun())).size > 100_000
+  await interrupt(['send', 'films', '--file', film], 'SIGKILL', hasContent)
+  const id = begun()
+  await json('send', 'films', '--file', film)
+  expect(await json('files', 'list', 'films')).toMatchObject([{ id, size: 200_000_000 }])
 })

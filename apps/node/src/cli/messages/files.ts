@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { constants, createReadStream } from 'node:fs'
-import { open, rename, rm, stat } from 'node:fs/promises'
+import { constants, createReadStream, createWriteStream, type Stats } from 'node:fs'
+import { access as demandAccess, open, realpath, rename, rm, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { plainFileName } from '@holdfast/api/contract/file-name'
@@ -14,6 +14,7 @@ import { age, bytes as bytesText, print, printBytes, printJson, printRows } from
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findChannel } from '../resolve.ts'
 import { TransferLine } from '../transfer-line.ts'
+import { BegunUpload } from './begun-upload.ts'
 
 export function filesCommand(): Command {
   const byId = (name: string, summary: string) =>
@@ -33,7 +34,9 @@ export function filesCommand(): Command {
         .requiredOption('--out <path>', 'where to save it; - writes to standard output')
         .action(get),
     )
-    .addCommand(byId('delete', 'Take a file out of every message that carries it.').action(remove))
+    .addCommand(
+      byId('delete', 'Take a file out of every message that carries it, or cancel an upload.').action(remove),
+    )
     .addCommand(
       provenCommand(remoteCommand('renew-key'))
         .description(
@@ -47,12 +50,13 @@ export function filesCommand(): Command {
 const cancelMs = 3000
 
 /**
- * Uploads a file and shows how far it is. A signal cancels it at the node too.
+ * Uploads a file and shows how far it is. A signal cancels it at the node too; after any other end the next call goes on with it.
  * @returns its id
  * @throws CommandError when it cannot be read, InterruptedError
  */
 export async function uploadFile({ access }: Remote, path: string): Promise<string> {
-  const size = await sizeOf(path)
+  const file = await readableFile(path)
+  const begun = new BegunUpload(path, file)
   const [{ upload }, { uploadStack }] = await Promise.all([
     import('@holdfast/api/client/upload'),
     import('@holdfast/api/client/node-files'),
@@ -61,6 +65,7 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
   using line = new TransferLine(name)
   const interrupted = new AbortController()
   const onSignal = (signal: EndingSignal) => {
+    begun.forget()
     interrupted.abort(new InterruptedError(`The upload of ${name} is cancelled.`, signal))
     // The process stays until the node has removed what it has.
     setTimeout(() => process.exit(signalCodes[signal]), cancelMs).unref()
@@ -68,31 +73,39 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
   process.once('SIGINT', onSignal)
   process.once('SIGTERM', onSignal)
   try {
-    return await upload(createReadStream(path), {
+    // The library cannot cut a part out of an empty file.
+    const id = await upload(file.size === 0 ? Buffer.alloc(0) : createReadStream(path), {
       ...access,
       httpStack: uploadStack(access.ca),
       name,
       type: mediaTypeOf(name),
-      size,
+      size: file.size,
+      begun: begun.address,
+      onBegun: (address) => begun.keep(address),
       onProgress: (sent, total, node) => {
         line.begunAt(node)
         line.at(sent, total)
       },
-      onBreak: () => line.broke(),
+      onBreak: (reason) => line.broke(reason),
       signal: interrupted.signal,
     })
+    begun.forget()
+    return id
   } finally {
     process.off('SIGINT', onSignal)
     process.off('SIGTERM', onSignal)
   }
 }
 
-async function sizeOf(path: string): Promise<number> {
-  const found = await stat(path).catch((cause: Error) => {
-    throw new CommandError(`The file ${path} cannot be read: ${cause.message}.`, { cause })
-  })
+/** @throws CommandError when it is none */
+export async function readableFile(path: string): Promise<Stats> {
+  const found = await demandAccess(path, constants.R_OK)
+    .then(() => stat(path))
+    .catch((cause: Error) => {
+      throw new CommandError(`The file ${path} cannot be read: ${cause.message}.`, { cause })
+    })
   if (!found.isFile()) throw new CommandError(`${path} is no file.`)
-  return found.size
+  return found
 }
 
 async function list(name: string, { json, ...flags }: RemoteFlags & { before?: number }): Promise<void> {
@@ -116,7 +129,7 @@ async function list(name: string, { json, ...flags }: RemoteFlags & { before?: n
       { title: 'message', value: (file) => file.seq, right: true },
       { title: 'age', value: (file) => age(file.at) },
       { title: 'size', value: (file) => bytesText(file.size), right: true },
-      { title: 'name', value: (file) => file.name },
+      { title: 'name', value: (file) => file.name + (file.held ? ' (held back)' : '') },
     ],
     empty: 'No message of this channel carries a file.',
   })
@@ -131,7 +144,12 @@ async function get(id: string, flags: RemoteFlags & { out: string }): Promise<vo
     for await (const content of download({ ...remote.access, id })) await printBytes(content)
     return
   }
-  await save(remote, id, flags.out)
+  const there = await stat(flags.out).catch(() => null)
+  if (there?.isDirectory()) throw new UsageError(`${flags.out} is a folder: give the path of a file in it.`)
+  if (there === null) await save(remote, id, flags.out)
+  // A link, a device or a pipe must not be replaced by the file.
+  else if (there.isFile()) await save(remote, id, await realpath(flags.out))
+  else await pipeline(download({ ...remote.access, id }), createWriteStream(flags.out))
   if (flags.json) printJson({ id, path: flags.out })
   else print(flags.out)
 }
@@ -157,7 +175,9 @@ async function save(remote: Remote, id: string, path: string): Promise<void> {
     return save(remote, id, path)
   }
   // Each byte has its place, also when the command runs twice.
-  const file = await open(part, constants.O_WRONLY | constants.O_CREAT, 0o600)
+  const file = await open(part, constants.O_WRONLY | constants.O_CREAT, 0o600).catch((cause: Error) => {
+    throw new CommandError(`The file ${path} cannot be created: ${cause.message}.`, { cause })
+  })
   await pipeline(
     async function* () {
       if (first.done !== true) yield first.value

@@ -1,9 +1,12 @@
 import { basename } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
+import { ConnectionStoppedError } from '@holdfast/api/client/errors'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import { faultOf } from '@holdfast/api/client/outgoing'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { fileNames, plainFileName } from '@holdfast/api/contract/file-name'
+import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
 import { integer, oneOf, sequence } from '../arguments.ts'
@@ -13,7 +16,7 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
 import { channelId, demandStore, tellDone } from './conversation.ts'
-import { uploadFile } from './files.ts'
+import { readableFile, uploadFile } from './files.ts'
 
 interface SendFlags extends RemoteFlags {
   id?: string
@@ -36,12 +39,12 @@ export function sendCommand(): Command {
     .option('--reply <seq>', 'sequence number of the message this answers', sequence)
     .option(
       '--timeout <seconds>',
-      `how long to wait for the acknowledgement; ${timeoutSeconds.text}, with files ${timeoutSeconds.files}`,
+      `how long to wait for the acknowledgement; ${timeoutSeconds.text}, with files ${timeoutSeconds.files} and 1 for each MB`,
       integer(1, 3600),
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has stored the message for good. If it fails after the message may\nhave left, send it again with the same --id: it will not be stored twice.\nAt an edge node whose line is cut the message waits, which is said instead of a number.',
+      '\nPrints the sequence number once the node has stored the message for good. If it fails after the message may\nhave left, send it again with the same --id: it will not be stored twice.\nAn upload that failed or was killed goes on where it stopped when the file is sent again.\nAt an edge node whose line is cut the message waits, which is said instead of a number.',
     )
     .action(send)
 }
@@ -52,6 +55,14 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : (text ?? names)
   const fault = faultOf({ t: 'send', channel: '', id: flags.id ?? '-', body })
   if (fault !== null) throw new UsageError(fault)
+  // What is wrong with the last file is said before the first one is uploaded.
+  if (paths.length > limits.messageFiles)
+    throw new UsageError(
+      `A message carries at most ${limits.messageFiles} files: send the others with another one.`,
+    )
+  let bytes = 0
+  for (const path of paths) bytes += (await readableFile(path)).size
+  const seconds = paths.length > 0 ? timeoutSeconds.files + Math.ceil(bytes / 1024 ** 2) : timeoutSeconds.text
   await using remote = await openRemote(flags)
   const client = await remote.connect({ follow: () => false })
   demandStore(client, { withFiles: paths.length > 0 })
@@ -59,18 +70,39 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   const to = await channelId(client, remote.api, channel)
   if (channel.startsWith('@')) await tellOfSuspension(remote.api, channel)
   const files: string[] = []
-  for (const path of paths) files.push(await uploadFile(remote, path))
+  const withdraw = () => Promise.allSettled(files.map((id) => remote.api.files.remove.mutate({ id })))
+  try {
+    for (const path of paths) files.push(await uploadFile(remote, path))
+  } catch (error) {
+    if (error instanceof HoldfastError) await withdraw()
+    throw error
+  }
+  const signal = AbortSignal.timeout((flags.timeout ?? seconds) * 1000)
+  const onDelayed = tellOnce()
   const submit = (id: string) =>
     client.send(to, body, {
       id,
+      signal,
       ...(priority === undefined ? {} : { priority }),
       ...(reply === undefined ? {} : { reply }),
-      ...(files.length === 0 ? {} : { files }),
-      signal: AbortSignal.timeout(
-        (flags.timeout ?? timeoutSeconds[files.length > 0 ? 'files' : 'text']) * 1000,
-      ),
+      ...(files.length === 0 ? {} : { files, onDelayed }),
     })
-  tellDone(await handOver(client, flags.id ?? createMessageIds()(), submit), client.home, flags)
+  try {
+    tellDone(await handOver(client, flags.id ?? createMessageIds()(), submit), client.home, flags)
+  } catch (error) {
+    // Only a refusal makes sure that no message carries them.
+    const isUnsure = signal.aborted || error instanceof ConnectionStoppedError
+    if (error instanceof HoldfastError && !isUnsure) await withdraw()
+    throw error
+  }
+}
+
+function tellOnce(): (refusal: { message: string }) => void {
+  let told = ''
+  return ({ message }) => {
+    if (message !== told) note(`holdfast: ${message} Trying again.`)
+    told = message
+  }
 }
 
 async function tellOfSuspension(api: Api, reference: string): Promise<void> {
