@@ -170,7 +170,8 @@ export class FileTransfers {
       return end(response, 204)
     }
     if (method === 'HEAD') {
-      const { offset, size, expiresAt } = await this.#files.uploads.progress(id, caller)
+      const { offset, size, name, type, expiresAt } = await this.#files.uploads.progress(id, caller)
+      response.setHeader('Upload-Metadata', `filename ${base64(name)},filetype ${base64(type)}`)
       response.setHeader('Upload-Offset', offset)
       response.setHeader('Upload-Length', size)
       response.setHeader('Upload-Expires', new Date(expiresAt).toUTCString())
@@ -291,6 +292,8 @@ function numberOf({ headers }: IncomingMessage, header: string): number {
     throw new HoldfastError('bad-request', `The header ${header} has to be a number of bytes.`)
   return Number(text)
 }
+
+const base64 = (text: string) => Buffer.from(text).toString('base64')
 
 /** `filename BASE64,filetype BASE64` (tus, creation). */
 function metadataOf(header: string | string[] | undefined): Map<string, string> {

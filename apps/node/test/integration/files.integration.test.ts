@@ -186,7 +186,9 @@ test('an upload that nobody continues is given up, and none that goes on or has 
     await announce(node, owner, { ...photo, size: content.length }),
   ]
   await patch(node, owner, path, { from: 0, body: content.subarray(0, 300_000) })
-  const expires = (await ask(node, owner, path, { method: 'HEAD' }))?.headers['upload-expires']
+  const told = (await ask(node, owner, path, { method: 'HEAD' }))?.headers
+  expect(told?.['upload-metadata']).toMatch(/^filename [\w+/=]+,filetype [\w+/=]+$/)
+  const expires = told?.['upload-expires']
   expect(Date.parse(String(expires))).toBeGreaterThan(Date.now())
   const file = await upload(node, owner, content, photo)
   await node.stop()

@@ -55,7 +55,7 @@ export interface FileUploadsOptions {
   scanner: Scanner
   records: UploadRecords
   /** What the log knows of a file; undefined: nothing. */
-  row: (id: string) => { size: number; personNo: number } | undefined
+  row: (id: string) => { size: number; name: string; type: string; personNo: number } | undefined
   read: (id: string, size: number) => AsyncIterable<Uint8Array>
 }
 
@@ -110,15 +110,16 @@ export class FileUploads {
    * How far an upload has come. One that is whole is finished, should that have been cut off. Whatever hinders that does not make it
    * less: clients that are not told the offset begin again. `append` of nothing says what it was.
    */
-  async progress(id: string, caller: Caller): Promise<Progress> {
+  async progress(id: string, caller: Caller): Promise<Progress & Pick<Upload, 'name' | 'type'>> {
     const begun = this.#begun(id, caller)
-    const { size, expiresAt, upload } = begun
+    const { upload, ...described } = begun
+    const { size } = described
     const offset = await this.#offsetOf(id, begun)
     if (offset === size && upload !== null)
       await this.#finish(upload, caller).catch((error: unknown) => {
         if (!(error instanceof HoldfastError)) throw error
       })
-    return { offset, size, expiresAt }
+    return { offset, ...described }
   }
 
   /**
@@ -260,14 +261,23 @@ export class FileUploads {
   }
 
   /** An upload of the caller; null: it has become a file already. */
-  #begun(id: string, caller: Caller): Pick<Upload, 'size' | 'expiresAt'> & { upload: Upload | null } {
+  #begun(
+    id: string,
+    caller: Caller,
+  ): Pick<Upload, 'size' | 'name' | 'type' | 'expiresAt'> & { upload: Upload | null } {
     const { core, row } = this.#o
     demandDevice(core.directory, caller)
     const file = row(id)
     if (file !== undefined && file.personNo === core.directory.people.get(caller.personId)?.no)
-      return { size: file.size, expiresAt: core.clock.now() + unusedMs, upload: null }
+      return {
+        size: file.size,
+        name: file.name,
+        type: file.type,
+        expiresAt: core.clock.now() + unusedMs,
+        upload: null,
+      }
     const upload = this.#own(id, caller)
-    return { size: upload.size, expiresAt: upload.expiresAt, upload }
+    return { size: upload.size, name: upload.name, type: upload.type, expiresAt: upload.expiresAt, upload }
   }
 
   #own(id: string, caller: Caller): Upload {
