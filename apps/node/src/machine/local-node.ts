@@ -4,8 +4,7 @@ import { readFileSync } from 'node:fs'
 import { isErrorCode } from '@holdfast/api/client/errors'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
-import { trustPaths } from '../trust/files.ts'
-import { askOwnNode } from '../trust/own-node.ts'
+import { answeringAuthority, askOwnNode } from '../trust/own-node.ts'
 import type { AppliancePaths } from './paths.ts'
 
 const timeoutMs = 5_000
@@ -54,7 +53,7 @@ export class LocalNode {
   /** Certificate of the CA; null until the node made one. */
   authority(): X509Certificate | null {
     try {
-      return new X509Certificate(readFileSync(trustPaths(this.#paths.node).authority))
+      return new X509Certificate(readFileSync(answeringAuthority(this.#paths.node)))
     } catch {
       return null
     }

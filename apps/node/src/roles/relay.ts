@@ -8,6 +8,8 @@ import { version } from '../platform/version.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
+import { trustPaths } from '../trust/files.ts'
+import { writePrivately } from '../trust/private-files.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 
 /** Hands on connections to the nodes at home, for clients that cannot reach these. It has nothing of the state. */
@@ -23,11 +25,19 @@ export async function relay(
     )
   const urls = () => [...new Set([...members(), ...home.urls])]
   const authorities = () => nodes.authorities
+  // Programs on this machine check by them who answers at its port.
+  const keepAuthorities = () =>
+    writePrivately(trustPaths(folder.path).home, nodes.authorities).catch((error: Error) =>
+      logger.warn(error.message),
+    )
+  await keepAuthorities()
   const line = new RelayLine({
     ...{ clock, logger, version, urls, authorities, edgeId: home.edgeId },
     key: await loadEdgeKey(folder.path),
     onNodes: (told) => {
+      const hasNewAuthority = told.authorities !== nodes.authorities
       nodes = told
+      if (hasNewAuthority) void keepAuthorities()
       keepHomePlace(values, { ...home, relay: told })
       ways.committed.node()
     },

@@ -117,6 +117,8 @@ export function trustPaths(dataFolder: string) {
     former: at('former.pem'),
     /** An authority that is to take the place of the present one. */
     next: at('ca-next.pem'),
+    /** At a relay: the authorities of the nodes that answer at its port. */
+    home: at('ca-home.pem'),
   } satisfies TrustPaths & Record<string, string>
 }
 

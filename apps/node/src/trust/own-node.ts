@@ -1,11 +1,19 @@
 import { X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import type { ClientRequest } from 'node:http'
 import { type RequestOptions, request } from 'node:https'
 import type { TLSSocket } from 'node:tls'
 import { issuedBy } from './certificates.ts'
+import { trustPaths } from './files.ts'
 
 /** Extended key usage of a server (RFC 5280, section 4.2.1.12), which certificates of devices do not have. */
 const serverAuth = '1.3.6.1.5.5.7.3.1'
+
+export const isRelayFolder = (dataFolder: string): boolean => existsSync(trustPaths(dataFolder).home)
+
+/** File of the CA whose certificate is shown at the port of a node: through a relay, a node at home answers. */
+export const answeringAuthority = (dataFolder: string): string =>
+  trustPaths(dataFolder)[isRelayFolder(dataFolder) ? 'home' : 'authority']
 
 /**
  * Asks the node of this machine, which has to show a certificate of its own CA. Its dates do not count: a machine whose clock is

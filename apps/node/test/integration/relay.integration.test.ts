@@ -3,6 +3,7 @@ import { startCluster } from '../cluster-harness.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, startNode } from '../harness.ts'
 import { httpsCaller } from '../https-caller.ts'
+import { holdfast } from '../node-process.ts'
 
 test('people use home through a relay, which has no certificate to read along with', async () => {
   await using home = await startNode()
@@ -22,6 +23,10 @@ test('people use home through a relay, which has no certificate to read along wi
   expect(paths).toMatchObject([{ from: relay.id, port: 'https', state: 'open' }])
   await relay.node.restart()
   expect((await relay.node.http().call('/healthz')).status).toBe(200)
+  // Containers and updates ask so whether it works.
+  const own = ['--data', relay.node.dataDir, '--port', String(relay.node.port)]
+  expect(await holdfast(['health', ...own])).toMatchObject({ code: 0 })
+  expect((await holdfast(['doctor', ...own])).stdout).toContain('It is a relay, and a node at home serves')
   await edges.remove.mutate({ id: relay.id })
   await eventually('the relay knows that it was removed', async () =>
     relay.node.log.includes('does not accept'),

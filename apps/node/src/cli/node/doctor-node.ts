@@ -5,6 +5,7 @@ import { keptHolds } from '../../data/holds.ts'
 import { NodeValues } from '../../data/node-values.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { TrustFileError } from '../../trust/errors.ts'
+import { isRelayFolder } from '../../trust/own-node.ts'
 import { callAsRoot, isRunning } from '../as-root.ts'
 import { type Finding, ok, warning } from './doctor-checks.ts'
 import { readNodeDb } from './doctor-data.ts'
@@ -17,12 +18,27 @@ const levels = { alert: 'wrong', warning: 'warning', info: 'ok' } as const
 export async function* checkNode(folder: string, port: number): AsyncGenerator<Finding> {
   const dataDir = resolve(folder)
   // A folder that cannot be locked is a finding of its own.
-  if (await isRunning(dataDir).catch(() => false)) yield* askRunning(dataDir, port)
+  if (await isRunning(dataDir).catch(() => false))
+    yield* (isRelayFolder(dataDir) ? askThroughRelay : askRunning)(dataDir, port)
   else
     for (const reason of Object.values(
       readNodeDb(join(dataDir, 'node.db'), (db) => keptHolds(new NodeValues(db, systemClock))) ?? {},
     ))
       yield { check, level: 'wrong', found: `It takes no changes. ${reason}`, mend: null }
+}
+
+/** A relay answers nothing by itself. */
+async function* askThroughRelay(dataDir: string, port: number): AsyncGenerator<Finding> {
+  const { LocalNode } = await import('../../machine/local-node.ts')
+  const { appliancePaths } = await import('../../machine/paths.ts')
+  const answer = await new LocalNode({ ...appliancePaths(), node: dataDir }, port).readiness()
+  yield answer.ready
+    ? ok(check, 'It is a relay, and a node at home serves through it.')
+    : {
+        ...{ check, level: 'wrong' },
+        found: `It is a relay, and no node at home serves through port ${port} (${answer.reason}).`,
+        mend: 'Check the nodes at home, the line and the firewall between; holdfast edge paths there prints the rules.',
+      }
 }
 
 async function* askRunning(dataDir: string, port: number): AsyncGenerator<Finding> {

@@ -4,8 +4,7 @@ import { type ConfigInput, configSchema } from '../../config/config.ts'
 import { readEnvironment } from '../../config/env.ts'
 import { fromText, loadConfig } from '../../config/load-config.ts'
 import { sentence } from '../../platform/sentence.ts'
-import { trustPaths } from '../../trust/files.ts'
-import { askOwnNode } from '../../trust/own-node.ts'
+import { answeringAuthority, askOwnNode } from '../../trust/own-node.ts'
 import { print } from '../output.ts'
 import { exitCodes } from '../run.ts'
 
@@ -38,7 +37,7 @@ async function health(flags: { data?: string; port?: string }): Promise<void> {
     flags: given,
     variables: readEnvironment().holdfast,
   })
-  const ca = await readAuthority(trustPaths(dataDir).authority)
+  const ca = await readAuthority(answeringAuthority(dataDir))
   const { status, body } = await ask(loopback(host), port, ca)
   const { ready, reason, readOnly } = readiness(body)
   if (status === 200 && ready)
