@@ -29,4 +29,9 @@ test('an operator puts the nodes into place on a plan, by the keyboard alone', a
   await expect(page.locator('image')).toBeVisible()
   expect((await card.boundingBox())?.x).toBeGreaterThan((before?.x ?? 0) + 50)
   await expectAccessible(page)
+  // As at a site whose line is cut: what was true before is not shown as if it still were.
+  const error = { message: 'Cut off.', code: -32603, data: { holdfast: 'busy', httpStatus: 503 } }
+  await page.route('**/trpc/topology.get*', (route) => route.fulfill({ status: 503, json: { error } }))
+  await expect(page.getByText('Cut off.')).toBeVisible()
+  await expect(card).toHaveCount(0)
 })

@@ -31,7 +31,9 @@ export function TopologyPage() {
   const [selected, setSelected] = useState<string | null>(null)
   /** The drawing as it is being changed; null: it is only looked at. */
   const [draft, setDraft] = useState<DrawingView | null>(null)
-  const { data: view, error } = topology
+  const { data, error } = topology
+  // What was true before would show a site that is cut off as connected.
+  const view = error === null || draft !== null ? data : undefined
   const chosen = view?.nodes.find(({ id }) => id === selected)
   const arrange = () => {
     if (view === undefined) return

@@ -24,6 +24,11 @@ test('an edge node tells what it reaches, and of one that is cut off it is known
     return typeof pier?.delayMs === 'number' && pier
   })
   expect(String(delayMs)).toMatch(/^\d+(\.\d)?$/)
+  // Long before the line counts as cut.
+  edge.line.pull()
+  expect((await topology.test.mutate()).paths).toMatchObject([
+    { state: 'unknown', problem: expect.stringContaining('pier') },
+  ])
   edge.line.cut()
   await eventually('home notices', async () => (await topology.get.query()).nodes[1]?.state === 'cut')
   const client = await home.connect(anna)

@@ -86,7 +86,7 @@ export interface PathView {
   delayMs: number | null
 }
 
-/** Ways that are closed for the same reason, for people to read. */
+/** Ways that are closed, or not known, for the same reason, for people to read. */
 export interface Fault {
   /** Ids of those who are kept from it. */
   from: string[]
@@ -97,7 +97,7 @@ export interface Fault {
 
 export function faultsOf(paths: readonly PathView[]): Fault[] {
   const byPair = new Map<string, Fault>()
-  for (const { from, to, number, problem } of paths.filter(({ state }) => state === 'closed')) {
+  for (const { from, to, number, problem } of paths.filter(({ state }) => state !== 'open')) {
     const key = JSON.stringify([from, to, problem])
     const known = byPair.get(key)
     if (known === undefined) byPair.set(key, { from: [from], to, ports: [number], problem: problem ?? '' })

@@ -72,6 +72,8 @@ export class Topology implements Part, TopologyApi {
   readonly #ties = new Map<string, EdgeTie>()
   /** Lines that other members have told of. */
   readonly #lines = new Map<string, Line>()
+  /** Who did not answer a test, and has not told since: a line whose cable was pulled counts as open for a while. */
+  readonly #silent = new Set<string>()
   #timer: NodeJS.Timeout | null = null
   #testing: Promise<void> | null = null
 
@@ -164,6 +166,7 @@ export class Topology implements Part, TopologyApi {
     const asked = this.get().nodes.flatMap(({ id, state }) => (state === 'online' ? [id] : []))
     const isAwaited = (id: string) => (this.#reports.get(id)?.round ?? 0) < round
     while (asked.some(isAwaited) && clock.monotonic() < until) await sleep(lookMs)
+    for (const id of asked.filter(isAwaited)) this.#silent.add(id)
   }
 
   #ask(round: number): void {
@@ -173,14 +176,19 @@ export class Topology implements Part, TopologyApi {
 
   /** This node, or an edge node that follows it, has something new: the others hear of it. */
   #told(of: string, report: Report): void {
-    this.#reports.set(of, report)
+    this.#keep(of, report)
     this.#o.standing.peers?.send(topologyKind, { t: 'report', of, report } satisfies Said)
+  }
+
+  #keep(of: string, report: Report): void {
+    this.#reports.set(of, report)
+    this.#silent.delete(of)
   }
 
   #heard(payload: unknown): void {
     const said = saidSchema.safeParse(payload).data
     if (said?.t === 'ask') this.#ask(said.round)
-    else if (said?.t === 'report') this.#reports.set(said.of, said.report)
+    else if (said?.t === 'report') this.#keep(said.of, said.report)
     else for (const line of said?.lines ?? []) this.#lines.set(line.edge, line)
   }
 
@@ -210,7 +218,7 @@ export class Topology implements Part, TopologyApi {
 
   #forgetRemoved(): void {
     const { edges, nodes } = this.#o.view.directory
-    for (const known of [this.#reports, this.#ties, this.#lines])
+    for (const known of [this.#reports, this.#ties, this.#lines, this.#silent])
       for (const id of known.keys()) if (!edges.has(id) && !nodes.has(id)) known.delete(id)
   }
 
@@ -294,10 +302,13 @@ export class Topology implements Part, TopologyApi {
     const found = this.#reports.get(from.id)?.paths.find((each) => each.to === to.id && each.port === port)
     const number = found?.number ?? this.#portsOf(to.id)[port] ?? 0
     const path = { from: from.id, to: to.id, port, number, delayMs: null }
-    if (from.state !== 'online') return { ...path, state: 'unknown', problem: 'nothing is heard of it' }
+    if (from.state !== 'online' || this.#silent.has(from.id)) {
+      const problem = `nothing is heard of ${from.name}: it does not run, its line is cut, or a firewall drops what it sends`
+      return { ...path, state: 'unknown', problem }
+    }
     // The line that is open now proves more than what was tried before.
     if (from.follows === to.id) return { ...path, state: 'open', problem: null, delayMs: from.delayMs }
-    if (found === undefined) return { ...path, state: 'unknown', problem: 'it has not told yet' }
+    if (found === undefined) return { ...path, state: 'unknown', problem: `${from.name} has not told yet` }
     const { problem, delayMs } = found
     return { ...path, state: problem === null ? 'open' : 'closed', problem, delayMs: shownMs(delayMs) }
   }
