@@ -105,6 +105,7 @@ export async function edge(
       members: () => [...core.directory.nodes.values()],
     }),
     line(standing.readOnly),
+    { name: 'trial', status: () => part.updates.status() },
     // Home counts the messages itself.
     ...(isGateway ? [loadTeller(log.peers, () => ({ ...part.gateway.status(), messages: 0 }))] : []),
   ]

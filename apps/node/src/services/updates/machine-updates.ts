@@ -55,12 +55,10 @@ export class MachineUpdates implements Part {
       this.#core.logger.warn({ err: error }, 'the version of this container was not noted'),
     )
     this.#audit.start()
-    this.#trial.start()
   }
 
   stop(): void {
     this.#audit.stop()
-    this.#trial.stop()
   }
 
   /** Why no client may come in; null: they may. */
