@@ -96,7 +96,8 @@ export function LoginPage() {
       {mode.step === 'password' && hadSession && !isFresh(state.data.restored) && (
         <Alert variant="info" isInline title="Your session has ended" className="hf-gap-below">
           It ran out, it was ended on another device or by an administrator, or the facility was restored from
-          a backup. Sign in again to go on where you were.
+          a backup. One that began at a site that was cut off ends when its line is back. Sign in again to go
+          on where you were.
         </Alert>
       )}
       {mode.step === 'password' && (

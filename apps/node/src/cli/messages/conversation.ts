@@ -2,7 +2,7 @@
 
 import type { Acknowledgement, ChangeOptions, Client } from '@holdfast/api/client'
 import type { Api } from '@holdfast/api/client/api'
-import { handOver, type Waiting } from '@holdfast/api/client/hand-over'
+import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
@@ -27,8 +27,10 @@ export function isChannel(channel: ChannelState, reference: string): boolean {
 export async function channelId(client: Client, api: Api, reference: string): Promise<string> {
   for (const channel of client.channels.values()) if (isChannel(channel, reference)) return channel.id
   if (reference.startsWith('@')) return (await api.channels.direct.mutate({ person: reference.slice(1) })).id
+  const atSite =
+    client.home === null ? '' : ' at this edge node, which has only the channels that it was invited for'
   throw new CommandError(
-    `You are in no channel called ${reference}. "holdfast channels" lists yours; an open one is joined by: holdfast channel join ${reference}`,
+    `You are in no channel called ${reference}${atSite}. "holdfast channels" lists yours; an open one is joined by: holdfast channel join ${reference}`,
   )
 }
 
@@ -80,22 +82,24 @@ export async function change(
   const channel = await channelId(client, remote.api, reference)
   const signal = AbortSignal.timeout(changeTimeoutMs)
   const submit = (id: string) => make(client, channel, { id, signal })
-  tellDone(await handOver(client, flags.id ?? createMessageIds()(), submit), client.home, flags)
+  await submitAndTell(client, submit, flags)
 }
 
-/** Prints the sequence of what was handed over, or that it waits at the node of a site. */
-export function tellDone(
-  done: Acknowledgement | Waiting,
-  home: HomeLine | null,
-  { json }: RemoteFlags,
-): void {
-  if (json) printJson(done)
-  else if ('pending' in done) {
-    print('It waits at this site, and is sent when the line is back.')
-    // This one is there, although the node may not have said so yet.
-    if (home?.isConnected === false)
-      note(`holdfast: ${disconnectedText({ ...home, waiting: Math.max(1, home.waiting) })}`)
-  } else print(String(done.seq))
+/** Hands over a message or change, and prints its sequence, or that it waits at the node of a site. */
+export async function submitAndTell(
+  client: Client,
+  submit: (id: string) => Promise<Acknowledgement>,
+  { id, json }: ChangeFlags,
+): Promise<void> {
+  const waited = client.home?.waiting ?? 0
+  const done = await handOver(client, id ?? createMessageIds()(), submit)
+  if (json) return printJson(done)
+  if (!('pending' in done)) return print(String(done.seq))
+  print('It waits at this site, and is sent when the line is back.')
+  const { home } = client
+  // This one is there, although the node may not have said so yet.
+  if (home?.isConnected === false)
+    note(`holdfast: ${disconnectedText({ ...home, waiting: Math.max(waited + 1, home.waiting) })}`)
 }
 
 /**

@@ -1,7 +1,5 @@
 import { basename } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
-import { handOver } from '@holdfast/api/client/hand-over'
-import { createMessageIds } from '@holdfast/api/client/message-id'
 import { faultOf } from '@holdfast/api/client/outgoing'
 import { fileNames, plainFileName } from '@holdfast/api/contract/file-name'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
@@ -12,7 +10,7 @@ import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
-import { channelId, demandStore, tellDone } from './conversation.ts'
+import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { uploadFile } from './files.ts'
 
 interface SendFlags extends RemoteFlags {
@@ -70,7 +68,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
         (flags.timeout ?? timeoutSeconds[files.length > 0 ? 'files' : 'text']) * 1000,
       ),
     })
-  tellDone(await handOver(client, flags.id ?? createMessageIds()(), submit), client.home, flags)
+  await submitAndTell(client, submit, flags)
 }
 
 async function tellOfSuspension(api: Api, reference: string): Promise<void> {

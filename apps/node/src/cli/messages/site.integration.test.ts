@@ -32,6 +32,7 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   const who = ['--user', 'anna', '--password-file', file('password', testPassword), '--no-device']
   await run(['login', '--url', edge.node.url, '--ca', file('ca.pem', edge.node.ca), ...who])
   const [first, second] = [await run(['send', channel, 'one']), await run(['send', channel, 'two'])]
+  await expect(run(['send', 'elsewhere', 'one'])).rejects.toThrow('only the channels that it was invited for')
   const client = await edge.node.connect(await edge.node.signIn('anna'))
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
