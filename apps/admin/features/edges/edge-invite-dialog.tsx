@@ -185,7 +185,10 @@ function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => vo
             It is good for a day. Anyone who has it can make one node that gets these messages.
           </Alert>
           <CopyableText text={code} label="code of the edge node" isWrapped />
-          <Content component="p">Run on the new node, with no data folder yet; it asks for the code:</Content>
+          <Content component="p">
+            Open the new node in a browser, choose “Join a cluster” and paste the code. Or run on it, while it
+            is not set up and does not run:
+          </Content>
           <CopyableText text={`holdfast edge join --data DIR --node ${name}`} label="command" isWrapped />
         </Stack>
       </ModalBody>

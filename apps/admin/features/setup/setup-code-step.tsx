@@ -18,7 +18,7 @@ const modes = [
   {
     value: 'join',
     label: 'Join a cluster',
-    description: 'One more node of a facility that there is already.',
+    description: 'One more node of a facility that there is already: a member, an edge node or a relay.',
   },
   {
     value: 'restore',

@@ -36,7 +36,8 @@ export function SetupJoinStep({ draft, onDraft }: StepProps) {
     >
       <Content component="p">
         A member makes the code: on its Cluster page with “Invite by code”, or with{' '}
-        <span className="hf-code">holdfast cluster invite</span>. It works once, and not for long.
+        <span className="hf-code">holdfast cluster invite</span>. It works once, and not for long. With the
+        code of “Invite an edge node” this node becomes an edge node or a relay.
       </Content>
       <TextAreaField
         field={form.field('joinCode')}

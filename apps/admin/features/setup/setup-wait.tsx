@@ -17,7 +17,7 @@ export function SetupWait({ facility, onStartOver }: { facility: string; onStart
   return (
     <div aria-live="polite">
       <p className="hf-gap-below">
-        <Spinner size="md" aria-label="Joining" /> The node restarts as a member of{' '}
+        <Spinner size="md" aria-label="Joining" /> The node restarts as a node of{' '}
         <strong dir="auto">{facility}</strong> and takes the facility’s data from another node. You sign in
         here as everywhere else once it has it.
       </p>

@@ -53,6 +53,8 @@ export const decodeEdgeCode = (text: string): FacilityCode => decode('edge', tex
 /** @throws HoldfastError `wrong-code` */
 export const decodeGrantCode = (text: string): FacilityCode => decode('grant', text)
 
+export const isEdgeCode = (text: string): boolean => text.trimStart().startsWith(kinds.edge.prefix)
+
 function encode(kind: CodeKind, { members, caFingerprint, secret }: FacilityCode): string {
   const value: z.input<typeof codeSchema> = {
     a: members.slice(0, codeAddresses).map(({ address, httpsPort }) => [address, httpsPort]),

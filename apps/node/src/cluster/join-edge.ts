@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
-import { openDataFolder } from '../data/data-folder.ts'
+import { type DataFolder, openDataFolder } from '../data/data-folder.ts'
 import { keepHomePlace } from '../data/home-place.ts'
 import { NodeValues } from '../data/node-values.ts'
 import { ownNames } from '../data/own-names.ts'
@@ -24,14 +24,18 @@ export interface EdgeJoinOptions {
   address?: string
 }
 
+interface JoinedEdge {
+  facility: string
+  edgeId: string
+  isRelay: boolean
+}
+
 /**
  * Makes a node that does not run, and is not set up, an edge node of the facility of the code; `serve` does the rest.
  * @throws HoldfastError `already-set-up`, `wrong-code`, …; UnreachableError; the data folder's errors
  */
-export async function joinEdge(
-  options: EdgeJoinOptions,
-): Promise<{ facility: string; edgeId: string; isRelay: boolean }> {
-  const { dataDir, code, nodeName, address } = options
+export async function joinEdge(options: EdgeJoinOptions): Promise<JoinedEdge> {
+  const { dataDir, nodeName } = options
   const { publicNames } = await loadConfig({ flags: { dataDir }, variables: readEnvironment().holdfast })
   const folder = await openDataFolder({
     dataDir,
@@ -47,45 +51,58 @@ export async function joinEdge(
         'already-set-up',
         `${folder.path} holds a node of ${known || 'a cluster'} already: choose an empty folder.`,
       )
-    const home = decodeEdgeCode(code)
-    // If this process ends before it is let in, the next one comes with the same key.
-    const key = await makeEdgeKey(folder.path)
-    const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
-    const { request, webKey } = certificateRequest({ nodeName, ...names })
-    const { edgeId, facility, ca, own } = await askFacility(
-      home,
-      ({ edges }) => edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
-      lineBounds,
-    )
-    if (fingerprint(ca).hex !== home.caFingerprint)
-      throw new HoldfastError(
-        'wrong-code',
-        'The CA of this facility was replaced; invite this edge node again.',
-      )
-    if (own !== null) {
-      await adoptTrust(
-        folder.path,
-        {
-          authority: { certificate: ca, key: null },
-          issued: { certificate: own.certificate, key: webKey },
-        },
-        { nodeName, ...names, nowMs: systemClock.now() },
-      )
-      await keepCourierKey(folder.path, own.courierKey)
-    }
-    const urls = home.members.map((member) => httpsUrl(member.address, member.httpsPort))
-    // The last step, and atomic: from here on this is an edge node.
-    folder.nodeDb.transaction(() => {
-      folder.saveIdentity({ ...folder.identity, nodeName, facility })
-      keepHomePlace(new NodeValues(folder.nodeDb, systemClock), {
-        edgeId,
-        urls,
-        ...(address !== undefined && { address }),
-        ...(own === null && { relay: { nodes: [], authorities: ca } }),
-      })
-    })()
-    return { facility, edgeId, isRelay: own === null }
+    return await enterAsEdge(folder, { ...options, publicNames })
   } finally {
     folder.close()
   }
+}
+
+/** Has the node of this folder, which is not set up, let in by home; it follows when it starts the next time. @throws as `joinEdge` */
+export async function enterAsEdge(
+  folder: DataFolder,
+  {
+    code,
+    nodeName,
+    address,
+    publicNames,
+  }: Omit<EdgeJoinOptions, 'dataDir'> & { publicNames: readonly string[] },
+): Promise<JoinedEdge> {
+  const home = decodeEdgeCode(code)
+  // If this process ends before it is let in, the next one comes with the same key.
+  const key = await makeEdgeKey(folder.path)
+  const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
+  const { request, webKey } = certificateRequest({ nodeName, ...names })
+  const { edgeId, facility, ca, own } = await askFacility(
+    home,
+    ({ edges }) => edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
+    lineBounds,
+  )
+  if (fingerprint(ca).hex !== home.caFingerprint)
+    throw new HoldfastError(
+      'wrong-code',
+      'The CA of this facility was replaced; invite this edge node again.',
+    )
+  if (own !== null) {
+    await adoptTrust(
+      folder.path,
+      {
+        authority: { certificate: ca, key: null },
+        issued: { certificate: own.certificate, key: webKey },
+      },
+      { nodeName, ...names, nowMs: systemClock.now() },
+    )
+    await keepCourierKey(folder.path, own.courierKey)
+  }
+  const urls = home.members.map((member) => httpsUrl(member.address, member.httpsPort))
+  // The last step, and atomic: from here on this is an edge node.
+  folder.nodeDb.transaction(() => {
+    folder.saveIdentity({ ...folder.identity, nodeName, facility })
+    keepHomePlace(new NodeValues(folder.nodeDb, systemClock), {
+      edgeId,
+      urls,
+      ...(address !== undefined && { address }),
+      ...(own === null && { relay: { nodes: [], authorities: ca } }),
+    })
+  })()
+  return { facility, edgeId, isRelay: own === null }
 }

@@ -50,7 +50,7 @@ const facilitySchema = z
 export type FacilitySetup = z.infer<typeof facilitySchema>
 
 export const joinSchema = z.strictObject({
-  /** What `holdfast cluster invite` printed. */
+  /** What `holdfast cluster invite` or `holdfast edge invite` printed. */
   join: joinCodeSchema,
   nodeName: nameSchema,
   /** Where the other nodes reach this one; its first address on the LAN without it. */

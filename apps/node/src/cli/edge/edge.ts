@@ -147,6 +147,7 @@ async function invite(name: string, flags: InviteFlags): Promise<void> {
       ...(cost === null ? [] : [`What it gets takes ${costText(cost)}.`]),
       'On the new node, with no data folder yet:',
       `  holdfast edge join --data DIR --node ${name}     it asks for the code`,
+      'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
       `To take the invitation back: holdfast edge remove ${name}`,
     ],
   })
@@ -266,7 +267,7 @@ async function remove(reference: string, flags: RemoveFlags): Promise<void> {
     if (!process.stdin.isTTY)
       throw new CommandError(`${edge.name} would have to join again. Give --yes to remove it without asking.`)
     note(
-      'What was written there and has not come home is lost to the facility. Look at the edge node first, if you can.',
+      'What was written there and has not come home stays there, until a courier carries it home for its senders.',
     )
     if ((await ask(`Remove it? Type the name ${edge.name}: `)).trim() !== edge.name)
       throw new CommandError('That is not the name; nothing was changed.')

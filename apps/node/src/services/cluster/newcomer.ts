@@ -2,6 +2,7 @@ import { UnreachableError } from '@holdfast/api/client/errors'
 import type { Origin } from '@holdfast/api/contract/calls'
 import type { ClusterJoin, ClusterOffer } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { isEdgeCode } from '../../cluster/join-code.ts'
 import { openCode } from '../../cluster/sealed-code.ts'
 import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
@@ -18,7 +19,7 @@ export interface NewcomerOptions {
   restart: (reason: string) => void
 }
 
-/** How a node that is not set up takes its place in a cluster. */
+/** How a node that is not set up takes its place in a cluster, or as an edge node. */
 export class Newcomer<Options extends NewcomerOptions> {
   protected readonly o: Options
 
@@ -47,25 +48,44 @@ export class Newcomer<Options extends NewcomerOptions> {
     if (this.o.setup.setUp) throw new HoldfastError('already-set-up', 'This node is set up already.')
   }
 
-  private async joinWith(code: string, nodeName: string, given?: string): Promise<{ facility: string }> {
-    const { core, config, restart, httpsPort } = this.o
+  private async joinWith(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {
+    const { core, restart } = this.o
     using _ = this.o.setup.reserve()
+    const { facility } = await reached(
+      isEdgeCode(code)
+        ? this.enterAsEdge(code, nodeName, address)
+        : this.enterCluster(code, nodeName, address),
+    )
+    core.setupCode.finish()
+    restart(`the node joins ${facility}`)
+    return { facility }
+  }
+
+  private async enterCluster(code: string, nodeName: string, given?: string): Promise<{ facility: string }> {
+    const { core, config, httpsPort } = this.o
     // The client of the API is for nodes that meet others for the first time.
     const { enterCluster } = await import('../../cluster/admission.ts')
-    const address = ownAddress(given, config.clusterAddress)
-    const { folder, clock } = core
     const place = {
       nodeName,
       version,
-      address,
+      address: ownAddress(given, config.clusterAddress),
       httpsPort: httpsPort(),
       peerPort: config.peerPort,
       raftPort: config.raftPort,
     }
-    const admission = await reached(enterCluster(folder, code, place, { nowMs: clock.now() }))
-    core.setupCode.finish()
-    restart(`the node joins ${admission.facility}`)
-    return { facility: admission.facility }
+    return enterCluster(core.folder, code, place, { nowMs: core.clock.now() })
+  }
+
+  private async enterAsEdge(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {
+    const { core, config } = this.o
+    const { enterAsEdge } = await import('../../cluster/join-edge.ts')
+    const { publicNames } = config
+    return enterAsEdge(core.folder, {
+      code,
+      nodeName,
+      publicNames,
+      ...(address !== undefined && { address }),
+    })
   }
 }
 
