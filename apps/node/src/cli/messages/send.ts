@@ -1,8 +1,6 @@
 import { basename } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
 import { ConnectionStoppedError } from '@holdfast/api/client/errors'
-import { handOver } from '@holdfast/api/client/hand-over'
-import { createMessageIds } from '@holdfast/api/client/message-id'
 import { faultOf } from '@holdfast/api/client/outgoing'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { fileNames, plainFileName } from '@holdfast/api/contract/file-name'
@@ -15,7 +13,7 @@ import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
-import { channelId, demandStore, tellDone } from './conversation.ts'
+import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { readableFile, uploadFile } from './files.ts'
 
 interface SendFlags extends RemoteFlags {
@@ -88,7 +86,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
       ...(files.length === 0 ? {} : { files, onDelayed }),
     })
   try {
-    tellDone(await handOver(client, flags.id ?? createMessageIds()(), submit), client.home, flags)
+    await submitAndTell(client, submit, flags)
   } catch (error) {
     // Only a refusal makes sure that no message carries them.
     const isUnsure = signal.aborted || error instanceof ConnectionStoppedError
