@@ -95,7 +95,7 @@ export async function submitAndTell(
   const done = await handOver(client, id ?? createMessageIds()(), submit)
   if (json) return printJson(done)
   if (!('pending' in done)) return print(String(done.seq))
-  print('It waits at this site, and is sent when the line is back.')
+  print('It waits at this site, and is sent as soon as the line allows.')
   const { home } = client
   // This one is there, although the node may not have said so yet.
   if (home?.isConnected === false)

@@ -36,7 +36,7 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   const client = await edge.node.connect(await edge.node.signIn('anna'))
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
-  const waits = 'It waits at this site, and is sent when the line is back.\n'
+  const waits = 'It waits at this site, and is sent as soon as the line allows.\n'
   expect(await run(['edit', channel, first.trim(), 'one, changed'])).toBe(waits)
   expect(JSON.parse(await run(['delete', channel, second.trim(), '--json']))).toMatchObject({ pending: true })
   await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow('where files go first')
