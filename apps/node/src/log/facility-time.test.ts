@@ -138,3 +138,13 @@ test('a member that starts with a clock that is ahead follows the others as soon
   expect(time.now()).toBe(right())
   expect(time.certain()).toBeLessThanOrEqual(right())
 })
+
+test('regression: an edge node that has started with a clock that is ahead goes by the time of home', () => {
+  const { clock, time, begin, right } = node()
+  clock.set(90 * dayMs)
+  begin()
+  time.follow(right())
+  clock.advance(dayMs)
+  expect([time.now(), time.offMs]).toEqual([right(), 90 * dayMs])
+  expect(time.certain()).toBeLessThanOrEqual(right())
+})

@@ -96,6 +96,15 @@ export class FacilityTime implements Clock {
     this.#newest = { at, heardMs: this.#clock.monotonic() }
   }
 
+  /** At an edge node: home says what time it is, which counts more than this machine's clock. */
+  follow(at: number): void {
+    if (Math.abs(this.now() - at) > sameMs) {
+      this.#certain = Math.min(this.certain(), at)
+      this.#steady = { at, monotonicMs: this.#clock.monotonic(), upMs: this.#clock.uptime() }
+    }
+    this.heard(at)
+  }
+
   /** Milliseconds since 1970, never before the newest entry. */
   now(): number {
     const monotonicMs = this.#clock.monotonic()

@@ -10,6 +10,7 @@ import { FollowLog } from '../log/follow/follow-log.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { version } from '../platform/version.ts'
 import { loadTeller } from '../services/overview/loads.ts'
+import { edgeClock } from '../services/time/edge-clock.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { caChangeOf } from '../state/ca-change.ts'
 import { loadEdgeKey } from '../trust/edge-key.ts'
@@ -85,6 +86,7 @@ export async function edge(
     },
   })
   const list = [
+    edgeClock(host),
     part.index,
     part.disk,
     part.presence,

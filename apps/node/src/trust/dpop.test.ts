@@ -209,6 +209,14 @@ describe('DpopVerifier', () => {
     expect((await verifier.verify(proof, { ...shownElsewhere, maxAgeMs: day })).at).toBe(clock.now() - day)
   })
 
+  it('regression: takes a proof that was given to an edge node whose clock is ahead, where its age does not count', async () => {
+    const proof = await sign({ ...goodClaims(), iat: clock.now() / 1000 + 3600 })
+    const verify = (maxAgeMs: number) =>
+      new DpopVerifier(clock, deviceOf).verify(proof, { ...target, nonce: 'n-1', maxAgeMs })
+    await expect(verify(86_400_000)).rejects.toThrow('ahead')
+    await expect(verify(Number.POSITIVE_INFINITY)).resolves.toMatchObject({ thumbprint })
+  })
+
   it('remembers a proof for as long as its time is good', async () => {
     const moving = new TestClock()
     const verifier = new DpopVerifier(moving, deviceOf)

@@ -47,7 +47,7 @@ export interface DpopExpectation {
   nonce?: string
   /** SHA-256 of the token that the proof must be bound to, hex. */
   tokenHash?: string
-  /** How old it may be, ms, when it was given to another node; else no more than clocks differ. */
+  /** How old it may be, ms, when it was given to another node; else no more than clocks differ. Infinite: its time does not count, as that node's clock may be ahead. */
   maxAgeMs?: number
 }
 
@@ -137,7 +137,9 @@ export class DpopVerifier {
   #checkFreshness(claims: Claims, expected: DpopExpectation): void {
     const aheadMs = claims.iat * 1000 - this.#clock.now()
     const { clockSkewMs } = dpopLimits
-    if (!(aheadMs <= clockSkewMs && -aheadMs <= clockSkewMs + (expected.maxAgeMs ?? 0))) {
+    const { maxAgeMs = 0 } = expected
+    const isFresh = aheadMs <= clockSkewMs && -aheadMs <= clockSkewMs + maxAgeMs
+    if (!isFresh && maxAgeMs !== Number.POSITIVE_INFINITY) {
       const seconds = Math.abs(Math.round(aheadMs / 1000))
       const side = aheadMs > 0 ? 'ahead of' : 'behind'
       throw invalid(`its clock is ${seconds} seconds ${side} the node's: set the clock of the device`)

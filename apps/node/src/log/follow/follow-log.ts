@@ -356,7 +356,7 @@ export class FollowLog implements Log {
     this.#parts = []
     try {
       const effects = await this.#take(frames)
-      clock.heard(frame.at)
+      clock.follow(frame.at)
       // The entries are here, whatever has become of the line.
       if (line === this.#lineNo) this.#answer(frame.answers ?? [])
       if (this.#isServing) this.#tell(effects, frame)
