@@ -65,12 +65,14 @@ async function site(folder: string, urls: string[], authorities = '') {
   return { log, send, told: told.promise }
 }
 
-function folderWithCopy(): string {
+function folderWithCopy(index = 5): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-follow-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const db = openDatabase(join(folder, 'cluster.db'), { role: 'writer' })
   migrate(db, clusterMigrations)
-  db.exec(`INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, 5, x'', 5, 0, x'')`)
+  db.exec(
+    `INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, ${index}, x'', 5, 0, x'')`,
+  )
   db.close()
   return folder
 }
@@ -119,4 +121,10 @@ test('regression: an edge node that home has removed takes nothing more, says wh
   const again = await site(folder, [nowhere])
   expect(await again.send('later')).toContain(reason)
   await again.log.stop()
+})
+
+test('regression: an edge node that was getting all records again starts without a line', async () => {
+  const { log, send } = await site(folderWithCopy(0), [nowhere])
+  onTestFinished(() => log.stop())
+  expect(await send('one')).toContain('pending')
 })

@@ -176,7 +176,8 @@ export class FollowLog implements Log {
       // What had to wait for the next hour.
       if (this.#isLive) void this.#replay()
     }, watchMs)
-    if (index === 0) {
+    // The index is 0 also while all records come again.
+    if (at === 0) {
       this.#o.logger.info('waits for the first copy from home')
       await new Promise<void>((resolve) => {
         this.#onFirst = resolve
