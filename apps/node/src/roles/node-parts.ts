@@ -327,6 +327,7 @@ export function nodeParts(options: NodePartsOptions) {
     ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
     ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
     ...{ config, loads: overview.loads },
+    readOnly: () => standing.unfit() ?? standing.readOnly(),
     renewed: () => certificates.look(),
     serve: (connection, remote) => web.serve(connection, remote),
   })

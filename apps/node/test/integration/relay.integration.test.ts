@@ -1,7 +1,8 @@
+import type { EdgeView } from '@holdfast/api/contract/edges'
 import { expect, test } from 'vitest'
 import { startCluster } from '../cluster-harness.ts'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode } from '../harness.ts'
+import { eventually, startNode, type TestNode } from '../harness.ts'
 import { httpsCaller } from '../https-caller.ts'
 
 test('people use home through a relay, which has no certificate to read along with', async () => {
@@ -72,4 +73,12 @@ test('a relay spreads clients over the nodes, each stays with one, and they go o
   })
   await atEdge.next('entry', ({ body }) => body === 'after')
   await atEdge.say(channel, 'from the edge')
+  // The last one takes no changes: the site does not stay with it, and goes on by itself.
+  const [last, other] = nodes.filter((_, i) => `node${i + 1}` !== gone) as [TestNode, TestNode]
+  const [{ node: followed }] = (await cluster.api(last).edges.list.query()).filter(
+    ({ id }) => id === edge.id,
+  ) as [EdgeView]
+  const notices = atEdge.all('notice')
+  await (followed === `node${nodes.indexOf(other) + 1}` ? last : other).kill('SIGKILL')
+  await atEdge.next('notice', (notice) => !notices.includes(notice) && notice.home?.isConnected === false)
 })

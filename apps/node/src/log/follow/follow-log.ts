@@ -26,6 +26,7 @@ import {
   type Voice,
 } from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
+import { UnderWay } from './under-way.ts'
 import {
   type Answered,
   failureOf,
@@ -101,6 +102,7 @@ export class FollowLog implements Log {
   /** Hashes of the tokens that this line has shown. */
   readonly #shown = new Set<string>()
   readonly #waiting: WaitingEntries
+  readonly #underWay = new UnderWay((onSilence) => this.whenSilent(onSilence))
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
 
@@ -298,6 +300,7 @@ export class FollowLog implements Log {
     if (!this.#isLive && !keepsEntries) return void settle(noLine(), null, 0)
     const isHeld = keepsEntries && !isUrgent(entry) && this.#line.usage.isUsedUp('text')
     // Nobody's later words overtake their earlier ones.
+    if (isHeld) this.#underWay.giveUp()
     if (!this.#isLive || isHeld || this.#waiting.has(entry[2])) return void this.#waiting.keep(written)
     let isAnswered = false
     const answered: Answered = (answer) => {
@@ -314,7 +317,7 @@ export class FollowLog implements Log {
       else this.#waiting.keep(written)
     }
     // If it arrives after all, home hears it twice and stores it once.
-    const endWait = keepsEntries ? this.whenSilent(() => answered(null)) : null
+    const endWait = keepsEntries ? this.#underWay.add(() => answered(null)) : null
     this.#say(entry, null, answered)
   }
 

@@ -64,6 +64,8 @@ export class HomeLine {
   #streams: LineStreams | null = null
   #heardAt = 0
   #tries = 0
+  /** Place among the addresses from which the tries are counted. */
+  #first = 0
   #timer: NodeJS.Timeout | null = null
   #pinger: NodeJS.Timeout | null = null
   #isStopped = false
@@ -106,7 +108,7 @@ export class HomeLine {
 
   #dial(): void {
     const urls = this.#o.urls()
-    const url = urls[this.#tries % Math.max(1, urls.length)] ?? ''
+    const url = urls[(this.#first + this.#tries) % Math.max(1, urls.length)] ?? ''
     this.url = url
     const node = { url, authorities: this.#o.authorities() }
     const socket = new WebSocket(`${url.replace(/^https/, 'wss')}${edgePath}`, {
@@ -162,6 +164,8 @@ export class HomeLine {
       const waitMs = isRefused
         ? refusedWaitMs
         : Math.min(longestWaitMs, firstWaitMs * 2 ** Math.min(this.#tries, 10))
+      // Who is sent away goes on at the next node.
+      if (code === closeCodes.shuttingDown && this.#tries === 0) this.#first = urls.indexOf(url)
       this.#tries += 1
       // Edges that lost the same home do not come back in the same moment.
       this.#timer = setTimeout(() => this.#dial(), waitMs * (0.5 + Math.random() / 2))

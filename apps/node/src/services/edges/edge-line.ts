@@ -148,12 +148,21 @@ export class EdgeLine {
           ...{ writtenAt, proof, writer },
           settled: this.#settled(n, channelOf(command)),
           isOpen: () => this.#isOpen,
+          meanwhile: () => this.#takeShown(),
         })
     else if (frame.t === 'marks') this.speakers.mark(frame.marks)
     else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.speakers.show(frame))
     else if (frame.t === 'end') await this.#answerWith(frame.n, () => this.speakers.end(frame.tokenHash))
     else if (frame.t === 'certify') await this.#answerWith(frame.n, () => this.#o.certify(frame))
     else if (frame.t === 'ask') await this.#answerWith(frame.n, () => this.#o.log.readIndex(), 'all')
+  }
+
+  /** People sign in at the edge also while entries wait for room here. */
+  async #takeShown(): Promise<void> {
+    const at = this.#incoming.findIndex(({ t }) => t === 'show')
+    if (at === -1) return
+    for (const frame of this.#incoming.splice(at, 1)) await this.#handle(frame)
+    await this.#takeShown()
   }
 
   #settled(n: number, channelNo: number): Settled {

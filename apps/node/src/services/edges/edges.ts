@@ -30,6 +30,7 @@ import { LineUsage } from '../../log/follow/line-usage.ts'
 import type { EdgeFrame, StateFrame } from '../../log/follow/protocol.ts'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
+import { noChanges } from '../../log/settle.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -56,7 +57,7 @@ import { EdgeDoor, type KnownLine, notKnown, placeSchema, type Wire } from './ed
 import { EdgeLine, type EdgeSocket } from './edge-line.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
-import { watchLine } from './line-watch.ts'
+import { leaveReadOnly, watchLine } from './line-watch.ts'
 import { RelayLines } from './relay-lines.ts'
 import { costOf, scopeOf } from './scope.ts'
 import { speakersAt } from './speakers-at.ts'
@@ -93,6 +94,8 @@ export interface EdgesOptions {
   alerts: Alerts
   logger: Logger
   version: string
+  /** Why this node takes no changes; null: it does. */
+  readOnly: () => string | null
   /** Where edge nodes reach this facility, and by what they know it. */
   facility: () => Omit<FacilityCode, 'secret'>
   /** Resolves when this node has the CA that is in force, if it can. */
@@ -291,6 +294,7 @@ export class Edges implements Part, EdgesApi {
    * @throws HoldfastError `forbidden` when it is none of the facility's
    */
   async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
+    await this.#catchUp()
     const edge = this.#o.directory.edges.get(edgeId)
     const { place } = placeSchema.parse((await frames.next()).value)
     async function* said(): AsyncGenerator<EdgeFrame> {
@@ -318,9 +322,18 @@ export class Edges implements Part, EdgesApi {
     }
   }
 
+  /** A node that is behind would take from an edge node what it lacks itself. @throws when it cannot be sure to have the newest */
+  async #catchUp(): Promise<void> {
+    const reason = this.#o.readOnly()
+    if (reason !== null) throw noChanges(reason)
+    await this.#o.log.readIndex()
+  }
+
   async #follow({ socket, edge, version, remote, wire, place }: KnownLine): Promise<void> {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
-    if (place.index > log.index) await log.readIndex()
+    // Through these, people read what a node has also while it takes no changes.
+    if (!edge.isRelay && !edge.isGateway) await this.#catchUp()
+    else if (place.index > log.index) await log.readIndex()
     if (socket.readyState !== socket.OPEN) return
     const node = folder.identity.nodeId
     const met = (isOpen: boolean) => this.#met({ id: edge.id, node, isOpen, version, remote })
@@ -343,6 +356,7 @@ export class Edges implements Part, EdgesApi {
         `Two machines are the edge node ${edge.name}, one of them a copy. Nothing is lost, but both are slow: stop one, remove ${edge.name} and let the other join again.`,
       )
     const delayMs = watchLine(socket, clock)
+    leaveReadOnly(socket, edge, this.#o.readOnly)
     socket.on('message', (data, isBinary) => {
       if (isBinary) {
         if (!streams.receive(data as Buffer)) socket.terminate()

@@ -9,7 +9,7 @@ import type { Edges } from './edges.ts'
 
 /** Home's part of a courier: takes in the file of an edge node, and puts the answer in its place. */
 export function homeCourier(
-  { folder, logger }: Pick<Authority, 'folder' | 'logger'>,
+  { folder, logger, disk }: Pick<Authority, 'folder' | 'logger' | 'disk'>,
   edges: Edges,
 ): CourierApi {
   return {
@@ -21,6 +21,8 @@ export function homeCourier(
     },
     courierImport: async ({ proof }): Promise<CourierImported> => {
       if (!takeProof(folder.path, proof)) throw notRoot()
+      const refusal = disk.refusal()
+      if (refusal !== null) throw refusal
       const file = courierFile(folder.path)
       // One that was cut off while the CA was replaced has the key of before.
       const { header, key, frames } = await openCourier(file, ({ edge }) =>

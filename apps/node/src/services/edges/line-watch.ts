@@ -1,3 +1,4 @@
+import { closeCodes } from '@holdfast/api/contract/frames'
 import type { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
 
@@ -30,4 +31,22 @@ export function watchLine(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): (
   socket.once('close', () => clearInterval(timer))
   ping()
   return () => delayMs
+}
+
+/** So long a node may take no changes before a line goes on elsewhere. A gateway can do nothing without one, and stays longer. */
+export const readOnlyMs = { edge: 3000, gateway: 20_000 }
+const lookMs = 1000
+
+/** Ends a line to a node that takes no changes: it knows nothing new either, and the edge node finds another one, or goes on by itself. */
+export function leaveReadOnly(
+  socket: Pick<WebSocket, 'close' | 'once'>,
+  { isGateway }: { isGateway: boolean },
+  readOnly: () => string | null,
+): void {
+  let forMs = 0
+  const timer = setInterval(() => {
+    forMs = readOnly() === null ? 0 : forMs + lookMs
+    if (forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']) socket.close(closeCodes.shuttingDown)
+  }, lookMs)
+  socket.once('close', () => clearInterval(timer))
 }

@@ -58,6 +58,12 @@ export interface WaitedEntry {
   writer: Writer | null
 }
 
+interface Saying {
+  settled: Settled
+  isOpen: () => boolean
+  meanwhile?: () => Promise<void>
+}
+
 interface Speaker {
   participant: Participant
   /** What was shown of them at the edge, and whether it still holds. */
@@ -152,11 +158,9 @@ export class Speakers {
    * @param writtenAt when it has waited for the line, ms since 1970
    * @param proof of the device of who wrote it
    * @param isOpen whether the line is still there
+   * @param meanwhile does what need not wait for it
    */
-  async say(
-    value: unknown,
-    { settled, isOpen, ...waited }: WaitedEntry & { settled: Settled; isOpen: () => boolean },
-  ): Promise<void> {
+  async say(value: unknown, { settled, isOpen, meanwhile, ...waited }: WaitedEntry & Saying): Promise<void> {
     const command = asCommand(value)
     if (command === null || !isWritten(command))
       return settled(
@@ -176,6 +180,7 @@ export class Speakers {
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
         if (!isForNow(error)) return await refused(error)
+        await meanwhile?.()
         await new Promise((resolve) => setTimeout(resolve, againMs))
       }
     }
