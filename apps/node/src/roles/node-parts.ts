@@ -326,7 +326,7 @@ export function nodeParts(options: NodePartsOptions) {
   const edges = new Edges({
     ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
     ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
-    ...{ config, loads: overview.loads },
+    ...{ config, loads: overview.loads, lost: standing.kind === 'single' ? lost : null },
     readOnly: () => standing.unfit() ?? standing.readOnly(),
     renewed: () => certificates.look(),
     serve: (connection, remote) => web.serve(connection, remote),

@@ -248,6 +248,9 @@ test('regression: a home that is restored from a backup gives back what a site w
   expect(JSON.stringify(await (await restored.signIn('anna')).api.messages.setAside.query())).toContain(
     'send its files again',
   )
+  await eventually('home says what it has lost', async () =>
+    (await restored.status()).alerts.some(({ code }) => code === 'state-went-back'),
+  )
   await expectMerged(restored, edge, channel)
   const there = await edge.node.signIn(ownerName)
   expect(await allAt(edge.node, there, other)).toEqual([])

@@ -40,6 +40,8 @@ export type FollowCalls = {
   waiting: { question: { after: number; limit: number; isUrgent?: boolean }; answer: WaitingEntry[] }
   /** The newest entries that have not come back from home either. */
   unstored: { question: number; answer: WaitingEntry[] }
+  /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */
+  unreturned: { question: number[]; answer: number }
   answered: { question: number[]; answer: WaitingEntry[] }
   move: { question: MarkRow[]; answer: MovedMark[] }
   keepPassword: { question: { personId: string; hash: string }; answer: null }

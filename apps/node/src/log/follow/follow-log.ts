@@ -17,16 +17,10 @@ import { LinePeers } from './line-peers.ts'
 import type { LineStream } from './line-stream.ts'
 import type { StreamAbout } from './line-streams.ts'
 import type { Signed } from './outbox.ts'
-import {
-  type Answer,
-  type EdgeFrame,
-  isRefusal,
-  type StateFrame,
-  unreturnedFile,
-  type Voice,
-} from './protocol.ts'
+import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
 import { UnderWay } from './under-way.ts'
+import { unreturnedText } from './unreturned.ts'
 import {
   type Answered,
   failureOf,
@@ -375,10 +369,7 @@ export class FollowLog implements Log {
     const { index, effects, writers, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
     this.#waiting.found(writers.map((personNo) => [personNo, 1]))
-    if (unreturned > 0)
-      this.#o.logger.error(
-        `home was restored and cannot take back ${unreturned} messages; they are in ${unreturnedFile}`,
-      )
+    if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
     if (hasStale) this.#line.cut()
     return effects
   }

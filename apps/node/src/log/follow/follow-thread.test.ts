@@ -1,12 +1,17 @@
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { createLogger } from '../../platform/logger.ts'
 import { ThreadCalls } from '../../platform/thread-calls.ts'
 import { threadUrl } from '../../platform/thread-url.ts'
+import { messageKey } from '../../state/keys.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
+import { TestClock } from '../../trust/clock-fixture.ts'
 import { CarriedFrames } from './carried-frames.ts'
 import type { FollowCalls } from './follow-calls.ts'
-import { columns, type StateFrame } from './protocol.ts'
+import type { WaitingEntry } from './outbox.ts'
+import { columns, entryNameSql, type StateFrame, unknownWriter, unreturnedFile } from './protocol.ts'
+import { WaitingEntries, type WaitingEntriesOptions } from './waiting-entries.ts'
 
 async function startStore() {
   const machine = new TestMachine().setUp().populate()
@@ -48,4 +53,18 @@ test('regression: a courier carries a sign-out behind what was written, and home
   // On the line it waits for what was written, unless home has put that off.
   const putOff = (await store.ask('waiting', { after: 0, limit: 1 })).map(({ n }) => n)
   expect([await store.ask('toEnd', []), await store.ask('toEnd', putOff)]).toEqual([[], ['t9']])
+})
+
+test('regression: what waits names the entry that it is about, and is kept in a file when home does not have its writer', async () => {
+  const { db, store } = await startStore()
+  const command = JSON.stringify([1, 1, 2, 'edit', 1, 'changed'])
+  const entry = { personNo: 2, channelNo: 1, clientId: 'edit', command, at: 1, isUrgent: false }
+  await store.ask('keep', { entries: [{ ...entry, sessionId: idOf('s', 1) }], voices: [] })
+  const [{ n, writer }] = (await store.ask('waiting', { after: 0, limit: 1 })) as [WaitingEntry]
+  expect(JSON.parse(writer ?? '').about).toBe(db.prepare(entryNameSql).pluck().get(messageKey(1, 1)))
+  const waiting = new WaitingEntries({
+    ...{ store, clock: new TestClock(), logger: createLogger({ level: 'silent' }), tell: () => {} },
+  } as unknown as WaitingEntriesOptions)
+  await waiting.decide([[n, 'conflict', unknownWriter, null]])
+  expect(readFileSync(join(dirname(db.name), unreturnedFile), 'utf8')).toContain('"text":"changed"')
 })

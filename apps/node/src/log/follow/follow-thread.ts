@@ -84,6 +84,13 @@ answerCalls<FollowCalls>({
         .newest(limit)
         .filter(({ personNo, clientId }) => state.placeOf({ personNo, clientId }) === null)
         .map((entry) => asShown(state, entry)),
+    unreturned: (numbers) => {
+      // Those of people who have gone were kept then.
+      const here = state.all<{ id: string }>('SELECT id FROM person').map(({ id }) => id)
+      const entries = outbox.ofPeople(here, numbers)
+      keepUnreturned(dirname(outboxFile), state, entries)
+      return entries.length
+    },
     answered: (entries) => outbox.answered(entries).map((entry) => asShown(state, entry)),
     move: (marks) => {
       outbox.moved(marks)

@@ -19,6 +19,7 @@ import {
   type WireEntry,
   type WireRecord,
 } from './protocol.ts'
+import { newestOf } from './writers.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
 const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
@@ -82,6 +83,7 @@ export class FollowedState implements RowReader {
     const stale = this.#stale().slice(-mostStale)
     return {
       ...(stale.length > 0 && { stale }),
+      ...newestOf(this),
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',
       branch: currentBranch(this.#db),
@@ -252,7 +254,9 @@ export class FollowedState implements RowReader {
     if (revised.length > 0) this.#setOwn(staleSetting, JSON.stringify([...this.#stale(), ...revised]))
     changed.hasStale ||= revised.length > 0
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
-    this.#run('UPDATE channel SET head = min(head, ?) WHERE no = ?', head, channelNo)
+    // What comes next must not lie below the floor.
+    const sql = 'UPDATE channel SET head = min(head, ?), floor = min(floor, ?) WHERE no = ?'
+    this.#run(sql, head, head + 1, channelNo)
     this.#run(
       'UPDATE mark SET delivered = min(delivered, ?), read = min(read, ?) WHERE channelNo = ?',
       head,

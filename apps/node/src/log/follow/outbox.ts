@@ -113,14 +113,16 @@ export class Outbox {
       .all(limit) as (WaitingEntry & NewEntry)[]
   }
 
-  /** Entries of the people with these ids. */
-  ofPeople(personIds: readonly string[]): (WaitingEntry & NewEntry)[] {
+  /** Entries of the people with these ids. @param numbers only those among these */
+  ofPeople(personIds: readonly string[], numbers?: readonly number[]): (WaitingEntry & NewEntry)[] {
     if (personIds.length === 0) return []
+    const listed = 'IN (SELECT value FROM json_each(?))'
+    const lists = numbers ? [personIds, numbers] : [personIds]
     return this.#db
       .prepare(
-        "SELECT * FROM waiting WHERE writer ->> 'person' IN (SELECT value FROM json_each(?)) ORDER BY n",
+        `SELECT * FROM waiting WHERE writer ->> 'person' ${listed} ${numbers ? `AND n ${listed}` : ''} ORDER BY n`,
       )
-      .all(JSON.stringify(personIds)) as (WaitingEntry & NewEntry)[]
+      .all(...lists.map((list) => JSON.stringify(list))) as (WaitingEntry & NewEntry)[]
   }
 
   /** How many entries of each person wait. */

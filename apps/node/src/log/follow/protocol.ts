@@ -170,7 +170,12 @@ export interface Place {
   heads: [channelNo: number, head: number][]
   /** Keys of messages that it needs again: home has lost an edit or deletion of them. */
   stale?: number[] | undefined
+  /** The entry that was stored last: a home that was set back while it ran has the same branch, and perhaps as many entries. */
+  newest?: [channelNo: number, seq: number, name: string] | undefined
 }
+
+/** What the entry with a key is, whatever sequence it has: a home that is set back gives those again. */
+export const entryNameSql = "SELECT sender || ' ' || clientId AS name FROM message WHERE key = ?"
 
 /** Keys in one `stale`. */
 export const mostStale = 1000
@@ -193,6 +198,8 @@ export interface Writer {
   channel: string
   /** Null: home had stored the entry, and has lost it. */
   session: string | null
+  /** Name of the entry that it changes or answers, as `entryNameSql` gives it. */
+  about?: string | undefined
 }
 
 /** A command 0 to 2 of the log; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */
@@ -225,6 +232,9 @@ export const isMute = (answer: Answer): boolean => isRefusal(answer) && answer[1
 
 /** Home can neither store the entry nor set it aside: after how long it is said again, while others go on. Null: it is not so. */
 export const putOffMs = (answer: Answer): number | null => (isRefusal(answer) ? answer[3] : null)
+
+/** Why home refuses what waited of somebody whom it does not have. It cannot set that aside. */
+export const unknownWriter = 'Home was set back to an earlier state, which lacks who wrote this.'
 
 /** The entry stays in the outbox. */
 export const isUndecided = (answer: Answer): boolean => isMute(answer) || putOffMs(answer) !== null

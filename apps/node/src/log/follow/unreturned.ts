@@ -11,6 +11,9 @@ import { unreturnedFile } from './protocol.ts'
 
 export type Unreturned = Pick<NewEntry, 'personNo' | 'channelNo' | 'clientId' | 'command' | 'at'>
 
+export const unreturnedText = (messages: number): string =>
+  `home was restored and cannot take back ${messages} messages; they are in ${unreturnedFile}`
+
 /**
  * Ends when they are on the disk. After a crash a message may stand there twice, with the same id.
  * @param state still has the names of their senders and channels

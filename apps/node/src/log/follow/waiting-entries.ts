@@ -14,7 +14,17 @@ import type { Effect, PendingEffect } from '../../state/effects.ts'
 import type { Settle } from '../log.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import type { Kept, Signed, WaitingEntry } from './outbox.ts'
-import { type Answer, isMute, isRefusal, isUndecided, putOffMs, type Voice, type Writer } from './protocol.ts'
+import {
+  type Answer,
+  isMute,
+  isRefusal,
+  isUndecided,
+  putOffMs,
+  unknownWriter,
+  type Voice,
+  type Writer,
+} from './protocol.ts'
+import { unreturnedText } from './unreturned.ts'
 
 /** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
 const answeredMs = 500
@@ -203,10 +213,13 @@ export class WaitingEntries {
    * @returns how many it has refused
    */
   async decide(answers: readonly Answer[]): Promise<number> {
-    const { store, tell, clock } = this.#o
+    const { store, tell, clock, logger } = this.#o
     const decided = new Map(
       answers.filter((answer) => !isUndecided(answer)).map((answer) => [answer[0], answer]),
     )
+    const unknown = answers.filter((answer) => answer[2] === unknownWriter).map(([n]) => n)
+    const unreturned = unknown.length === 0 ? 0 : await store.ask('unreturned', unknown)
+    if (unreturned > 0) logger.error(unreturnedText(unreturned))
     const effects: Effect[] = []
     for (const { n, personNo, command, at } of await store.ask('answered', [...decided.keys()])) {
       this.#count(personNo, -1)
@@ -245,6 +258,10 @@ export class WaitingEntries {
 
 const urgent = priorities.indexOf('urgent')
 export const isUrgent = (entry: Written): boolean => entry[0] === commandTypes.message && entry[5] === urgent
+
+/** Sequence of the entry that one changes or answers; null: none. */
+export const targetOf = (entry: Written): number | null =>
+  (entry[0] === commandTypes.message ? entry[6] : entry[4]) ?? null
 
 export const failureOf = (error: unknown): [code: 'disk-full' | 'internal', message: string] => [
   error instanceof HoldfastError && error.code === 'disk-full' ? 'disk-full' : 'internal',

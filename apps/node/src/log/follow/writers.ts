@@ -3,25 +3,41 @@ import type { RowReader } from '../../state/authors.ts'
 import { commandTypes } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
 import type { NewEntry, WaitingEntry } from './outbox.ts'
-import type { StateFrame, Writer } from './protocol.ts'
+import { entryNameSql, type Place, type StateFrame, type Writer } from './protocol.ts'
+import { targetOf, type Written } from './waiting-entries.ts'
 
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
 
 const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
-  state.all<Omit<Writer, 'session'>>(
+  state.all<Omit<Writer, 'session' | 'about'>>(
     'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel FROM person p, channel c WHERE p.no = ? AND c.no = ?',
     personNo,
     channelNo,
   )[0]
 
+const nameAt = (state: RowReader, channelNo: number, seq: number) =>
+  state.all<{ name: string }>(entryNameSql, messageKey(channelNo, seq))[0]?.name
+
+/** By which home sees whether it still has what it sent last. */
+export function newestOf(state: RowReader): Pick<Place, 'newest'> {
+  const [last] = state.all<{ no: number; head: number }>(
+    'SELECT no, head FROM channel ORDER BY lastAt DESC LIMIT 1',
+  )
+  const name = last && nameAt(state, last.no, last.head)
+  return last === undefined || name === undefined ? {} : { newest: [last.no, last.head, name] }
+}
+
 /** As the outbox keeps it. */
 export function writerOf(
   state: RowReader,
-  numbers: Numbers,
+  entry: Numbers & { command?: string },
   session: string | null | undefined,
 ): string | null {
-  const named = namedBy(state, numbers)
-  return named === undefined || session === undefined ? null : JSON.stringify({ ...named, session })
+  const named = namedBy(state, entry)
+  if (named === undefined || session === undefined) return null
+  const target = entry.command === undefined ? null : targetOf(JSON.parse(entry.command) as Written)
+  const about = target === null ? undefined : nameAt(state, entry.channelNo, target)
+  return JSON.stringify({ ...named, session, about })
 }
 
 /** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */

@@ -38,6 +38,7 @@ export const placeSchema = z.object({
     branch: z.string().max(limits.branchLength),
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
+    newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),
   }),
 })
 

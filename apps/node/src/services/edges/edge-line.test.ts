@@ -4,7 +4,13 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test } from 'vitest'
 import { LineStreams } from '../../log/follow/line-streams.ts'
 import { LineUsage } from '../../log/follow/line-usage.ts'
-import { type Answer, type EdgeFrame, isUndecided } from '../../log/follow/protocol.ts'
+import {
+  type Answer,
+  type EdgeFrame,
+  isUndecided,
+  unknownWriter,
+  type Writer,
+} from '../../log/follow/protocol.ts'
 import type { Log, Settle } from '../../log/log.ts'
 import { Proposer } from '../../log/proposer.ts'
 import { lostWriter, settleOne } from '../../log/settle.ts'
@@ -52,7 +58,7 @@ function startHome(failure?: HoldfastError) {
   const home = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
 
   /** What home answers to entries that have waited. */
-  async function bring(commands: unknown[], writtenAt = 5): Promise<Answer[]> {
+  async function bring(commands: unknown[], writtenAt = 5, writer: Writer | null = null): Promise<Answer[]> {
     const [socket, settings] = [new CarriedSocket(), () => lineSettings.parse({})]
     const follower = new Follower({
       ...{ edgeId: edge.id, feed: new Feed(db, directory), log, directory, clock, version: '1' },
@@ -66,7 +72,7 @@ function startHome(failure?: HoldfastError) {
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
-      yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt]) }
+      yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt, null, writer]) }
     }
     const place = { index: 0, version: '', branch: '', heads: [] }
     const answers: Answer[] = []
@@ -128,6 +134,25 @@ test('regression: an edit or deletion that was stored is not called refused when
   expect((await bring(file)).map(([, stored]) => stored)).toEqual(
     [3, 4, 5].map((seq) => ({ seq, duplicate: true })),
   )
+})
+
+test('regression: after home was set back, what has waited changes no other message that has got the same sequence', async () => {
+  const { bring, setAside } = startHome()
+  const writer = { person: anna.id, changedAt: 0, channel: idOf('c', 1), session: idOf('s', 1) }
+  expect(await bring([allowed('of nobody')], 5, { ...writer, person: 'p_later' })).toEqual([
+    [1, 'conflict', unknownWriter, null],
+  ])
+  const codes = async (commands: unknown[], about: string) =>
+    (await bring(commands, 5, { ...writer, about })).toSorted().map(([, code]) => code)
+  const changes = [[1, 1, 2, 'edit', 3, 'changed'], allowed('reply', 3), [2, 1, 2, 'deletion', 3]]
+  expect(await codes([allowed('other'), ...changes], '2 lost')).toEqual([
+    3,
+    'conflict',
+    'conflict',
+    'conflict',
+  ])
+  expect(setAside()).toHaveLength(2)
+  expect(await codes([[2, 1, 2, 'meant', 3]], '2 other')).toEqual([4])
 })
 
 test('regression: nothing is set aside under a time that has not come', async () => {

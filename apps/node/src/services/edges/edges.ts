@@ -45,6 +45,7 @@ import { issuerOf } from '../../trust/files.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import type { Conversations } from '../messages/conversations.ts'
+import type { LostEntries } from '../messages/lost-entries.ts'
 import type { Loads } from '../overview/loads.ts'
 import type { Presence } from '../presence/presence.ts'
 import { presenceKind, typingSchema } from '../presence/presence-peers.ts'
@@ -96,6 +97,8 @@ export interface EdgesOptions {
   version: string
   /** Why this node takes no changes; null: it does. */
   readOnly: () => string | null
+  /** Null in a cluster. */
+  lost: Pick<LostEntries, 'heardOfEdge'> | null
   /** Where edge nodes reach this facility, and by what they know it. */
   facility: () => Omit<FacilityCode, 'secret'>
   /** Resolves when this node has the CA that is in force, if it can. */
@@ -412,6 +415,7 @@ export class Edges implements Part, EdgesApi {
     const follower = new Follower({
       ...{ edgeId: edge.id, feed: this.#feed, log, directory, clock, version },
       isTextUsedUp: () => usage.isUsedUp('text'),
+      onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
     const streams = new LineStreams({
       wake: () => line.wake(),

@@ -2,6 +2,7 @@ import { priorities } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
 import {
   columns,
+  entryNameSql,
   type FollowedKind,
   type WireBranches,
   type WireEntries,
@@ -176,6 +177,11 @@ export class Feed {
     const rows = this.#entries.all(...range, limit) as MessageRow[]
     const [first] = rows
     return [channelNo, first ? seqOf(first.key) : until + 1, rows.map((row) => wireEntry(row, at))]
+  }
+
+  /** Undefined: there is no such entry. */
+  nameAt(channelNo: number, seq: number): string | undefined {
+    return this.#db.prepare<[number], string>(entryNameSql).pluck().get(messageKey(channelNo, seq))
   }
 
   /** Whether there is an urgent one among the newest entries of a range. */

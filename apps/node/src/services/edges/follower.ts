@@ -15,6 +15,7 @@ import type { ChannelRecord, Directory, EdgeRecord } from '../../state/directory
 import type { MarkRow, MovedMark } from '../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../state/keys.ts'
 import { keyOf } from '../../state/record-key.ts'
+import type { LostAtEdge } from '../messages/lost-entries.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
 import { isInScope } from './scope.ts'
 
@@ -43,6 +44,8 @@ export interface FollowerOptions {
   version: string
   /** Whether the line has carried what it may in an hour: only urgent messages go on. */
   isTextUsedUp: () => boolean
+  /** The edge has entries that this state lacks. */
+  onLost?: (lost: LostAtEdge) => void
 }
 
 /**
@@ -363,14 +366,16 @@ export class Follower {
   }
 
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
-  #pastOf({ branch, heads }: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
+  #pastOf({ branch, heads, newest }: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
     const shared = feed.sharedWith(branch)
     const back: [number, number][] = []
     const records: WireRecord[] = []
+    const lost: LostAtEdge['entries'] = {}
     for (const [no, head] of heads) {
       const channel = directory.channelsByNo.get(no)
-      const known = Math.min(head, channel?.head ?? 0, shared?.(no) ?? head)
+      const isOther = newest?.[0] === no && (feed.nameAt(no, newest[1]) ?? newest[2]) !== newest[2]
+      const known = Math.min(isOther ? Math.max(0, head - 1) : head, channel?.head ?? 0, shared?.(no) ?? head)
       if (known < head) back.push([no, known])
       if (channel === undefined || !this.#isInScope(channel)) {
         if (channel?.kind !== 'direct') records.push(['left', no])
@@ -379,9 +384,13 @@ export class Follower {
       // Of one without entries nothing is there yet: it may begin later than home's.
       if (head === 0) continue
       // They go back with the entries.
-      if (known < head) this.#unmarked.push(no)
+      if (known < head) {
+        this.#unmarked.push(no)
+        lost[channel.id] = [known + 1, head]
+      }
       this.#heads.set(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
     }
+    if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {
       ...(shared !== null && { branches: feed.branches(branch) }),
       ...(back.length > 0 && { back, edgeNo: this.edge?.no ?? 0 }),

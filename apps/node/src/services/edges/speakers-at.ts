@@ -1,12 +1,13 @@
 import { shares } from '@holdfast/api/contract/budgets'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type Database from 'better-sqlite3'
-import { unreturnedFile } from '../../log/follow/protocol.ts'
+import { entryNameSql, unreturnedFile } from '../../log/follow/protocol.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { wasShownOn } from '../../state/apply/places.ts'
 import { wasSetAsideSql } from '../../state/apply/set-aside.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { EdgeRecord } from '../../state/directory.ts'
+import { messageKey } from '../../state/keys.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import { Speakers, type SpeakersOptions } from './speakers.ts'
 
@@ -28,10 +29,12 @@ export function speakersAt(
 ): Speakers {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
+  const name = db.prepare<[number], string>(entryNameSql).pluck()
   let hasUnknown = false
   return new Speakers({
     ...{ edge: edge.no, remote, log, clock, directory, sessions, conversations, has, ...more },
     wasThere: (personId) => known.get(edge.id, personId) !== undefined,
+    nameAt: (channelNo, seq) => name.get(messageKey(channelNo, seq)),
     noteShown: async (id) => {
       const session = directory.sessions.get(id)
       if (session !== undefined && directory.edges.has(edge.id) && !wasShownOn(session, edge.id))

@@ -3,7 +3,8 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
-import type { Voice, Writer } from '../../log/follow/protocol.ts'
+import { unknownWriter, type Voice, type Writer } from '../../log/follow/protocol.ts'
+import { targetOf } from '../../log/follow/waiting-entries.ts'
 import type { Log } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { LeftMessage } from '../../state/apply/set-aside.ts'
@@ -46,6 +47,8 @@ export interface SpeakersOptions {
   endSession: (session: SessionRecord) => Promise<void>
   /** Whether somebody has got back the entry with this id, whatever they did with it. */
   wasSetAside: (personId: string, id: string) => boolean
+  /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
+  nameAt?: (channelNo: number, seq: number) => string | undefined
   /** An entry is of somebody whom this state does not have, as after a restore. */
   onUnknown?: () => void
   /** Keeps a message that was refused for its sender. */
@@ -172,7 +175,7 @@ export class Speakers {
     while (isOpen()) {
       try {
         await this.#demandWriter(command, waited)
-        this.#propose(command, waited.writtenAt, (error, stored, at) => {
+        this.#propose(command, waited, (error, stored, at) => {
           if (error === null || isForNow(error)) settled(error, stored, at)
           else void refused(error)
         })
@@ -228,7 +231,7 @@ export class Speakers {
   }
 
   /** @throws HoldfastError */
-  #propose(command: WrittenCommand, writtenAt: number | null, settled: Settled): void {
+  #propose(command: WrittenCommand, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
     const [, channelNo, personNo, id] = command
     const speaker = this.#speakers.get(personNo)
@@ -244,6 +247,13 @@ export class Speakers {
     // It may have been stored and removed since, and nothing would show that it comes twice.
     if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
       throw new HoldfastError('conflict', 'This was written longer ago than its channel keeps messages.')
+    const target = targetOf(command)
+    const isKept = target !== null && target >= channel.floor
+    if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
+      throw new HoldfastError(
+        'conflict',
+        'Home was set back to an earlier state, which lacks the message that this is about.',
+      )
     const frame = frameOf(command, channel.id)
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
@@ -268,6 +278,7 @@ export class Speakers {
     const [, channelNo, personNo, id] = command
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
+    if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
     if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
     const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)

@@ -9,7 +9,13 @@ import { topologyKind } from '../topology/reports.ts'
 
 const row = z.tuple([z.int().min(0), z.int().min(0), z.int().min(0), z.int().min(0)])
 const id = z.string().max(40)
-const writer = z.object({ person: id, changedAt: z.int(), channel: id, session: id.nullable() })
+const writer = z.object({
+  person: id,
+  changedAt: z.int(),
+  channel: id,
+  session: id.nullable(),
+  about: z.string().max(100).optional(),
+})
 export const spoken = z.discriminatedUnion('t', [
   z.object({
     t: z.literal('show'),

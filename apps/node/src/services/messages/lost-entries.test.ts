@@ -81,3 +81,13 @@ test('who is ahead of the running branch makes it begin again, once', async () =
   await lost.stop()
   expect(proposed).toHaveLength(1)
 })
+
+test('regression: an edge node that is ahead of the running branch makes it begin again, once', async () => {
+  const { proposed, make } = heardBy()
+  const lost = make()
+  for (const from of [7, 1]) {
+    lost.heardOfEdge({ entries: { [first]: [from, 9] }, isInThisRun: true })
+    await lost.stop()
+  }
+  expect(proposed).toEqual([{ lost: { [first]: [7, 9] }, again: expect.any(String) }])
+})

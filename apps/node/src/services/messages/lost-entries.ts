@@ -16,6 +16,13 @@ const alertCode = 'state-went-back'
 /** Channels named in the alert. */
 const namedChannels = 5
 
+/** What an edge node has, and this state has not. */
+export interface LostAtEdge {
+  entries: Lost
+  /** It is on the branch that this process began. */
+  isInThisRun: boolean
+}
+
 export interface LostEntriesOptions {
   directory: Directory
   db: Database.Database
@@ -30,7 +37,8 @@ export interface LostEntriesOptions {
 /**
  * Hears from clients which entries they had that this state does not have, and tells the operators. Clients go back by
  * themselves, whatever is made of it here, so a false report can do no more than raise an alert. Nobody can prove what they
- * had, and therefore one member alone is not believed: one of the staff is, or two people.
+ * had, and therefore one member alone is not believed: one of the staff is, two people, or an edge node, whose clients are
+ * not heard here.
  */
 export class LostEntries {
   readonly name = 'lost-entries'
@@ -42,6 +50,7 @@ export class LostEntries {
   /** Somebody is ahead of a channel within the branch that this process began. */
   private inThisRun = false
   private wasTold = false
+  private wasBegunAgain = false
   private isBelieved = false
   private gathering: NodeJS.Timeout | null = null
   private ending: NodeJS.Timeout | null = null
@@ -84,11 +93,20 @@ export class LostEntries {
     const role = this.o.directory.peopleByNo.get(personNo)?.role
     if (this.reporters.has(personNo) && role !== undefined && role !== 'member') this.isBelieved = true
     if (this.reporters.size >= 2) this.isBelieved = true
-    if (this.isBelieved && this.reporters.size > 0)
-      this.gathering ??= setTimeout(
-        () => void this.tell(),
-        this.wasTold ? gatherMs.later : (this.o.gatherMs ?? gatherMs.first),
-      )
+    if (this.isBelieved && this.reporters.size > 0) this.gather()
+  }
+
+  heardOfEdge({ entries, isInThisRun }: LostAtEdge): void {
+    // Then it gives up all of the run, most of which is not lost.
+    if (this.wasBegunAgain) return
+    for (const [id, range] of Object.entries(entries)) this.lost[id] = joined(this.lost[id], range)
+    this.inThisRun ||= isInThisRun
+    this.gather()
+  }
+
+  private gather(): void {
+    const waitMs = this.wasTold ? gatherMs.later : (this.o.gatherMs ?? gatherMs.first)
+    this.gathering ??= setTimeout(() => void this.tell(), waitMs)
   }
 
   private note(personNo: number, id: string, [from, to]: [number, number]): boolean {
@@ -105,6 +123,7 @@ export class LostEntries {
     this.lost = {}
     this.inThisRun = false
     this.wasTold = true
+    this.wasBegunAgain ||= inThisRun
     this.reporters.clear()
     this.alert(lost, alertMs)
     this.o.logger.error(
