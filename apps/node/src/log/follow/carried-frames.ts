@@ -27,13 +27,14 @@ export class CarriedFrames {
   }
 
   /** What a line would carry home, with the numbers of the entries in the outbox. */
-  async toHome(): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame> }> {
+  async toHome(fileId: string): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame> }> {
     const { store, waiting } = this.#o
     const [place, at, marks, signedOut] = await Promise.all([
       store.ask('place', null),
       store.ask('at', null),
       store.ask('takeMoved', { isKept: true }),
       store.ask('signedOut', null),
+      store.ask('carry', fileId),
     ])
     const readers = new Set(marks.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
@@ -59,9 +60,13 @@ export class CarriedFrames {
    * this edge has heard of a later state since.
    * @returns how many entries home has refused
    */
-  async fromHome(since: Since, frames: AsyncIterable<StateFrame>): Promise<number> {
+  async fromHome(
+    { id, since }: Pick<CourierHeader, 'id' | 'since'>,
+    frames: AsyncIterable<StateFrame>,
+  ): Promise<number> {
     const { store, waiting, isLive, take } = this.#o
     const { branch, index } = await store.ask('place', null)
+    const isOwn = await store.ask('wasCarried', id)
     let isNews = branch === since.branch && index >= since.index
     let [refused, expectedAt] = [0, since.at]
     const parts: StateFrame[] = []
@@ -74,7 +79,7 @@ export class CarriedFrames {
       isNews &&= !isLive() && frame.at !== 0 && (at === expectedAt || at <= frame.at)
       if (isNews) await take(whole)
       expectedAt = frame.at
-      refused += await waiting.decide(frame.answers ?? [])
+      if (isOwn) refused += await waiting.decide(frame.answers ?? [])
     }
     return refused
   }

@@ -24,11 +24,12 @@ export function edgeCourier({
   return {
     courierExport: async ({ proof }) => {
       demand(proof)
-      const { since, frames } = await log.carried.toHome()
+      const id = newId('f')
+      const { since, frames } = await log.carried.toHome(id)
       await writeCourier(
         file,
         {
-          header: { holdfastCourier: 1, id: newId('f'), edge: edgeId, to: 'home', since },
+          header: { holdfastCourier: 1, id, edge: edgeId, to: 'home', since },
           key: readCourierKey(dataDir),
         },
         frames,
@@ -41,7 +42,7 @@ export function edgeCourier({
       if (header.to !== 'edge' || header.edge !== edgeId)
         throw new HoldfastError('conflict', 'This file is not for this edge node: import it at home first.')
       const before = log.state.waiting
-      const refused = await log.carried.fromHome(header.since, frames as AsyncIterable<StateFrame>)
+      const refused = await log.carried.fromHome(header, frames as AsyncIterable<StateFrame>)
       return { isHome: false, entries: Math.max(0, before - log.state.waiting), refused }
     },
   }

@@ -43,6 +43,9 @@ export type FollowCalls = {
   /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */
   unreturned: { question: number[]; answer: number }
   answered: { question: number[]; answer: WaitingEntry[] }
+  /** By the id of a courier's file. */
+  carry: { question: string; answer: null }
+  wasCarried: { question: string; answer: boolean }
   move: { question: MarkRow[]; answer: MovedMark[] }
   keepPassword: { question: { personId: string; hash: string }; answer: null }
   openSession: { question: { session: SessionPayload; at: number }; answer: boolean }

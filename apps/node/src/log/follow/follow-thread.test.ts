@@ -44,7 +44,7 @@ test('regression: a courier carries a sign-out behind what was written, and home
   const { frames } = await new CarriedFrames({
     ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
     waiting: { has: () => true, decide: async () => 0 },
-  }).toHome()
+  }).toHome('f_1')
   const carried = []
   for await (const frame of frames) carried.push(frame)
   expect.soft(carried.slice(-2)).toMatchObject([{ t: 'say' }, { t: 'end', tokenHash: 't9' }])
@@ -67,4 +67,19 @@ test('regression: what waits names the entry that it is about, and is kept in a 
   } as unknown as WaitingEntriesOptions)
   await waiting.decide([[n, 'conflict', unknownWriter, null]])
   expect(readFileSync(join(dirname(db.name), unreturnedFile), 'utf8')).toContain('"text":"changed"')
+})
+
+test('regression: the answer to the file of a copy of this node decides about no entry here', async () => {
+  const { store } = await startStore()
+  const decide = async (answers: readonly unknown[]) => answers.length
+  const carried = new CarriedFrames({
+    ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
+    waiting: { has: () => true, decide },
+  })
+  const { since } = await carried.toHome('f_own')
+  async function* answer(): AsyncGenerator<StateFrame> {
+    yield { t: 'state', at: 1, index: 1, answers: [[1, 1, 1]] }
+  }
+  expect(await carried.fromHome({ id: 'f_other', since }, answer())).toBe(0)
+  expect(await carried.fromHome({ id: 'f_own', since }, answer())).toBe(1)
 })

@@ -92,6 +92,11 @@ answerCalls<FollowCalls>({
       return entries.length
     },
     answered: (entries) => outbox.answered(entries).map((entry) => asShown(state, entry)),
+    carry: (fileId) => {
+      outbox.carry(fileId)
+      return null
+    },
+    wasCarried: (fileId) => outbox.wasCarried(fileId),
     move: (marks) => {
       outbox.moved(marks)
       return state.move(marks)

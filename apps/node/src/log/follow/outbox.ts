@@ -5,6 +5,9 @@ import type { Voice } from './protocol.ts'
 /** Changes whenever the tables do. */
 const format = 5
 
+/** Files for a courier whose answers count; the entries of older ones are in newer ones. */
+const keptFiles = 1000
+
 /** An entry that waits for the line. */
 export interface WaitingEntry {
   /** Its place: entries leave in this order. */
@@ -52,6 +55,7 @@ export class Outbox {
       CREATE TABLE IF NOT EXISTS voice (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL, proof TEXT, nonce TEXT NOT NULL) STRICT, WITHOUT ROWID;
       CREATE TABLE IF NOT EXISTS ended (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL) STRICT, WITHOUT ROWID;
       CREATE TABLE IF NOT EXISTS moved (channelNo INTEGER, personNo INTEGER, PRIMARY KEY (channelNo, personNo)) STRICT, WITHOUT ROWID;
+      CREATE TABLE IF NOT EXISTS carried (no INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
       PRAGMA user_version = ${format};
     `)
   }
@@ -143,6 +147,17 @@ export class Outbox {
       this.#db.exec('DELETE FROM voice WHERE personNo NOT IN (SELECT personNo FROM waiting)')
       return removed
     })()
+  }
+
+  /** A courier's file with this id is made of what waits here. */
+  carry(fileId: string): void {
+    const { lastInsertRowid } = this.#db.prepare('INSERT INTO carried (id) VALUES (?)').run(fileId)
+    this.#db.prepare('DELETE FROM carried WHERE no <= ?').run(Number(lastInsertRowid) - keptFiles)
+  }
+
+  /** Not so for the file of a copy of this node, or of a later state of it: there the same numbers may be those of other entries. */
+  wasCarried(fileId: string): boolean {
+    return this.#db.prepare('SELECT 1 FROM carried WHERE id = ?').get(fileId) !== undefined
   }
 
   voices(): Voice[] {
