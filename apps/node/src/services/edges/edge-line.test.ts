@@ -33,7 +33,7 @@ const allowed = (id: string, reply: number | null = null) => [0, 1, 2, id, 'text
 const forbidden = (id: string) => [0, 3, 2, id, 'text', 0, null]
 
 /** @param failure with which its log answers */
-function startHome(failure?: HoldfastError) {
+function startHome(failure?: HoldfastError, isGateway = false) {
   const machine = new TestMachine().setUp().populate()
   onTestFinished(() => machine[Symbol.dispose]())
   machine.control('edge.invite', { ...edge, hash: 'h', channels: null, days: null, lifeMs: 1000 })
@@ -58,7 +58,11 @@ function startHome(failure?: HoldfastError) {
   const home = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
 
   /** What home answers to entries that have waited. */
-  async function bring(commands: unknown[], writtenAt = 5, writer: Writer | null = null): Promise<Answer[]> {
+  async function bring(
+    commands: unknown[],
+    writtenAt: number | null = 5,
+    writer: Writer | null = null,
+  ): Promise<Answer[]> {
     const [socket, settings] = [new CarriedSocket(), () => lineSettings.parse({})]
     const follower = new Follower({
       ...{ edgeId: edge.id, feed: new Feed(db, directory), log, directory, clock, version: '1' },
@@ -68,7 +72,7 @@ function startHome(failure?: HoldfastError) {
     const line = new EdgeLine({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LineStreams({ wake: () => {} }), usage: new LineUsage(clock, settings) },
-      speakers: speakersAt(home, edge, { remote: '', has: () => true }),
+      speakers: speakersAt(home, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
@@ -164,6 +168,11 @@ test('regression: nothing is set aside under a time that has not come', async ()
 test('regression: a disk that is full when an entry is committed ends the line, not the process', async () => {
   const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'))
   await expect(bring([allowed('one')])).rejects.toThrow('import the file again')
+})
+
+test('regression: who writes through a gateway, where nothing can wait, is told of a full disk', async () => {
+  const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'), true)
+  expect(await bring([allowed('one')], null)).toEqual([[1, 'disk-full', 'The disk is full.', null]])
 })
 
 test('regression: an entry that could not be set aside stays at its site', async () => {

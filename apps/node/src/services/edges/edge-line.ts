@@ -16,7 +16,7 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { Settled } from '../messages/conversations.ts'
 import type { About, Follower } from './follower.ts'
-import { isForNow, type Speakers } from './speakers.ts'
+import type { Speakers } from './speakers.ts'
 
 /** Frames of the edge that wait, before nothing more is read from its socket. */
 const mostIncoming = 100
@@ -169,7 +169,7 @@ export class EdgeLine {
     return (error, { seq, duplicate }, at) => {
       if (error === null) this.#answer([n, duplicate ? { seq, duplicate } : seq, at], [channelNo, seq])
       // Whether it is stored nobody knows: the edge says it again on its next line, where it is stored once.
-      else if (isForNow(error)) this.#o.socket.terminate()
+      else if (this.speakers.waitsFor(error)) this.#o.socket.terminate()
       else this.#refuse(n, error)
     }
   }

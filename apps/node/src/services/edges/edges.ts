@@ -421,7 +421,11 @@ export class Edges implements Part, EdgesApi {
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
     })
-    const speakers = speakersAt(this.#o, edge, { remote, has: (channelNo) => follower.has(channelNo) })
+    const speakers = speakersAt(this.#o, edge, {
+      remote,
+      isGateway: edge.isGateway,
+      has: (no) => follower.has(no),
+    })
     const certify = async (value: EdgeCertify) => ({
       ...(await this.#certify(value, edge.id)),
       courierKey: this.#courierKey(edge.id),

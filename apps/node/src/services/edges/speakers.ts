@@ -41,6 +41,8 @@ export interface SpeakersOptions {
   wasThere: (personId: string) => boolean
   /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
   isRemoved?: true
+  /** It keeps nothing, so its people have to be told of a full disk. */
+  isGateway?: boolean
   /** Records that a session was shown at the edge, which gets the session then. */
   noteShown: (sessionId: string) => Promise<void>
   /** Ends a session of somebody who has signed out at the edge. */
@@ -132,6 +134,11 @@ export class Speakers {
     return speaker
   }
 
+  /** Whether an entry that is refused so stays undecided. */
+  waitsFor(error: HoldfastError): boolean {
+    return this.#o.isGateway ? isTransient(error.code) : isForNow(error)
+  }
+
   /** Ids of the sessions that are in use at the edge. */
   *open(): Iterable<string> {
     for (const { proofs } of this.#speakers.values()) yield* proofs.keys()
@@ -176,13 +183,13 @@ export class Speakers {
       try {
         await this.#demandWriter(command, waited)
         this.#propose(command, waited, (error, stored, at) => {
-          if (error === null || isForNow(error)) settled(error, stored, at)
+          if (error === null || this.waitsFor(error)) settled(error, stored, at)
           else void refused(error)
         })
         return
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
-        if (!isForNow(error)) return await refused(error)
+        if (!this.waitsFor(error)) return await refused(error)
         await meanwhile?.()
         await new Promise((resolve) => setTimeout(resolve, againMs))
       }
