@@ -18,6 +18,7 @@ import { newRecoveryKey, type RecoveryKey } from '../../src/services/backup/reco
 import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, type Person, startNode, type TestNode } from '../harness.ts'
+import { Clock } from '../lab/clock.ts'
 import { type Finished, holdfast, keepQuiet } from '../node-process.ts'
 
 function folder(): string {
@@ -215,9 +216,17 @@ test('a node that is restored without files says of each that it is missing, unt
   expect(files).toBeNull()
   const dataDir = join(path, 'data')
   const from = join(node.dataDir, 'backups', file)
-  const restore = await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile])
+  const [clock, dayMs] = [new Clock(join(folder(), 'clock')), 86_400_000]
+  const { env } = clock
+  clock.jump(200 * dayMs)
+  const restore = await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile], {
+    env,
+  })
   expect(done(restore)).toContain('The backup came without its 1 file.')
-  await using restored = await startNode({ setUp: false, dataDir })
+  await using restored = await startNode({ setUp: false, dataDir, env })
+  // The clock of the new machine is ahead: nothing is deleted by it.
+  const { certain } = await (await restored.signIn(ownerName)).api.time.read.query()
+  expect(certain).toBeLessThan(Date.now() + dayMs)
   expect((await restored.api().setup.state.query()).restored).toMatchObject({ missingFiles: 1 })
   const owner = await restored.signIn(ownerName)
   const answer = await ask(restored, owner, `/files/${photo}`)

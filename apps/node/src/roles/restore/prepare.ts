@@ -16,6 +16,7 @@ import { clusterMigrations, MigrationError, migrate, openDatabase } from '@holdf
 import type Database from 'better-sqlite3'
 import { openDataFolder } from '../../data/data-folder.ts'
 import { writeRestoredNote } from '../../data/install-restored.ts'
+import { keepTime } from '../../data/kept-time.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { verifyAudit } from '../../services/audit/verify.ts'
@@ -26,6 +27,7 @@ import { type BackupHead, checkOuter } from '../../services/backup/read-backup.t
 import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
 import { restoreFiles } from '../../services/backup/restore-files.ts'
 import { unpack } from '../../services/backup/unpack-backup.ts'
+import { certainTime } from '../../state/agreed-time.ts'
 import { systemActor } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
 import { StateMachine } from '../../state/machine.ts'
@@ -164,7 +166,11 @@ async function takeOver(
     publicNames: [],
     clock: systemClock,
   })
-  return await workOffline(folder, { logger: createLogger({ level: 'error' }) }, async ({ proposer }) => {
+  return await workOffline(folder, { logger: createLogger({ level: 'error' }) }, async (core) => {
+    const { proposer, values, clock, directory } = core
+    // The next entry carries what this machine's clock says, which a start would take for certain, and delete by it.
+    const certain = Math.min(clock.certain(), certainTime(directory) || Number.POSITIVE_INFINITY)
+    keepTime(values, { boot: '', upMs: 0, at: systemClock.now(), certain })
     const { certificate } = folder.trust.node
     await proposer.propose('backup.restored', systemActor, {
       node: {
