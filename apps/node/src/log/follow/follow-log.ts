@@ -17,15 +17,10 @@ import { LinePeers } from './line-peers.ts'
 import type { LineStream } from './line-stream.ts'
 import type { StreamAbout } from './line-streams.ts'
 import type { Signed } from './outbox.ts'
-import {
-  type Answer,
-  type EdgeFrame,
-  isRefusal,
-  type StateFrame,
-  unreturnedFile,
-  type Voice,
-} from './protocol.ts'
+import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
+import { UnderWay } from './under-way.ts'
+import { unreturnedText } from './unreturned.ts'
 import {
   type Answered,
   failureOf,
@@ -101,6 +96,7 @@ export class FollowLog implements Log {
   /** Hashes of the tokens that this line has shown. */
   readonly #shown = new Set<string>()
   readonly #waiting: WaitingEntries
+  readonly #underWay = new UnderWay((onSilence) => this.whenSilent(onSilence))
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
 
@@ -176,7 +172,8 @@ export class FollowLog implements Log {
       // What had to wait for the next hour.
       if (this.#isLive) void this.#replay()
     }, watchMs)
-    if (index === 0) {
+    // The index is 0 also while all records come again.
+    if (at === 0) {
       this.#o.logger.info('waits for the first copy from home')
       await new Promise<void>((resolve) => {
         this.#onFirst = resolve
@@ -297,6 +294,7 @@ export class FollowLog implements Log {
     if (!this.#isLive && !keepsEntries) return void settle(noLine(), null, 0)
     const isHeld = keepsEntries && !isUrgent(entry) && this.#line.usage.isUsedUp('text')
     // Nobody's later words overtake their earlier ones.
+    if (isHeld) this.#underWay.giveUp()
     if (!this.#isLive || isHeld || this.#waiting.has(entry[2])) return void this.#waiting.keep(written)
     let isAnswered = false
     const answered: Answered = (answer) => {
@@ -313,7 +311,7 @@ export class FollowLog implements Log {
       else this.#waiting.keep(written)
     }
     // If it arrives after all, home hears it twice and stores it once.
-    const endWait = keepsEntries ? this.whenSilent(() => answered(null)) : null
+    const endWait = keepsEntries ? this.#underWay.add(() => answered(null)) : null
     this.#say(entry, null, answered)
   }
 
@@ -356,7 +354,7 @@ export class FollowLog implements Log {
     this.#parts = []
     try {
       const effects = await this.#take(frames)
-      clock.heard(frame.at)
+      clock.follow(frame.at)
       // The entries are here, whatever has become of the line.
       if (line === this.#lineNo) this.#answer(frame.answers ?? [])
       if (this.#isServing) this.#tell(effects, frame)
@@ -371,10 +369,7 @@ export class FollowLog implements Log {
     const { index, effects, writers, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
     this.#waiting.found(writers.map((personNo) => [personNo, 1]))
-    if (unreturned > 0)
-      this.#o.logger.error(
-        `home was restored and cannot take back ${unreturned} messages; they are in ${unreturnedFile}`,
-      )
+    if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
     if (hasStale) this.#line.cut()
     return effects
   }

@@ -4,7 +4,13 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test } from 'vitest'
 import { LineStreams } from '../../log/follow/line-streams.ts'
 import { LineUsage } from '../../log/follow/line-usage.ts'
-import { type Answer, type EdgeFrame, isUndecided } from '../../log/follow/protocol.ts'
+import {
+  type Answer,
+  type EdgeFrame,
+  isUndecided,
+  unknownWriter,
+  type Writer,
+} from '../../log/follow/protocol.ts'
 import type { Log, Settle } from '../../log/log.ts'
 import { Proposer } from '../../log/proposer.ts'
 import { lostWriter, settleOne } from '../../log/settle.ts'
@@ -27,7 +33,7 @@ const allowed = (id: string, reply: number | null = null) => [0, 1, 2, id, 'text
 const forbidden = (id: string) => [0, 3, 2, id, 'text', 0, null]
 
 /** @param failure with which its log answers */
-function startHome(failure?: HoldfastError) {
+function startHome(failure?: HoldfastError, isGateway = false) {
   const machine = new TestMachine().setUp().populate()
   onTestFinished(() => machine[Symbol.dispose]())
   machine.control('edge.invite', { ...edge, hash: 'h', channels: null, days: null, lifeMs: 1000 })
@@ -52,7 +58,11 @@ function startHome(failure?: HoldfastError) {
   const home = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
 
   /** What home answers to entries that have waited. */
-  async function bring(commands: unknown[], writtenAt = 5): Promise<Answer[]> {
+  async function bring(
+    commands: unknown[],
+    writtenAt: number | null = 5,
+    writer: Writer | null = null,
+  ): Promise<Answer[]> {
     const [socket, settings] = [new CarriedSocket(), () => lineSettings.parse({})]
     const follower = new Follower({
       ...{ edgeId: edge.id, feed: new Feed(db, directory), log, directory, clock, version: '1' },
@@ -62,11 +72,11 @@ function startHome(failure?: HoldfastError) {
     const line = new EdgeLine({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LineStreams({ wake: () => {} }), usage: new LineUsage(clock, settings) },
-      speakers: speakersAt(home, edge, { remote: '', has: () => true }),
+      speakers: speakersAt(home, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
-      yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt]) }
+      yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt, null, writer]) }
     }
     const place = { index: 0, version: '', branch: '', heads: [] }
     const answers: Answer[] = []
@@ -130,6 +140,25 @@ test('regression: an edit or deletion that was stored is not called refused when
   )
 })
 
+test('regression: after home was set back, what has waited changes no other message that has got the same sequence', async () => {
+  const { bring, setAside } = startHome()
+  const writer = { person: anna.id, changedAt: 0, channel: idOf('c', 1), session: idOf('s', 1) }
+  expect(await bring([allowed('of nobody')], 5, { ...writer, person: 'p_later' })).toEqual([
+    [1, 'conflict', unknownWriter, null],
+  ])
+  const codes = async (commands: unknown[], about: string) =>
+    (await bring(commands, 5, { ...writer, about })).toSorted().map(([, code]) => code)
+  const changes = [[1, 1, 2, 'edit', 3, 'changed'], allowed('reply', 3), [2, 1, 2, 'deletion', 3]]
+  expect(await codes([allowed('other'), ...changes], '2 lost')).toEqual([
+    3,
+    'conflict',
+    'conflict',
+    'conflict',
+  ])
+  expect(setAside()).toHaveLength(2)
+  expect(await codes([[2, 1, 2, 'meant', 3]], '2 other')).toEqual([4])
+})
+
 test('regression: nothing is set aside under a time that has not come', async () => {
   const { machine, bring, setAside } = startHome()
   await bring([forbidden('one')], Number.MAX_SAFE_INTEGER)
@@ -139,6 +168,11 @@ test('regression: nothing is set aside under a time that has not come', async ()
 test('regression: a disk that is full when an entry is committed ends the line, not the process', async () => {
   const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'))
   await expect(bring([allowed('one')])).rejects.toThrow('import the file again')
+})
+
+test('regression: who writes through a gateway, where nothing can wait, is told of a full disk', async () => {
+  const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'), true)
+  expect(await bring([allowed('one')], null)).toEqual([[1, 'disk-full', 'The disk is full.', null]])
 })
 
 test('regression: an entry that could not be set aside stays at its site', async () => {

@@ -16,7 +16,7 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { Settled } from '../messages/conversations.ts'
 import type { About, Follower } from './follower.ts'
-import { isForNow, type Speakers } from './speakers.ts'
+import type { Speakers } from './speakers.ts'
 
 /** Frames of the edge that wait, before nothing more is read from its socket. */
 const mostIncoming = 100
@@ -148,6 +148,7 @@ export class EdgeLine {
           ...{ writtenAt, proof, writer },
           settled: this.#settled(n, channelOf(command)),
           isOpen: () => this.#isOpen,
+          meanwhile: () => this.#takeShown(),
         })
     else if (frame.t === 'marks') this.speakers.mark(frame.marks)
     else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.speakers.show(frame))
@@ -156,11 +157,19 @@ export class EdgeLine {
     else if (frame.t === 'ask') await this.#answerWith(frame.n, () => this.#o.log.readIndex(), 'all')
   }
 
+  /** People sign in at the edge also while entries wait for room here. */
+  async #takeShown(): Promise<void> {
+    const at = this.#incoming.findIndex(({ t }) => t === 'show')
+    if (at === -1) return
+    for (const frame of this.#incoming.splice(at, 1)) await this.#handle(frame)
+    await this.#takeShown()
+  }
+
   #settled(n: number, channelNo: number): Settled {
     return (error, { seq, duplicate }, at) => {
       if (error === null) this.#answer([n, duplicate ? { seq, duplicate } : seq, at], [channelNo, seq])
       // Whether it is stored nobody knows: the edge says it again on its next line, where it is stored once.
-      else if (isForNow(error)) this.#o.socket.terminate()
+      else if (this.speakers.waitsFor(error)) this.#o.socket.terminate()
       else this.#refuse(n, error)
     }
   }

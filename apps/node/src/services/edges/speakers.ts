@@ -3,7 +3,8 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
-import type { Voice, Writer } from '../../log/follow/protocol.ts'
+import { unknownWriter, type Voice, type Writer } from '../../log/follow/protocol.ts'
+import { targetOf } from '../../log/follow/waiting-entries.ts'
 import type { Log } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { LeftMessage } from '../../state/apply/set-aside.ts'
@@ -40,12 +41,16 @@ export interface SpeakersOptions {
   wasThere: (personId: string) => boolean
   /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
   isRemoved?: true
+  /** It keeps nothing, so its people have to be told of a full disk. */
+  isGateway?: boolean
   /** Records that a session was shown at the edge, which gets the session then. */
   noteShown: (sessionId: string) => Promise<void>
   /** Ends a session of somebody who has signed out at the edge. */
   endSession: (session: SessionRecord) => Promise<void>
   /** Whether somebody has got back the entry with this id, whatever they did with it. */
   wasSetAside: (personId: string, id: string) => boolean
+  /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
+  nameAt?: (channelNo: number, seq: number) => string | undefined
   /** An entry is of somebody whom this state does not have, as after a restore. */
   onUnknown?: () => void
   /** Keeps a message that was refused for its sender. */
@@ -56,6 +61,12 @@ export interface WaitedEntry {
   writtenAt: number | null
   proof: string | null
   writer: Writer | null
+}
+
+interface Saying {
+  settled: Settled
+  isOpen: () => boolean
+  meanwhile?: () => Promise<void>
 }
 
 interface Speaker {
@@ -123,6 +134,11 @@ export class Speakers {
     return speaker
   }
 
+  /** Whether an entry that is refused so stays undecided. */
+  waitsFor(error: HoldfastError): boolean {
+    return this.#o.isGateway ? isTransient(error.code) : isForNow(error)
+  }
+
   /** Ids of the sessions that are in use at the edge. */
   *open(): Iterable<string> {
     for (const { proofs } of this.#speakers.values()) yield* proofs.keys()
@@ -152,11 +168,9 @@ export class Speakers {
    * @param writtenAt when it has waited for the line, ms since 1970
    * @param proof of the device of who wrote it
    * @param isOpen whether the line is still there
+   * @param meanwhile does what need not wait for it
    */
-  async say(
-    value: unknown,
-    { settled, isOpen, ...waited }: WaitedEntry & { settled: Settled; isOpen: () => boolean },
-  ): Promise<void> {
+  async say(value: unknown, { settled, isOpen, meanwhile, ...waited }: WaitedEntry & Saying): Promise<void> {
     const command = asCommand(value)
     if (command === null || !isWritten(command))
       return settled(
@@ -168,14 +182,15 @@ export class Speakers {
     while (isOpen()) {
       try {
         await this.#demandWriter(command, waited)
-        this.#propose(command, waited.writtenAt, (error, stored, at) => {
-          if (error === null || isForNow(error)) settled(error, stored, at)
+        this.#propose(command, waited, (error, stored, at) => {
+          if (error === null || this.waitsFor(error)) settled(error, stored, at)
           else void refused(error)
         })
         return
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
-        if (!isForNow(error)) return await refused(error)
+        if (!this.waitsFor(error)) return await refused(error)
+        await meanwhile?.()
         await new Promise((resolve) => setTimeout(resolve, againMs))
       }
     }
@@ -223,7 +238,7 @@ export class Speakers {
   }
 
   /** @throws HoldfastError */
-  #propose(command: WrittenCommand, writtenAt: number | null, settled: Settled): void {
+  #propose(command: WrittenCommand, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
     const [, channelNo, personNo, id] = command
     const speaker = this.#speakers.get(personNo)
@@ -239,6 +254,13 @@ export class Speakers {
     // It may have been stored and removed since, and nothing would show that it comes twice.
     if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
       throw new HoldfastError('conflict', 'This was written longer ago than its channel keeps messages.')
+    const target = targetOf(command)
+    const isKept = target !== null && target >= channel.floor
+    if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
+      throw new HoldfastError(
+        'conflict',
+        'Home was set back to an earlier state, which lacks the message that this is about.',
+      )
     const frame = frameOf(command, channel.id)
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
@@ -263,6 +285,7 @@ export class Speakers {
     const [, channelNo, personNo, id] = command
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
+    if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
     if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
     const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
