@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { must, needs, repoRoot, run } from '../test/programs.ts'
 
@@ -34,7 +34,9 @@ it('the measure knows an open service', async () => {
 it('systemd understands every line of the units', async () => {
   const units = join(root, 'units')
   mkdirSync(units)
-  const files = [service, ...readdirSync(packaged).map((name) => join(packaged, name))]
+  const files = [dirname(service), packaged].flatMap((folder) =>
+    readdirSync(folder).map((name) => join(folder, name)),
+  )
   for (const file of files) {
     // Manual pages and programs come with the package.
     const text = readFileSync(file, 'utf8')
@@ -49,7 +51,7 @@ it('systemd understands every line of the units', async () => {
     '--recursive-errors=no',
     ...copies,
   ])
-  expect(files).toHaveLength(5)
+  expect(files).toHaveLength(6)
   expect(stdout + stderr).toBe('')
   expect(code).toBe(0)
 })

@@ -22,6 +22,8 @@ export interface VmOptions {
   plug?: LanPlug
   /** Alone, but QEMU offers a way to elsewhere: a router and a name server. */
   outside?: boolean
+  /** Name of a snapshot in its disk, with memory, from which it goes on instead of starting. */
+  snapshot?: string
 }
 
 const httpsPort = 443
@@ -29,6 +31,8 @@ const httpsPort = 443
 const capturedBytes = 128
 
 export const formatOf = (file: string) => (file.endsWith('.qcow2') ? 'qcow2' : 'raw')
+
+export const monitorOf = ({ folder, name }: VmOptions) => join(folder, `${name}.monitor`)
 
 /**
  * @param place.port of this host, which leads to the machine's HTTPS
@@ -46,6 +50,9 @@ export function qemu(options: VmOptions, { port, capture }: { port: number; capt
   command.push('-device', `virtio-net-pci,netdev=lan${plug ? `,mac=${plug.mac}` : ''}`)
   command.push('-object', `filter-dump,id=capture,netdev=lan,file=${capture},maxlen=${capturedBytes}`)
   command.push('-device', 'virtio-rng-pci')
+  // Another generation id with each process, as hypervisors give one to a machine that is set back.
+  command.push('-device', 'vmgenid,guid=auto', '-monitor', `unix:${monitorOf(options)},server,nowait`)
+  if (options.snapshot !== undefined) command.push('-loadvm', options.snapshot)
   if (sticks.length > 0) command.push('-device', 'qemu-xhci')
   for (const [index, stick] of sticks.entries()) {
     command.push('-drive', `if=none,id=stick${index},format=raw,file=${stick}`)

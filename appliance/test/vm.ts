@@ -2,11 +2,12 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '../../apps/node/test/free-ports.ts'
 import { type Packet, packetsIn } from './capture.ts'
-import { formatOf, qemu, type VmOptions } from './vm-arguments.ts'
+import { formatOf, monitorOf, qemu, type VmOptions } from './vm-arguments.ts'
 import type { LanPlug } from './vm-lan.ts'
 
 const stopMs = 20_000
@@ -142,6 +143,19 @@ export class Vm implements AsyncDisposable {
     const stays = sleep(seconds * 1000, 'stays', { ref: false })
     if ((await Promise.race([gone, stays])) === 'stays')
       throw new Error(`${this.#options.name} did not switch itself off:\n${this.#serial.slice(-3000)}`)
+  }
+
+  /** Keeps disk and memory in its disk, for `powerOn({ snapshot })`. @throws with what QEMU said against it */
+  async snapshot(name: string): Promise<void> {
+    const monitor = connect(monitorOf(this.#options))
+    monitor.write(`savevm ${name}\n`)
+    let said = ''
+    for await (const chunk of monitor) {
+      said += chunk
+      // One prompt greets, the next one follows the command.
+      if (said.split('(qemu)').length > 2) break
+    }
+    if (said.includes('Error')) throw new Error(said.slice(said.indexOf('Error')))
   }
 
   /** Pulls the plug. */

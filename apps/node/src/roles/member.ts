@@ -88,6 +88,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     part.channels,
     part.messages,
     part.intake,
+    part.lost,
     part.files,
     new MemberFiles(core, cluster, part.files),
     part.devices,

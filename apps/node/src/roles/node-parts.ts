@@ -151,7 +151,10 @@ export function nodeParts(options: NodePartsOptions) {
     ...{ directory, views, conversations, proposer, db, home: standing.home },
     searches: new Searches(reader, budgets),
   })
-  const lost = new LostEntries({ directory, db, proposer, alerts, clock, logger })
+  const lost = new LostEntries({
+    ...core,
+    ...(standing.kind === 'member' && { readIndex: () => log.readIndex() }),
+  })
   const channels = new ChannelsService({ directory, proposer, views })
   const settings = new NodeSettingsFile(core.values, () =>
     processes.restart('the node is announced in another way', 'discovery'),
@@ -456,7 +459,7 @@ export function nodeParts(options: NodePartsOptions) {
         gateway,
         conversations,
         typing,
-        lost: standing.kind === 'single' ? lost : null,
+        lost: standing.kind === 'edge' ? null : lost,
       }).frames,
       api: { messages },
     },

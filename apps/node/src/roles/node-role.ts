@@ -18,6 +18,8 @@ export interface NodeRole {
   port(): number
   /** The one-time code for the console; null once the node is set up. */
   setupCode(): Promise<string | null>
+  /** Records that the machine was set back to a snapshot, where no other node would notice. */
+  setBack?(): Promise<void>
   /** Of the CA that clients meet here, where that is not the one in the data folder. */
   caFingerprint?: string
 }

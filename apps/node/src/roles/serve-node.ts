@@ -51,6 +51,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const serving = new Serving(config, environment, logger)
   const { port, caFingerprint, setupCode } = await serving.start()
   const url = urlOf(config.host, port)
+  process.on('SIGUSR2', () => void serving.setBack())
   await manager.ready(`serves ${url}`)
   return {
     url,
@@ -158,6 +159,22 @@ class Serving {
     await this.restarts.end()
     await this.node?.role.stop()
     this.node = null
+  }
+
+  /**
+   * The machine was set back to a snapshot with its memory (holdfast-snapshot-watch.service). The process ends: it would draw the
+   * same random numbers again, and a member has to compare its Raft log with what the others remember, as at each start.
+   */
+  async setBack(): Promise<void> {
+    if (this.stopping.signal.aborted) return
+    this.logger.error('this machine was set back to a snapshot; the node ends, and has to be started again')
+    try {
+      await this.node?.setBack?.()
+      await this.stop()
+    } catch (error) {
+      this.fail(error)
+    }
+    process.exit(startAgainStatus)
   }
 
   private async stopToStart(reason: string): Promise<void> {

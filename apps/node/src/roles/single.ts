@@ -121,6 +121,7 @@ export function single({
   return {
     role: new Role(core, parts),
     port: () => part.web.port,
+    setBack: () => part.lost.setBack(),
     setupCode: async () => (setup.setUp ? null : await core.setupCode.open()),
   }
 }

@@ -378,6 +378,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'state.wentBack': fc.record({
     lost: fc.dictionary(channelId, fc.tuple(fc.nat(), fc.nat()), { maxKeys: 2 }),
     again: fc.option(hash),
+    fork: fc.record({ id: hash, sureUntil: fc.option(fc.nat()) }),
   }),
   'ca.replace': fc.record({
     certificate: fc.constantFrom('ca1', 'ca2', ''),

@@ -80,6 +80,12 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
   expect(alert.message).toContain('4 to 8')
   const { rows } = await node.owner.api.audit.search.query({ action: 'state.went-back' })
   expect(rows).toMatchObject([{ detail: { channels: [{ id: channel, from: 4, to: 8 }] } }])
+
+  // As when its machine says that it was set back with its memory.
+  expect(await node.kill('SIGUSR2')).toBe(75)
+  await node.startAgain()
+  await eventually('the reader has gone back', async () => told.length === 2)
+  expect((await node.owner.api.audit.search.query({ action: 'state.went-back' })).rows[1]).toBeDefined()
 })
 
 test('two running copies: one takes no changes until a person decides, and can become a node of its own', async () => {

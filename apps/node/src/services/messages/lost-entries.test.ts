@@ -1,8 +1,10 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Alerts } from '../../platform/alerts.ts'
 import { createLogger } from '../../platform/logger.ts'
+import { currentBranch, sharedWith } from '../../state/branches.ts'
+import { commandTypes } from '../../state/commands.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
-import { LostEntries } from './lost-entries.ts'
+import { LostEntries, noticedMs } from './lost-entries.ts'
 
 const [first, channel] = [idOf('c', 1), 'channel1']
 
@@ -30,7 +32,8 @@ function heardBy() {
     clock,
     logger: createLogger({ level: 'silent' }),
   }
-  const make = () => new LostEntries({ ...options, proposer: proposer as never, gatherMs: 1 })
+  const make = (more: { readIndex?: () => Promise<void>; clock?: typeof clock } = {}) =>
+    new LostEntries({ ...options, ...more, proposer: proposer as never, gatherMs: 1 })
   const members = [...directory.channels.get(first)!.members.keys()]
   const ofRole = (isMember: boolean) =>
     members.filter((no) => (directory.peopleByNo.get(no)?.role === 'member') === isMember)
@@ -90,4 +93,44 @@ test('regression: an edge node that is ahead of the running branch makes it begi
     await lost.stop()
   }
   expect(proposed).toEqual([{ lost: { [first]: [7, 9] }, again: expect.any(String) }])
+})
+
+test('a member believes a client that is ahead only after a read of the log that began later', async () => {
+  const { machine, proposed, make, staff, head, alerts } = heardBy()
+  const reads: (() => void)[] = []
+  const lost = make({ readIndex: () => new Promise((resolve) => reads.push(resolve)) })
+  const [one = 0] = staff
+  const before = currentBranch(machine.db)
+  const say = (id: string) => machine.apply([[commandTypes.message, 1, one, id, 'text', 0, null]])
+
+  // It is behind twice, and the first read does not bring the second entry.
+  lost.heard(one, { since: { [first]: head + 1 }, lost: { [first]: [1, 2] } })
+  lost.heard(one, { since: { [first]: head + 2 } })
+  for (const id of ['a', 'b']) {
+    const read = await vi.waitUntil(() => reads.shift())
+    say(id)
+    read()
+  }
+  lost.heard(one, { since: { [first]: head + 5 } })
+  const read = await vi.waitUntil(() => reads.shift())
+  read()
+  await vi.waitFor(() => expect(proposed).toMatchObject([{ lost: { [first]: [head + 3, head + 5] } }]))
+  expect(sharedWith(machine.db, before)?.(1)).toBe(head + 2)
+
+  alerts.clear('state-went-back')
+  make().committed.branch()
+  expect(alerts.list()).toMatchObject([{ code: 'state-went-back' }])
+  await lost.stop()
+})
+
+test('a machine that was set back shares with its past what is older than the time to notice that', async () => {
+  const { machine, make, staff, head } = heardBy()
+  const now = 10 * noticedMs
+  const before = currentBranch(machine.db)
+  const say = (id: string, at: number) =>
+    machine.apply([[commandTypes.message, 1, staff[0], id, 'text', 0, null]], at)
+  say('before the snapshot', now - noticedMs - 1)
+  say('perhaps after it', now - noticedMs)
+  await make({ clock: { now: () => now, monotonic: () => 0 } }).setBack()
+  expect(sharedWith(machine.db, before)?.(1)).toBe(head + 1)
 })

@@ -12,6 +12,10 @@ import type { ChannelRecord, Directory } from '../../state/directory.ts'
 const gatherMs = { first: 5000, later: 3_600_000 }
 /** How long the alert stands: long enough to be seen after a week-end. */
 export const alertMs = 7 * 86_400_000
+/** A machine that is set back says so within this time: what is older was stored before the snapshot. */
+export const noticedMs = 30_000
+/** Places of clients that wait to be compared with the cluster's log; more are not looked at. */
+const mostPlaces = 1000
 const alertCode = 'state-went-back'
 /** Channels named in the alert. */
 const namedChannels = 5
@@ -30,6 +34,8 @@ export interface LostEntriesOptions {
   alerts: Alerts
   clock: Clock
   logger: Logger
+  /** In a cluster: ends when this node has all that was acknowledged anywhere before the call. */
+  readIndex?: () => Promise<void>
   /** Time to wait for others after the first report. */
   gatherMs?: number
 }
@@ -42,6 +48,8 @@ export interface LostEntriesOptions {
  */
 export class LostEntries {
   readonly name = 'lost-entries'
+  /** Any member may have heard it. */
+  readonly committed = { branch: () => this.start() }
   private readonly o: LostEntriesOptions
   private readonly reporters = new Set<number>()
   private lost: Lost = {}
@@ -49,6 +57,9 @@ export class LostEntries {
   private told: Lost = {}
   /** Somebody is ahead of a channel within the branch that this process began. */
   private inThisRun = false
+  /** Places above this member's heads, by person: it may only be behind. */
+  private readonly ahead: [personNo: number, channelId: string, place: number][] = []
+  private isComparing = false
   private wasTold = false
   private wasBegunAgain = false
   private isBelieved = false
@@ -84,12 +95,57 @@ export class LostEntries {
     personNo: number,
     { since, lost = {} }: { since: Readonly<Record<string, number>>; lost?: Lost | undefined },
   ): void {
-    for (const [id, [from, to]] of Object.entries(lost)) this.note(personNo, id, [from, to])
+    const { readIndex } = this.o
+    // A cluster has said why with each branch that it began.
+    if (!readIndex) for (const [id, range] of Object.entries(lost)) this.note(personNo, id, range)
     // Once a run was begun again, who is ahead of it is a client with a fault.
-    for (const [id, place] of this.wasTold ? [] : Object.entries(since)) {
-      const head = this.o.directory.channels.get(id)?.head ?? place
-      if (place > head && this.note(personNo, id, [head + 1, place])) this.inThisRun = true
+    for (const [id, place] of this.wasTold ? [] : Object.entries(since))
+      if (!readIndex) this.noteAhead(personNo, id, place)
+      else if (place > this.headOf(id) && this.ahead.length < mostPlaces)
+        this.ahead.push([personNo, id, place])
+    if (readIndex) void this.compare(readIndex)
+    else this.weigh(personNo)
+  }
+
+  /**
+   * The machine was set back together with this process. Sequences that were given since may be those of other entries too.
+   * @throws HoldfastError when the log does not take it
+   */
+  async setBack(): Promise<void> {
+    const fork = { id: forkId(), sureUntil: this.o.clock.now() - noticedMs }
+    await this.o.proposer.propose('state.wentBack', systemActor, { lost: {}, again: null, fork })
+  }
+
+  /** Each place is judged by a read of the log that began after it was heard. */
+  private async compare(readIndex: () => Promise<void>): Promise<void> {
+    if (this.isComparing) return
+    this.isComparing = true
+    while (this.ahead.length > 0) {
+      const places = this.ahead.splice(0)
+      try {
+        await readIndex()
+      } catch {
+        // Without a majority nobody knows. Clients say it again with each connection.
+        continue
+      }
+      for (const [personNo, id, place] of places)
+        if (this.noteAhead(personNo, id, place)) this.weigh(personNo)
     }
+    this.isComparing = false
+  }
+
+  private headOf(channelId: string): number {
+    return this.o.directory.channels.get(channelId)?.head ?? Number.POSITIVE_INFINITY
+  }
+
+  private noteAhead(personNo: number, id: string, place: number): boolean {
+    const head = this.headOf(id)
+    const isAhead = place > head && this.note(personNo, id, [head + 1, place])
+    this.inThisRun ||= isAhead
+    return isAhead
+  }
+
+  private weigh(personNo: number): void {
     const role = this.o.directory.peopleByNo.get(personNo)?.role
     if (this.reporters.has(personNo) && role !== undefined && role !== 'member') this.isBelieved = true
     if (this.reporters.size >= 2) this.isBelieved = true
@@ -130,11 +186,12 @@ export class LostEntries {
       { lost },
       'this node went back to an earlier state: entries that clients had are gone',
     )
+    // The branch of a cluster began long ago; the member that has the entries tells exactly where they part, if it returns.
+    const branch = this.o.readIndex
+      ? { again: null, fork: { id: forkId(), sureUntil: null } }
+      : { again: inThisRun ? randomToken(6) : null }
     try {
-      await this.o.proposer.propose('state.wentBack', systemActor, {
-        lost,
-        again: inThisRun ? randomToken(6) : null,
-      })
+      await this.o.proposer.propose('state.wentBack', systemActor, { lost, ...branch })
     } catch (error) {
       this.o.logger.warn({ err: error }, 'that the state went back could not be written to the audit log')
     }
@@ -151,6 +208,8 @@ export class LostEntries {
   }
 }
 
+const forkId = () => `f-${randomToken(6)}`
+
 const joined = (known: Lost[string] | undefined, [from, to]: Lost[string]): Lost[string] =>
   known === undefined ? [from, to] : [Math.min(from, known[0]), Math.max(to, known[1])]
 
@@ -165,5 +224,9 @@ export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels
   const others = all.length - named.length
   const texts = named.map(({ channel, range: [from, to] }) => `#${channel.name} ${from} to ${to}`)
   if (others > 0) texts.push(`and some of ${others} other ${others === 1 ? 'channel' : 'channels'}`)
-  return `This node went back to an earlier state, as after a copied folder, a snapshot or a backup is put back. Messages that people had are gone: ${texts.join(', ')}. Tell them to send what matters again.`
+  const gone =
+    texts.length > 0
+      ? `Messages that people had are gone: ${texts.join(', ')}`
+      : 'What people sent since then is gone'
+  return `This node went back to an earlier state, as after a copied folder, a snapshot or a backup is put back. ${gone}. Tell them to send what matters again.`
 }
