@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Authority } from '../data/authority.ts'
 import { Alerts } from '../platform/alerts.ts'
@@ -10,12 +13,14 @@ test('regression: a node that the cluster went on without is not told to throw a
   const alerts = new Alerts(systemClock)
   const holds: { reason: string | null } = { reason: null }
   const log = { etcdTrouble: { ends: 5, text: 'it panicked' }, writable: false, reason: null }
+  const folder = { path: mkdtempSync(join(tmpdir(), 'holdfast-alerts-')) }
   const part = new MemberAlerts(
-    { alerts, holds } as unknown as Authority,
+    { alerts, holds, folder } as unknown as Authority,
     { log, ownAddress: { lost: null } } as unknown as ClusterNode,
   )
   onTestFinished(() => {
     part.stop()
+    rmSync(folder.path, { recursive: true })
     vi.useRealTimers()
   })
   const told = () => {
@@ -24,6 +29,9 @@ test('regression: a node that the cluster went on without is not told to throw a
   }
   part.start()
   expect(told()).toEqual([expect.stringContaining('let it join again with the folder that it has')])
+  alerts.raise('alert', 'quorum', 'The node has just started.')
   holds.reason = 'The cluster was recovered without this node.'
   expect(told()).toEqual([])
+  writeFileSync(join(folder.path, 'unreturned.jsonl'), '{}\n')
+  expect(told()).toEqual([expect.stringContaining('unreturned.jsonl on this node')])
 })

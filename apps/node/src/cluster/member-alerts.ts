@@ -1,11 +1,14 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
 import { remedyOf } from '../log/etcd/etcd-remedy.ts'
+import { unreturnedFile } from '../log/follow/protocol.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
 const lookMs = 1000
 
-/** Looks once a second at what keeps this member from taking part, and says what to do about it. */
+/** Looks once a second at what keeps this member from taking part or waits for its operator, and says what to do about it. */
 export class MemberAlerts implements Part {
   readonly name = 'member-alerts'
   readonly #core: Authority
@@ -27,7 +30,7 @@ export class MemberAlerts implements Part {
 
   #look(): void {
     const { log, ownAddress } = this.#cluster
-    const { alerts, holds } = this.#core
+    const { alerts, holds, folder } = this.#core
     const { etcdTrouble: trouble } = log
     // A hold says what to do, and to follow both would lose what only this node has.
     const isTold = holds.reason !== null
@@ -43,9 +46,16 @@ export class MemberAlerts implements Part {
       lost &&
         `${lost} Add that address to this machine again, beside the new one, then move one node after the other with "holdfast cluster address".`,
     )
+    const unreturned = join(folder.path, unreturnedFile)
+    this.#say(
+      'unreturned',
+      existsSync(unreturned)
+        ? `The cluster went on without messages that cannot go back to their senders: it does not know them, or they are too many. They are in ${unreturned} on this node: hand them out, then remove the file.`
+        : null,
+    )
     // The reason may be another one than when it began.
-    if (!log.writable && holds.reason === null && log.reason !== null)
-      alerts.raise('alert', 'quorum', log.reason)
+    if (isTold) alerts.clear('quorum')
+    else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', log.reason)
   }
 
   #say(code: string, message: string | null): void {

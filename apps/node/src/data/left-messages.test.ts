@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { fileSteps } from '../peer/file-steps.ts'
 import { commandTypes } from '../state/commands.ts'
 import { idOf, TestMachine } from '../state/machine-fixture.ts'
-import { leftMessages } from './left-messages.ts'
+import { keepLeftMessages, leftMessages, readLeftEntries, readLeftMessages } from './left-messages.ts'
 
 type Step = { channel: number; person: number; id: number; deletes: boolean }
 const step = fc.record({
@@ -96,5 +99,57 @@ test('regression: the sender is told which files a message had, because it is po
   before.apply([[commandTypes.message, 1, 1, 'a', 'see this', 0, null, [file.id]]])
   expect(leftMessages(before.file, after.file)).toMatchObject([
     { body: 'see this', reason: expect.stringContaining('plan.pdf') },
+  ])
+})
+
+/** What a node writes down when `after` takes the place of `before`. */
+async function replace(before: TestMachine, after: TestMachine) {
+  const folder = dirname(before.file)
+  await keepLeftMessages(folder, { before: before.file, after: after.file }, fileSteps)
+  const unreturned = () =>
+    readFileSync(join(folder, 'unreturned.jsonl'), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as unknown)
+  return { messages: readLeftMessages(folder), entries: readLeftEntries(folder), unreturned }
+}
+
+test('regression: the newest edit of a message that both states have goes back to its author', () => {
+  using before = new TestMachine().setUp().populate()
+  using after = new TestMachine().setUp().populate()
+  before.apply([
+    [commandTypes.edit, 1, 1, 'first', 1, 'berth 4'],
+    [commandTypes.edit, 1, 1, 'second', 1, 'berth 5'],
+    [commandTypes.message, 1, 2, 'new', 'tug at 6', 0, null],
+    [commandTypes.edit, 1, 2, 'third', 5, 'tug at 7'],
+  ])
+  expect(leftMessages(before.file, after.file)).toMatchObject([
+    { id: 'second', body: 'berth 5', reason: expect.stringContaining('replace message 1') },
+    { id: 'new', body: 'tug at 7' },
+  ])
+})
+
+test('regression: the cluster is told of a deletion that it went on without', async () => {
+  using before = new TestMachine().setUp().populate()
+  using after = new TestMachine().setUp().populate()
+  before.apply([[commandTypes.delete, 1, 1, 'gone', 1]])
+  expect(await replace(before, after)).toMatchObject({ messages: [], entries: { [idOf('c', 1)]: [3, 3] } })
+})
+
+test('regression: messages of somebody whom the new state does not know, and those beyond the bound, are kept in a file', async () => {
+  using before = new TestMachine().setUp().populate()
+  using after = new TestMachine().setUp().populate()
+  const person = { name: 'emil', displayName: 'Emil', role: 'member', kind: 'person', passwordHash: 'x' }
+  before.control('person.add', { ...person, id: idOf('p', 6), mustChange: false })
+  before.control('group.addMembers', { id: idOf('g', 1), members: [idOf('p', 6)] })
+  before.apply([[commandTypes.message, 2, 6, 'new', 'first day', 0, null]])
+  before.apply(
+    Array.from({ length: 10_001 }, (_, n) => [commandTypes.message, 2, 2, `m${n}`, `${n}`, 0, null]),
+  )
+  const { messages, unreturned } = await replace(before, after)
+  expect(messages).toHaveLength(10_000)
+  expect(unreturned()).toMatchObject([
+    { from: 'emil', channel: 'channel2', text: 'first day' },
+    { from: 'anna', text: '10000' },
   ])
 })

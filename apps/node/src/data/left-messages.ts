@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { OpenError, openDatabase } from '@holdfast/db'
 import Database from 'better-sqlite3'
+import { appendUnreturned, type UnreturnedLine } from '../log/follow/unreturned.ts'
 import type { FileSteps } from '../peer/file-steps.ts'
 import type { LeftMessage } from '../state/apply/set-aside.ts'
 import { messageKey } from '../state/keys.ts'
@@ -18,12 +19,15 @@ interface ChannelRow {
   head: number
   floor: number
   retentionDays: number | null
+  name: string | null
 }
 
 const dayMs = 86_400_000
 
-/** Messages that are kept; more than people post again one by one are a case for a backup. */
+/** Messages that go back to their senders; more than people post again one by one go into a file for the operator. */
 const keptMessages = 10_000
+/** Of those, so many are written at once. */
+const linesAtOnce = 1000
 
 /** What waits to be told to the senders; the file goes when the log has it. */
 const fileOf = (dataFolder: string) => join(dataFolder, 'left-messages.json')
@@ -48,7 +52,7 @@ export const readLeftEntries = (dataFolder: string): LeftEntries =>
 export const removeLeftEntries = (dataFolder: string, { remove }: Pick<FileSteps, 'remove'>): Promise<void> =>
   remove(entriesFileOf(dataFolder))
 
-/** Writes down what the database `after` lacks of `before`, whose place it is about to take. A second call adds nothing. */
+/** Writes down what the database `after` lacks of `before`, whose place it is about to take. A second call gives nothing back twice. */
 export async function keepLeftMessages(
   dataFolder: string,
   { before, after }: { before: string; after: string },
@@ -57,7 +61,7 @@ export async function keepLeftMessages(
   if (!existsSync(before)) return
   let left: Left
   try {
-    left = leftBy(before, after)
+    left = leftBy(before, after, (lines) => appendUnreturned(dataFolder, lines))
   } catch (error) {
     // A damaged state is replaced because nothing can be read from it.
     if (error instanceof OpenError || error instanceof Database.SqliteError) return
@@ -66,80 +70,102 @@ export async function keepLeftMessages(
   const known = readLeftMessages(dataFolder)
   const isKnown = new Set(known.map(({ from, id }) => `${from} ${id}`))
   const fresh = left.messages.filter(({ from, id }) => !isKnown.has(`${from} ${id}`))
-  if (fresh.length === 0) return
+  if (Object.keys(left.entries).length === 0) return
   const entries = { ...readLeftEntries(dataFolder), ...left.entries }
   await steps.write(entriesFileOf(dataFolder), JSON.stringify(entries))
-  await steps.write(fileOf(dataFolder), JSON.stringify([...known, ...fresh]))
+  if (fresh.length > 0) await steps.write(fileOf(dataFolder), JSON.stringify([...known, ...fresh]))
 }
 
 /**
- * Messages of the database `before`, oldest first in each channel, that the database `after` lacks. Deleted ones, and those
- * that retention has taken away there, are not among them.
+ * Messages and edits of the database `before`, oldest first in each channel, that the database `after` lacks and can give back.
+ * Deleted ones, and those that retention has taken away there, are not among them.
  * @throws OpenError when one of them cannot be read
  */
-export const leftMessages = (before: string, after: string): LeftMessage[] => leftBy(before, after).messages
+export const leftMessages = (before: string, after: string): LeftMessage[] =>
+  leftBy(before, after, () => {}).messages
 
 interface Left {
   messages: LeftMessage[]
-  /** Of the channels of these messages. */
+  /** Of the channels in which anything is left, be it a deletion. */
   entries: LeftEntries
 }
 
-function leftBy(before: string, after: string): Left {
+/** Takes what cannot go back to its sender: the new state does not know the person, or they are too many. */
+type Keep = (lines: readonly UnreturnedLine[]) => void
+
+function leftBy(before: string, after: string, keep: Keep): Left {
   const [old, fresh] = [before, after].map((file) => openDatabase(file, { role: 'reader' }))
   try {
-    return compare(old as Database.Database, fresh as Database.Database)
+    return compare(old as Database.Database, fresh as Database.Database, keep)
   } finally {
     old?.close()
     fresh?.close()
   }
 }
 
-type LeftRow = Omit<LeftMessage, 'channel'> & { files?: string | null }
+interface LeftRow extends Omit<LeftMessage, 'channel'> {
+  key: number
+  kind: number
+  target: number | null
+  senderName: string
+  files?: string | null
+}
 
 /** @param files as the row of a message has them */
 const lostWith = (files: string): string =>
   `The facility continued without it. Only its text is kept; send its files again: ${fileNames(JSON.parse(files))}`
 
-function compare(old: Database.Database, fresh: Database.Database): Left {
+const lostEdit = (target: number): string =>
+  `It was to replace message ${target}. The facility continued without it; edit that message again.`
+
+function compare(old: Database.Database, fresh: Database.Database, keep: Keep): Left {
   const channelOf = fresh.prepare('SELECT id, no, head, floor, retentionDays FROM channel WHERE id = ?')
   const newestAt = fresh.prepare('SELECT at FROM applied').pluck().get() as number
   // All columns: a database of 0.1 has none for files.
   const later = old.prepare(
-    `SELECT message.*, person.id AS "from", message.clientId AS id
+    `SELECT message.*, person.id AS "from", person.name AS senderName, message.clientId AS id
      FROM message JOIN person ON person.no = message.sender
-     WHERE message.key > ? AND message.key < ? AND message.at >= ? AND message.kind = 0 AND message.body <> '' ORDER BY message.key LIMIT ?`,
+     WHERE message.key > ? AND message.key < ? AND message.at >= ? ORDER BY message.key`,
   )
+  const revised = old.prepare('SELECT body FROM message WHERE key = ? AND revision = ?').pluck()
   const stored = fresh.prepare(
     'SELECT 1 FROM message JOIN person ON person.no = message.sender WHERE person.id = ? AND message.clientId = ?',
   )
+  const known = fresh.prepare('SELECT 1 FROM person WHERE id = ?')
   const left: LeftMessage[] = []
   const entries: LeftEntries = {}
+  const lines: UnreturnedLine[] = []
   const channels = old
-    .prepare('SELECT id, no, head, floor, retentionDays FROM channel WHERE head > 0')
+    .prepare('SELECT id, no, head, floor, retentionDays, name FROM channel WHERE head > 0')
     .all() as ChannelRow[]
   for (const channel of channels) {
     const other = channelOf.get(channel.id) as ChannelRow | undefined
     const shared = other === undefined ? channel.floor - 1 : lastShared(old, fresh, channel, other)
     if (shared >= channel.head) continue
-    const range = [messageKey(channel.no, shared), messageKey(channel.no + 1, 0)]
+    const keyOf = (seq: number) => messageKey(channel.no, seq)
     const { retentionDays } = other ?? channel
     const oldest = retentionDays === null ? 0 : newestAt - retentionDays * dayMs
-    const rows = later.all(...range, oldest, keptMessages - left.length) as LeftRow[]
-    for (const { from, id, body, priority, at, files } of rows) {
+    /** A message has its newest text in its own row, so only the newest edit of one that both states have is left by itself. */
+    const textOf = ({ key, kind, target, body, files }: LeftRow): { body: string; reason?: string } => {
+      if (kind === 0) return { body, ...(files && { reason: lostWith(files) }) }
+      if (target === null || target > shared) return { body: '' }
+      const edited = revised.get(keyOf(target), key - keyOf(0)) as string | undefined
+      return { body: edited ?? '', reason: lostEdit(target) }
+    }
+    const rows = later.iterate(keyOf(shared), messageKey(channel.no + 1, 0), oldest) as Iterable<LeftRow>
+    for (const row of rows) {
+      const { from, id, priority, at } = row
       if (stored.get(from, id) !== undefined) continue
-      left.push({
-        from,
-        id,
-        body,
-        priority,
-        at,
-        channel: channel.id,
-        ...(files && { reason: lostWith(files) }),
-      })
       entries[channel.id] = [Math.max(shared, 0) + 1, channel.head]
+      const text = textOf(row)
+      if (text.body === '') continue
+      if (left.length < keptMessages && known.get(from) !== undefined)
+        left.push({ from, id, priority, at, channel: channel.id, ...text })
+      else lines.push({ at, from: row.senderName, channel: channel.name, id, text: text.body })
+      if (lines.length === linesAtOnce) keep(lines.splice(0))
     }
   }
+  keep(lines)
   return { messages: left, entries }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Messages of this site that a restored home has lost and cannot set aside for their senders: it does not know the person, or they are too
+ * Messages of this node that the facility has lost and cannot set aside for their senders: it does not know the person, or they are too
  * many. They are kept in a file for the operator, one JSON object a line.
  */
 import { appendFileSync, closeSync, fsyncSync, openSync } from 'node:fs'
@@ -20,14 +20,30 @@ export function keepUnreturned(dataFolder: string, state: RowReader, entries: re
   if (entries.length === 0) return
   const nameOf = (table: string, no: number) =>
     state.all<{ name: string | null }>(`SELECT name FROM ${table} WHERE no = ?`, no)[0]?.name ?? null
+  const lines = entries.flatMap(({ personNo, channelNo, clientId: id, command, at }) => {
+    const [type, , , , body, editedBody] = JSON.parse(command) as unknown[]
+    if (type === commandTypes.delete) return []
+    const [from, channel] = [nameOf('person', personNo), nameOf('channel', channelNo)]
+    return [{ at, from, channel, id, text: String(type === commandTypes.edit ? editedBody : body) }]
+  })
+  appendUnreturned(dataFolder, lines)
+}
+
+/** With the names of its sender and its channel. */
+export interface UnreturnedLine {
+  /** Milliseconds since 1970. */
+  at: number
+  from: string | null
+  channel: string | null
+  id: string
+  text: string
+}
+
+/** Ends when they are on the disk. @throws the system's error */
+export function appendUnreturned(dataFolder: string, lines: readonly UnreturnedLine[]): void {
+  if (lines.length === 0) return
   flushed(join(dataFolder, unreturnedFile), 'a', (file) => {
-    for (const { personNo, channelNo, clientId: id, command, at } of entries) {
-      const [type, , , , body, editedBody] = JSON.parse(command) as unknown[]
-      if (type === commandTypes.delete) continue
-      const [from, channel] = [nameOf('person', personNo), nameOf('channel', channelNo)]
-      const text = type === commandTypes.edit ? editedBody : body
-      appendFileSync(file, `${JSON.stringify({ at: new Date(at), from, channel, id, text })}\n`)
-    }
+    for (const line of lines) appendFileSync(file, `${JSON.stringify({ ...line, at: new Date(line.at) })}\n`)
   })
   flushed(dataFolder, 'r', () => {})
 }
