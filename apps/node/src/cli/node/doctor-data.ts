@@ -16,21 +16,35 @@ import { wentBackAction } from '../../state/apply/went-back.ts'
 import { fingerprint, renewalDue, validity } from '../../trust/certificates.ts'
 import { trustPaths } from '../../trust/files.ts'
 import { bytes } from '../output.ts'
-import { causeOutside, placeFault } from './doctor-causes.ts'
+import { causeOutside, isGone, placeFault } from './doctor-causes.ts'
 import { type Finding, ok, warning, wrong } from './doctor-checks.ts'
 
 const anybodyElse = 0o077
 /** How far the newest event may be ahead of this clock: other nodes of a cluster write too. */
 const clockToleranceMs = 60_000
 
+const restoreBackup = 'Stop the node and restore the newest backup.'
+const replaceMember =
+  'The other nodes have the data: remove this one there (holdfast cluster remove), and let it join with an empty folder.'
+const renewNodeDb =
+  'No messages are in it. Stop the node, move node.db* aside and start it: it loses only its own settings. An edge node has to join again.'
+
 /** Looks at the folder; stops early where there is nothing to look at. */
 export async function* checkData(folder: string): AsyncGenerator<Finding> {
   const path = resolve(folder)
-  if (!existsSync(join(path, 'cluster.db'))) {
+  if (isGone(join(path, 'cluster.db'))) {
     yield wrong(
       'data folder',
       `${path} contains no node.`,
       'Name the right folder, or make a node in it with: holdfast init --data DIR …, or holdfast serve --data DIR',
+    )
+    return
+  }
+  if (!existsSync(join(path, 'cluster.db'))) {
+    yield wrong(
+      'data folder',
+      `${path} was not checked: this user may not enter it.`,
+      'Run this as root, or as the user that runs Holdfast.',
     )
     return
   }
@@ -39,7 +53,10 @@ export async function* checkData(folder: string): AsyncGenerator<Finding> {
   yield await checkDisk(path)
   yield checkLock(path)
   for (const name of ['authority', 'node'] as const) yield await checkCertificate(path, name)
-  for (const name of ['cluster.db', 'node.db']) yield checkDatabase(join(path, name))
+  const hasPeers = (db: Database.Database) => (new MembershipFile(db).read()?.peers.length ?? 0) > 0
+  const isMember = readNodeDb(join(path, 'node.db'), hasPeers) ?? existsSync(join(path, 'etcd'))
+  yield checkDatabase(join(path, 'cluster.db'), isMember ? replaceMember : restoreBackup)
+  yield checkDatabase(join(path, 'node.db'), isMember ? replaceMember : renewNodeDb)
   yield* checkMembership(join(path, 'node.db'))
   yield* checkClockAgainst(join(path, 'cluster.db'))
   yield* checkTimeOff(join(path, 'node.db'))
@@ -93,8 +110,7 @@ async function checkDisk(path: string): Promise<Finding> {
   const check = 'disk'
   const space = await diskSpace(path)
   const found = `${bytes(space.freeBytes)} of ${bytes(space.totalBytes)} are free.`
-  const fix =
-    'Free some: shorten retention, move old audit segments away after exporting them, or enlarge the disk.'
+  const fix = 'Free some: delete old backups, shorten retention, or enlarge the disk.'
   const level = diskLevel(space, 'ok')
   const place = placeFault(join(path, 'cluster.db'))
   if (place !== null) return wrong(check, `${path} cannot be used: ${place.found}.`, place.mend)
@@ -129,9 +145,10 @@ async function checkCertificate(path: string, name: 'authority' | 'node'): Promi
     pem = await readFile(file, 'utf8')
     fingerprint(pem)
   } catch (error) {
-    return name === 'node' && !existsSync(file)
+    if (name === 'authority') return unusable(check, file, error, `Restore ${file} from the backup.`)
+    return isGone(file)
       ? warning(check, `${file} is missing.`, 'The next start of the node makes a new one.')
-      : unusable(check, file, error, `Restore ${file} from the backup.`)
+      : unusable(check, file, error, 'Move it aside: the next start of the node makes a new one.')
   }
   const { from, until } = validity(pem)
   const now = Date.now()
@@ -151,7 +168,8 @@ async function checkCertificate(path: string, name: 'authority' | 'node'): Promi
   return ok(check, `${dates}, SHA-256 ${fingerprint(pem).colons}.`)
 }
 
-function checkDatabase(file: string): Finding {
+/** @param mend what to do when its content is lost */
+function checkDatabase(file: string, mend: string): Finding {
   const check = file.slice(file.lastIndexOf('/') + 1)
   try {
     const db = openDatabase(file, { role: 'reader', readonly: true })
@@ -159,16 +177,12 @@ function checkDatabase(file: string): Finding {
       const rows = db.pragma('quick_check') as { quick_check: string }[]
       const faults = rows.map((row) => row.quick_check).filter((text) => text !== 'ok')
       if (faults.length === 0) return ok(check, 'Its structure is intact.')
-      return wrong(
-        check,
-        `It is damaged: ${faults.slice(0, 3).join('; ')}.`,
-        'Stop the node and restore the newest backup.',
-      )
+      return wrong(check, `It is damaged: ${faults.slice(0, 3).join('; ')}.`, mend)
     } finally {
       db.close()
     }
   } catch (error) {
-    return unusable(check, file, error, 'Stop the node and restore the newest backup.')
+    return unusable(check, file, error, mend)
   }
 }
 

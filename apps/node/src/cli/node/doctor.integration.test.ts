@@ -1,14 +1,14 @@
 /** What the doctor finds on a machine that is not well. */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../../test/command.ts'
 import { ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
-import { initialize } from '../../../test/node-process.ts'
+import { holdfast, initialize } from '../../../test/node-process.ts'
 import { Volume } from '../../../test/volume.ts'
 
 const shared = sharedNode()
@@ -88,10 +88,24 @@ test('regression: a backup is restored over damaged data only, not over data tha
   expect(noFiles.filter(({ mend }) => /restore/i.test(mend))).toEqual([])
 
   remount(`nr_inodes=${files}`)
+  for (const closed of [dataDir, join(dataDir, 'secrets')]) {
+    chmodSync(closed, 0o000)
+    const { stdout } = await holdfast(['doctor', '--data', dataDir, '--port', '0'], { unprivileged: true })
+    chmodSync(closed, 0o700)
+    expect(stdout).toContain('this user may not')
+    expect(stdout).not.toMatch(/restore|holdfast init/i)
+  }
+
   for (const name of readdirSync(dataDir).filter((each) => /-(wal|shm)$/.test(each)))
     rmSync(join(dataDir, name))
-  writeFileSync(join(dataDir, 'cluster.db'), 'x'.repeat(8192))
-  expect(await look()).toEqual([
-    expect.objectContaining({ check: 'cluster.db', mend: 'Stop the node and restore the newest backup.' }),
+  const advice = async () => (await look()).map(({ check, mend }) => `${check}: ${mend}`)
+  for (const name of ['cluster.db', 'node.db', 'secrets/node.pem'])
+    writeFileSync(join(dataDir, name), 'x'.repeat(8192))
+  expect(await advice()).toEqual([
+    expect.stringContaining("node's certificate: Move it aside"),
+    'cluster.db: Stop the node and restore the newest backup.',
+    expect.stringContaining('node.db: No messages are in it'),
   ])
+  mkdirSync(join(dataDir, 'etcd'))
+  expect((await advice()).join()).not.toMatch(/restore/i)
 })
