@@ -92,9 +92,13 @@ function configure(db: Database.Database, options: OpenOptions, writes: boolean)
 export function explain(file: string, error: unknown): string {
   const name = basename(file)
   const code = errorCode(error)
-  if (code === 'SQLITE_NOTADB') return `${file} is not a database: restore ${name} from a backup`
-  if (code.startsWith('SQLITE_CORRUPT'))
-    return `${file} is damaged (${errorMessage(error)}): restore ${name} from a backup`
+  // No backup has node.db.
+  const fix =
+    name === 'node.db'
+      ? 'move it aside and start again; no messages are in it'
+      : `restore ${name} from a backup`
+  if (code === 'SQLITE_NOTADB') return `${file} is not a database: ${fix}`
+  if (code.startsWith('SQLITE_CORRUPT')) return `${file} is damaged (${errorMessage(error)}): ${fix}`
   if (code === 'ENOENT') return `the folder ${dirname(file)} does not exist: make it with 'holdfast init'`
   if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS' || code.startsWith('SQLITE_READONLY'))
     return `${file} cannot be written: give ${dirname(file)} and the files in it to the user that runs Holdfast`

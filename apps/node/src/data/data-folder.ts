@@ -135,6 +135,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
   const nodeDb = openDatabase(join(path, 'node.db'), { role: 'writer' })
   try {
     migrate(nodeDb, nodeMigrations)
+    if (options.nodeName === null && held.isSetUp) recallIdentity(path, nodeDb, held, clock.now())
     const nodeName = options.nodeName ?? safeHostname()
     const publicNames = [...options.publicNames, ...addressOf(new MembershipFile(nodeDb))]
     const startedAt = timeAtStart(keptTime(new NodeValues(nodeDb, clock)), clock.now())
@@ -259,6 +260,29 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
 
 interface HeldFacility extends Pick<KnownNames, 'domain' | 'ca'> {
   isSetUp: boolean
+  name: string | null
+  nodes: { id: string; name: string }[]
+}
+
+/**
+ * A single node that lost node.db is the one that its state names. A member has lost its membership with it, and would go on
+ * alone beside its cluster. @throws OpenError for a member
+ */
+function recallIdentity(path: string, nodeDb: Database.Database, held: HeldFacility, nowMs: number): void {
+  if (nodeDb.prepare('SELECT 1 FROM identity').get() !== undefined) return
+  const [own, other] = held.nodes
+  if (other !== undefined || existsSync(join(path, 'etcd')))
+    throw new OpenError(
+      path,
+      `${join(path, 'node.db')} was lost, and with it this node's place in its cluster: keep this folder, remove the node on another one (holdfast cluster remove), and let it join with an empty folder`,
+    )
+  // An edge node has the state of its home.
+  if (own === undefined || existsSync(join(path, 'outbox.db'))) return
+  nodeDb
+    .prepare(
+      "INSERT INTO identity (id, nodeId, nodeName, facility, fingerprint, createdAt) VALUES (1, ?, ?, ?, '', ?)",
+    )
+    .run(own.id, own.name, held.name ?? '', nowMs)
 }
 
 /**
@@ -285,6 +309,8 @@ function heldFacility(cluster: Database.Database): HeldFacility {
   const setting = <T>(key: string) => JSON.parse((value.get(key) as string | undefined) ?? 'null') as T | null
   return {
     isSetUp: cluster.prepare('SELECT 1 FROM person LIMIT 1').get() !== undefined,
+    name: setting<string>('facility'),
+    nodes: cluster.prepare('SELECT id, name FROM node').all() as HeldFacility['nodes'],
     domain: setting<string>('domain'),
     ca: setting<CaChange>(caSetting),
   }

@@ -1,10 +1,21 @@
 /** Faults that prevent a start: each is one line that says what is wrong and how to fix it, with exit code 1 and no stack. */
-import { chmodSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { openDataFolder } from '../../src/data/data-folder.ts'
+import { systemClock } from '../../src/platform/clock.ts'
 import { ownerName, startNode, testPassword } from '../harness.ts'
 import { type Finished, holdfast, initialize, keepQuiet, type RunOptions } from '../node-process.ts'
 
@@ -139,6 +150,20 @@ test('regression: a database that is damaged inside ends the start, which waited
   expect(oneLine(await start(folder))).toMatch(
     /cluster\.db cannot be read \(.*malformed.*\): restore cluster\.db from a backup/,
   )
+})
+
+test('regression: without node.db a single node is itself again, and a member does not go on alone', async () => {
+  const open = (dataDir: string) =>
+    openDataFolder({ dataDir, facility: '', nodeName: null, publicNames: [], clock: systemClock })
+  const [single, member] = [freshFolder(), freshFolder()]
+  const before = await open(single)
+  before.close()
+  for (const folder of [single, member]) rmSync(join(folder, 'node.db'))
+  const after = await open(single)
+  after.close()
+  expect(after.identity).toEqual(before.identity)
+  mkdirSync(join(member, 'etcd'))
+  await expect(open(member)).rejects.toThrow(/node\.db was lost.*holdfast cluster remove/)
 })
 
 test('a data folder that is in use', async () => {
