@@ -163,3 +163,17 @@ test('regression: what a lost leader was handed is written to the next one at on
   proposals.applied(1, [7], 1)
   expect(settled).toEqual([7])
 })
+
+test('regression: the time until a node takes part does not count as a wait for its log', async () => {
+  const log = new SimulatedLog()
+  const client = { put: (_: string, value: Buffer) => log.put(value) } as unknown as EtcdClient
+  const logger = createLogger({ level: 'fatal' })
+  const proposals = new Proposals({ nodeId: 'n_1', client, now: () => 1, clock: systemClock, logger })
+  const batch = vi.spyOn(proposals.stages, 'batch')
+  proposals.add('[1]', () => {}, 'ada')
+  await vi.advanceTimersByTimeAsync(2000)
+  proposals.begin(epoch)
+  await vi.advanceTimersByTimeAsync(0)
+  proposals.applied(1, [7], 1)
+  expect(batch).toHaveBeenCalledWith(expect.objectContaining({ wait: 0 }))
+})

@@ -108,6 +108,8 @@ export class Proposals {
   /** From now on batches are numbered from 1 in this epoch, and written. */
   begin(epoch: number): void {
     this.epochValue = epoch
+    // The time until this node takes part says nothing about how fast it stores.
+    this.queuedAt = this.clock.monotonic()
     this.schedule()
   }
 

@@ -13,7 +13,7 @@ async function credentialsOfANode() {
   return { ca: authority.certificate, certificate, key: privateKey }
 }
 
-test('regression: a member is asked every second over one connection', async () => {
+test('regression: a member is asked every second over one connection, and one that refuses has no time', async () => {
   const credentials = await credentialsOfANode()
   let connections = 0
   let questions = 0
@@ -38,6 +38,12 @@ test('regression: a member is asked every second over one connection', async () 
         return questions >= n
       })
     expect(connections).toBe(1)
+    expect(probe.answerMs('other')).not.toBeNull()
+    server.close().closeAllConnections()
+    await vi.waitUntil(() => {
+      probe.look()
+      return probe.answerMs('other') === null
+    })
   } finally {
     probe.stop()
     server.close()

@@ -61,7 +61,7 @@ export class RaftProbe {
     return this.#o.now() - (this.#asked.get(nodeId)?.answeredAt ?? Number.NEGATIVE_INFINITY)
   }
 
-  /** Mean time of a member's newest answers, ms; null: none yet. */
+  /** Mean time of a member's newest answers, ms; null: none yet, or it refuses. */
   answerMs(nodeId: string): number | null {
     const times = this.#asked.get(nodeId)?.times ?? []
     return times.length === 0 ? null : times.reduce((sum, ms) => sum + ms, 0) / times.length
@@ -76,7 +76,10 @@ export class RaftProbe {
     const answered = await ping(new URL(url), asked.agent)
     asked.asking = false
     if (answered) asked.answeredAt = now()
-    asked.times.push(now() - startedAt)
+    const tookMs = now() - startedAt
+    // A refusal comes at once, and is no fast answer.
+    if (!answered && tookMs < patienceMs / 2) asked.times = []
+    else asked.times.push(tookMs)
     if (asked.times.length > keptAnswers) asked.times.shift()
   }
 
