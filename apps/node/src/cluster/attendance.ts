@@ -50,8 +50,12 @@ export class Attendance {
 
   /** Members that vote, and how many of them are there, this one included; null: not known yet. */
   get voters(): { voters: number; healthy: number } | null {
-    const voters = this.#o.members().filter((member) => !member.learner)
-    if (voters.length === 0) return null
+    const count = this.votersAmong(this.#o.members())
+    return count.voters === 0 ? null : count
+  }
+
+  votersAmong(members: readonly EtcdMember[]): { voters: number; healthy: number } {
+    const voters = members.filter((member) => !member.learner)
     return { voters: voters.length, healthy: voters.filter(({ name }) => this.isThere(name)).length }
   }
 

@@ -24,6 +24,7 @@ import { interconnectPaths } from '../trust/interconnect.ts'
 import { Attendance } from './attendance.ts'
 import { noteDivergence } from './divergence-note.ts'
 import { DivergenceWatch } from './divergence-watch.ts'
+import { knownMembers } from './known-members.ts'
 import { LaterGeneration } from './later-generation.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { MemberKeys } from './member-keys.ts'
@@ -174,16 +175,15 @@ export class ClusterNode {
       clock,
       logger,
     })
-    const members = () => this.etcdMembers
     this.probe = new RaftProbe({
-      members,
+      members: () => knownMembers(this),
       nodeId,
       credentials: this.keys.forEtcd,
       now: () => clock.monotonic(),
     })
     this.attendance = new Attendance({
       nodeId,
-      members,
+      members: () => this.etcdMembers,
       runs: () => this.log.status !== null,
       tells: (id) => this.log.reports.alive(id),
       silentMs: (id) => this.probe.silentMs(id),

@@ -10,6 +10,7 @@ import type { Contact } from './attendance.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { acceptFormerKeys } from './former-keys.ts'
 import { secretHash } from './join-code.ts'
+import { knownMembers } from './known-members.ts'
 
 interface InvitationRow {
   id: string
@@ -100,7 +101,7 @@ export function clusterView(core: Authority, cluster: ClusterNode, startedAt: nu
     .toSorted((a, b) => a.name.localeCompare(b.name))
   const furthest = Math.max(log.index, ...members.map((member) => member.index))
   for (const member of members) member.lag = furthest - member.index
-  const { voters, healthy } = cluster.voterCount ?? { voters: 0, healthy: 0 }
+  const { voters, healthy } = cluster.attendance.votersAmong(knownMembers(cluster))
   return {
     mode: 'cluster',
     nodeId,
@@ -130,8 +131,10 @@ function memberView(
   const report = log.reports.of(node.id)
   const link = links.state().find((state) => state.nodeId === node.id)
   const contact = cluster.attendance.contact(node.id)
-  const member = cluster.etcdMembers.find(({ id }) => id === node.memberId)
-  const heardAt = Math.max(report?.heardAt ?? 0, link?.lastSeenAt ?? 0) || null
+  const member = knownMembers(cluster).find(({ id }) => id === node.memberId)
+  // What it told before this node started.
+  const place = cluster.places.of(node.id)
+  const heardAt = Math.max(report?.heardAt ?? 0, link?.lastSeenAt ?? 0, place?.at ?? 0) || null
   return {
     nodeId: node.id,
     name: node.name,
@@ -142,13 +145,13 @@ function memberView(
     leader: node.memberId !== null && log.status?.leader === node.memberId,
     state: stateOf(
       contact,
-      member === undefined || member.learner || (report === undefined && !self),
+      member === undefined || member.learner || (report === undefined && !self && isAwaited(node)),
       self ? log.ownState : report?.state,
     ),
     contact,
     version: node.version,
-    index: self ? log.index : (report?.index ?? 0),
-    durableIndex: self ? log.durableIndex : (report?.durableIndex ?? 0),
+    index: self ? log.index : (report?.index ?? place?.entry ?? 0),
+    durableIndex: self ? log.durableIndex : (report?.durableIndex ?? place?.entry ?? 0),
     lag: 0,
     chain: self ? log.chain : (report?.chain ?? ''),
     chainAgrees: self ? true : log.chains.agreement(node.id),
@@ -188,7 +191,7 @@ const silentEtcd = {
 }
 
 /**
- * @param fresh it does not vote yet, or has not said anything since it does
+ * @param fresh it does not vote yet, or has never said anything
  * @param said what it last said of itself
  */
 function stateOf({ raft, link }: Contact, fresh: boolean, said: MemberState | undefined): MemberState {

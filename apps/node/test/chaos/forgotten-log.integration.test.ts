@@ -123,7 +123,14 @@ for (const [what, { keep, lose }] of Object.entries(losses))
       lose(follower)
       await Promise.all([follower.startAgain(), behind.startAgain()])
       await new Promise((resolve) => setTimeout(resolve, electionMs))
-      expect((await cluster.view(behind)).writable).toBe(false)
+      // Its etcd has told it nothing since the start, and an operator decides by this.
+      const view = await cluster.view(behind)
+      expect(view).toMatchObject({ writable: false, voters: 3, quorum: 2 })
+      expect(view.members.map(({ state }) => state).toSorted()).toEqual([
+        'read-only',
+        'read-only',
+        'unreachable',
+      ])
       expect((await cluster.view(follower)).writable).toBe(false)
       await leader.startAgain()
       await allThere()

@@ -11,7 +11,7 @@ export function missingContact({ state, self, contact }: ClusterMember): string 
       : 'was given a place in the cluster, and is not reached: start it, or remove it if it is gone for good'
   if (!contact.raft)
     return self
-      ? 'its etcd does not run, so it takes no changes: see its alerts and its log'
+      ? 'its etcd waits for a majority or does not run, so it takes no changes: see its alerts and its log'
       : 'answers, but its etcd takes no part in Raft, so it takes no changes: see its alerts and its log, and that the others reach its Raft port (7446)'
   if (!contact.link)
     return 'takes part in Raft, but the link to it is closed: see that the nodes reach its peer port (7444)'

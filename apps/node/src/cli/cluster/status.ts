@@ -156,6 +156,7 @@ function skew(ms: number | null): string | null {
 
 function etcd({ etcd }: ClusterMember): string | null {
   if (etcd === null) return null
+  if (etcd.version === '') return 'ILL'
   const commit = etcd.commitMs === null ? '' : `, ${etcd.commitMs.toFixed(0)} ms`
   return `${etcd.healthy ? 'ok' : 'ILL'} ${etcd.version}${commit}, ${bytes(etcd.databaseBytes)}`
 }

@@ -19,7 +19,8 @@ test('a member says in plain words why it takes no changes', () => {
 
 test('one that has reached nobody since its start warns that it may be out of date, and names a lost address', () => {
   const lost = 'This machine has none of its cluster’s addresses (10.77.0.11).'
-  expect(whyReadOnly({ ...well, leader: null, hasTakenPart: false, lost })).toMatch(
-    /since it started, so what it shows may be out of date\. This machine has none/,
-  )
+  for (const leader of [null, undefined])
+    expect(whyReadOnly({ ...well, leader, hasTakenPart: false, lost })).toMatch(
+      /since it started, so what it shows may be out of date\. This machine has none/,
+    )
 })

@@ -23,14 +23,14 @@ export function whyReadOnly(now: Situation): string | null {
 }
 
 function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): string | null {
+  const stale = hasTakenPart ? '' : ' It has not since it started, so what it shows may be out of date.'
+  const more = `${stale}${lost === null ? '' : ` ${lost}`}`
+  // An etcd that starts without a majority does not answer either.
   if (leader === undefined)
     return fails
       ? 'This node does not take part in the cluster, because its etcd does not run; an administrator has to look.'
-      : 'This node does not take part in the cluster yet.'
-  if (leader === null) {
-    const stale = hasTakenPart ? '' : ' It has not since it started, so what it shows may be out of date.'
-    return `This node cannot reach the others.${stale}${lost === null ? '' : ` ${lost}`}`
-  }
+      : `This node does not take part in the cluster.${more}`
+  if (leader === null) return `This node cannot reach the others.${more}`
   if (!hasEpoch) return 'This node does not take part in the cluster yet.'
   if (oldestMs > stuckMs)
     return `The cluster has not confirmed a change for ${Math.round(oldestMs / 1000)} s.`
