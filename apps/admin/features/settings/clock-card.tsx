@@ -39,6 +39,7 @@ export function ClockCard() {
     )
   const here = Date.now()
   const isOff = Math.abs(view.clock - here) > sameTimeMs
+  const isOdd = Math.abs(view.clock - view.clocks) > sameTimeMs
   const isOpen =
     Math.abs(view.facility - view.clocks) > sameTimeMs || view.facility - view.certain > sameTimeMs
   const mayChange = may('time.confirm')
@@ -50,6 +51,7 @@ export function ClockCard() {
           label="Clock"
           facts={[
             { term: 'This node', value: formatDateTime(view.clock) },
+            ...(isOdd ? [{ term: 'Most nodes', value: formatDateTime(view.clocks) }] : []),
             { term: 'This computer', value: formatDateTime(here) },
             { term: 'Time of new messages', value: formatDateTime(view.facility) },
             { term: 'Time server', value: servers[view.timeServer] },

@@ -82,7 +82,12 @@ test('it says that it switches off', async () => {
 test('the clock is set to what is typed, and to nothing that is no time', async () => {
   mkdirSync(join(root, 'run'))
   const menu = [/Key, then Enter/, '6'] as const
-  const { ran } = await typing([menu, [/Date and time in UTC/, '2026-12-18 17:05'], goesOn])
+  const { ran } = await typing([
+    menu,
+    [/Date and time in UTC/, '2026-12-18 17:05'],
+    [/Is today Fri, 18 Dec 2026/, 'yes'],
+    goesOn,
+  ])
   expect(ran).toEqual([
     ['date', '--utc', '--set', `@${Date.UTC(2026, 11, 18, 17, 5) / 1000}.000`],
     ['busybox', 'hwclock', '--systohc', '--utc'],
@@ -90,4 +95,6 @@ test('the clock is set to what is typed, and to nothing that is no time', async 
   const wrong = await typing([menu, [/Date and time in UTC/, 'noon'], goesOn])
   expect(wrong.text).toContain('This is no date and time')
   expect(wrong.ran).toEqual([])
+  const typo = await typing([menu, [/Date and time in UTC/, '2062-12-18 17:05'], [/Dec 2062/, ''], goesOn])
+  expect(typo.ran).toEqual([])
 })

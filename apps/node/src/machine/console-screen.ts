@@ -164,6 +164,12 @@ export class ConsoleScreen {
     const at = typedTime(typed)
     if (at === null)
       return await this.#tell(`This is no date and time such as ${now}: year-month-day hours:minutes.`)
+    // The node believes it at once, so a mistyped year would delete messages.
+    const day = new Date(at).toUTCString().slice(0, 16)
+    const sure = await this.#ask(
+      `Is today ${day}? Old messages are deleted by this date, for good.\r\nType yes to set the clock`,
+    )
+    if (sure.toLowerCase() !== 'yes') return await this.#tell('The clock was not set.')
     await setClockAtMachine(this.#paths, at, this.#run)
     await this.#tell(`The clock is set to ${typed} UTC.`)
   }
