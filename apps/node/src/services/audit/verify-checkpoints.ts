@@ -151,7 +151,7 @@ export class CheckpointCheck {
     const by = this.#againstSigners.length > 0 ? `, signed by ${this.#againstSigners.join(', ')}` : ''
     const reason =
       this.#setBack === null
-        ? ''
+        ? '. Putting back a snapshot or a copy of the data folder does that too; messages since then are gone as well'
         : `. The state was set back (event ${this.#setBack.seq}, ${this.#setBack.action}): checkpoints that were signed shortly before that cannot match`
     if (this.#againstRoot === null) {
       const end = this.#adrift ? 'lacks events' : `ends at event ${this.#tree.size}`
