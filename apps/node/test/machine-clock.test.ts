@@ -32,6 +32,7 @@ const readers: Record<string, string> = {
   'machine/updater.ts': 'ages of files',
   'machine/update-state.ts': 'dates the history of this machine',
   'peer/snapshot-receiver.ts': 'names a folder',
+  'peer/strangers.ts': 'durations',
 }
 
 it('nobody else reads the machine’s own clock', () => {
