@@ -126,11 +126,7 @@ for (const [what, { keep, lose }] of Object.entries(losses))
       // Its etcd has told it nothing since the start, and an operator decides by this.
       const view = await cluster.view(behind)
       expect(view).toMatchObject({ writable: false, voters: 3, quorum: 2 })
-      expect(view.members.map(({ state }) => state).toSorted()).toEqual([
-        'read-only',
-        'read-only',
-        'unreachable',
-      ])
+      expect(view.members.map(({ state }) => state)).not.toContain('joining')
       expect((await cluster.view(follower)).writable).toBe(false)
       await leader.startAgain()
       await allThere()

@@ -168,8 +168,8 @@ async function checkCertificate(path: string, name: 'authority' | 'node'): Promi
   return ok(check, `${dates}, SHA-256 ${fingerprint(pem).colons}.`)
 }
 
-/** @param mend what to do when its content is lost */
-function checkDatabase(file: string, mend: string): Finding {
+/** @param fix what to do when its content is lost */
+function checkDatabase(file: string, fix: string): Finding {
   const check = file.slice(file.lastIndexOf('/') + 1)
   try {
     const db = openDatabase(file, { role: 'reader', readonly: true })
@@ -177,12 +177,12 @@ function checkDatabase(file: string, mend: string): Finding {
       const rows = db.pragma('quick_check') as { quick_check: string }[]
       const faults = rows.map((row) => row.quick_check).filter((text) => text !== 'ok')
       if (faults.length === 0) return ok(check, 'Its structure is intact.')
-      return wrong(check, `It is damaged: ${faults.slice(0, 3).join('; ')}.`, mend)
+      return wrong(check, `It is damaged: ${faults.slice(0, 3).join('; ')}.`, fix)
     } finally {
       db.close()
     }
   } catch (error) {
-    return unusable(check, file, error, mend)
+    return unusable(check, file, error, fix)
   }
 }
 
