@@ -1,15 +1,7 @@
-import {
-  cpSync,
-  existsSync,
-  lchownSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { copyIn, copyOut } from '../platform/daemons-folder.ts'
 import { syncFolder } from '../platform/files.ts'
 import type { Slot } from './release.ts'
 import type { UpdateJournal, UpdateState } from './update-state.ts'
@@ -26,10 +18,7 @@ export async function copyDatabases(nodeFolder: string, to: string): Promise<voi
   mkdirSync(half, { recursive: true, mode: 0o700 })
   for (const file of databases.flatMap((name) => [name, ...sideFiles.map((side) => name + side)])) {
     const from = join(nodeFolder, file)
-    if (!existsSync(from)) continue
-    // The folder is the daemon's, and root is who copies: a link could have it give away what it leads to.
-    if (!lstatSync(from).isFile()) throw new Error(`${from} is not a regular file; nothing was changed.`)
-    cpSync(from, join(half, file), { preserveTimestamps: true })
+    if (existsSync(from)) await copyOut(from, join(half, file))
   }
   for (const name of readdirSync(half)) await syncPath(join(half, name))
   await syncFolder(half)
@@ -49,8 +38,7 @@ async function restoreDatabases(
     for (const file of [name, ...sideFiles.map((side) => name + side)]) {
       if (!existsSync(join(from, file))) continue
       const temporary = join(nodeFolder, `${file}.restored`)
-      cpSync(join(from, file), temporary)
-      lchownSync(temporary, owner.uid, owner.gid)
+      await copyIn(join(from, file), temporary, owner)
       await syncPath(temporary)
       renameSync(temporary, join(nodeFolder, file))
     }

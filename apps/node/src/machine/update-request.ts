@@ -1,9 +1,10 @@
 /** How the daemon, which may change nothing on the machine, asks root to install what was uploaded to it. */
-import { constants, existsSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { maxBundleBytes } from '@holdfast/api/contract/updates'
 import * as z from 'zod'
+import { itself } from '../platform/daemons-folder.ts'
 import { atomicWriteFile, ensureDir } from '../platform/files.ts'
 import { compareVersions } from '../platform/versions.ts'
 import { identifyBundle } from './bundle.ts'
@@ -19,8 +20,6 @@ export const uploadedFile = 'upload.raucb'
 
 const ownerOnly = 0o600
 const copyBytes = 4 * 1024 * 1024
-/** How root opens what the daemon put there: no link is followed, and no pipe waited for. */
-const itself = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK
 
 const requestSchema = z.strictObject({
   by: z.string().min(1).max(200),

@@ -4,7 +4,7 @@
  */
 
 import { rmSync } from 'node:fs'
-import { chown, stat } from 'node:fs/promises'
+import { lchown, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { randomToken } from '../platform/random.ts'
@@ -23,8 +23,8 @@ export async function giveProof(dataDir: string): Promise<string> {
   const file = proofFile(dataDir)
   await writePrivately(file, proof)
   const { uid, gid } = await stat(dataDir)
-  // Root writes it, and the node has to read it.
-  if (process.getuid?.() === 0) await chown(file, uid, gid)
+  // Root writes it, and the node has to read it. The node could have put a link in its place meanwhile.
+  if (process.getuid?.() === 0) await lchown(file, uid, gid)
   return proof
 }
 

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import type { CourierImported } from '@holdfast/api/contract/local'
 import { Command } from 'commander'
+import { copyIn, copyOut } from '../../platform/daemons-folder.ts'
 import { callAsRoot, portOption } from '../as-root.ts'
 import { CommandError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
@@ -70,13 +71,10 @@ const ask = <Answer>(procedure: string, { data, port }: CourierFlags): Promise<A
 
 /** The node reads and writes the file in its own folder: it may not see the medium. */
 async function give({ data }: CourierFlags, file: string): Promise<void> {
-  const { chown, copyFile, stat } = await import('node:fs/promises')
+  const { stat } = await import('node:fs/promises')
   const { courierFile } = await import('../../log/follow/courier-file.ts')
   try {
-    const place = courierFile(data)
-    const { uid, gid } = await stat(data)
-    await copyFile(file, place)
-    if (process.getuid?.() === 0) await chown(place, uid, gid)
+    await copyIn(file, courierFile(data), process.getuid?.() === 0 ? await stat(data) : null)
   } catch (error) {
     throw new CommandError(`${file} cannot be brought to the node: ${(error as Error).message}`, {
       cause: error,
@@ -85,10 +83,10 @@ async function give({ data }: CourierFlags, file: string): Promise<void> {
 }
 
 async function take({ data }: CourierFlags, file: string): Promise<void> {
-  const { copyFile, rm } = await import('node:fs/promises')
+  const { rm } = await import('node:fs/promises')
   const { courierFile } = await import('../../log/follow/courier-file.ts')
   try {
-    await copyFile(courierFile(data), file)
+    await copyOut(courierFile(data), file)
     await rm(courierFile(data))
   } catch (error) {
     throw new CommandError(`${file} cannot be written: ${(error as Error).message}`, { cause: error })
