@@ -18,7 +18,10 @@ test('an export has each message once, as it stands now, and says who took it', 
   const { owner } = node
   const channel = await node.newChannel([])
   const client = node.sdk(owner)
+  // Regression: one with a second line, or with a wide sign, stayed a formula.
+  const formulas = ['=1+1\n+1', '\uff1d1+1', '@SUM(1)']
   const texts = ['=1+1', 'a, "b"\nc', 'Größe 🚢', ...Array.from({ length: 400 }, (_, n) => `message ${n}`)]
+  texts.splice(5, 0, ...formulas)
   const stored = await Promise.all(texts.map((text) => client.send(channel, text)))
   await client.edit(channel, stored[3]?.seq ?? 0, 'edited')
   await client.delete(channel, stored[4]?.seq ?? 0)
@@ -32,7 +35,8 @@ test('an export has each message once, as it stands now, and says who took it', 
     "'=1+1",
     ...texts.slice(1, 3),
     'edited',
-    ...texts.slice(5),
+    ...formulas.map((text) => `'${text}`),
+    ...texts.slice(5 + formulas.length),
   ])
 
   const at = stored.at(-1)?.at ?? 0

@@ -4,6 +4,7 @@ import type { Entry } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
 import type { MessagesExport } from '../contract/messages.ts'
 import type { Api } from './api.ts'
+import { formulaSigns } from './formula.ts'
 
 export const exportFormats = ['csv', 'jsonl'] as const
 export type ExportFormat = (typeof exportFormats)[number]
@@ -49,11 +50,13 @@ const rowOf = (
   lostNode: lostNode ?? null,
 })
 
-/** Spreadsheets would compute a text that begins as a formula; an apostrophe before it keeps them from it. */
+/** Papa Parse's own pattern passes over a text of several lines. Spreadsheets may drop the space before a formula. */
+const formula = new RegExp(`^(?:[\\t\\r]|\\s*${formulaSigns})`)
+
 const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>
   rows.length === 0
     ? ''
     : `${Papa.unparse(
         rows.map((row) => columns.map((column) => (column === 'files' ? row.files.join('; ') : row[column]))),
-        { escapeFormulae: true },
+        { escapeFormulae: formula },
       )}\r\n`

@@ -1,6 +1,7 @@
 /** Lists of people as spreadsheets save them (CSV, RFC 4180), and the sheet with their passwords. */
 import Papa from 'papaparse'
 import { type PersonImport, personImport } from '../contract/people.ts'
+import { formulaSigns } from './formula.ts'
 import { generatePassword } from './made-password.ts'
 
 const columns = ['name', 'displayName', 'role', 'password', 'id'] as const
@@ -84,9 +85,8 @@ export function passwordSheet(people: readonly PersonRow[]): string {
   return `${Papa.unparse([[...columns], ...rows])}\r\n`
 }
 
-/** The wide forms of the signs begin a formula where a spreadsheet is set to Chinese, Japanese or Korean. */
-const formula = /^'*[=+\-@\uff1d\uff0b\uff0d\uff20]/
-const guard = /^'(?='*[=+\-@\uff1d\uff0b\uff0d\uff20])/
+const formula = new RegExp(`^'*${formulaSigns}`)
+const guard = new RegExp(`^'(?='*${formulaSigns})`)
 
 /** `Display Name` is displayName. */
 const keyOf = (title: string): string => title.toLowerCase().replaceAll(/[\s_-]/g, '')
