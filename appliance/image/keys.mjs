@@ -1,4 +1,5 @@
-// Keys of a release: an offline root that images trust, and the release certificate below it that signs.
+// Keys of a release: an offline root that images trust, and the release certificate below it that signs. Set-up sticks are
+// signed in daily work, so they have a key of their own, which can sign no update.
 // A vendor gives its own with HOLDFAST_KEYS; otherwise a set for this checkout alone is made, once.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,23 +10,40 @@ import { tool } from './lib.mjs'
 const days = 7300
 const names = ['release-ca.pem', 'release.pem', 'release.key', 'setup-ca.pem']
 
-/**
- * @param options.make whether keys for this checkout are made when there are none
- * @returns folder with release-ca.pem, release.pem, release.key and setup-ca.pem
- */
-export async function releaseKeys({ make = true } = {}) {
+const keysFolder = () => process.env.HOLDFAST_KEYS || join(root, '.appliance/keys')
+
+/** @returns folder with release-ca.pem, release.pem, release.key and setup-ca.pem */
+export async function releaseKeys() {
   const given = process.env.HOLDFAST_KEYS
-  const folder = given || join(root, '.appliance/keys')
+  const folder = keysFolder()
   const missing = names.filter((name) => !existsSync(join(folder, name)))
   if (missing.length === 0) return folder
   if (given) throw new StepError(`HOLDFAST_KEYS is ${given}, where ${missing.join(', ')} is missing`)
-  if (!make)
-    throw new StepError('there are no keys of an image here: give the folder with them in HOLDFAST_KEYS')
   await step('Making keys that only this checkout trusts', () => makeKeys(folder, 'Holdfast development'))
   return folder
 }
 
-/** Makes a root, a release certificate below it, and lets the root vouch for set-up files too. */
+/**
+ * What signs set-up files; nothing else has to be in the folder. Keys that were made before 0.2 have none for that: their images
+ * trust the release root.
+ * @returns files of the certificate and its key
+ */
+export function setupSigner() {
+  const folder = keysFolder()
+  const signer = [
+    ['setup-ca.pem', 'setup.key'],
+    ['release.pem', 'release.key'],
+  ]
+    .map((pair) => pair.map((name) => join(folder, name)))
+    .find((pair) => pair.every(existsSync))
+  if (!signer)
+    throw new StepError(
+      'there are no keys of an image here: give the folder with its setup-ca.pem and setup.key in HOLDFAST_KEYS',
+    )
+  return { certificate: signer[0], key: signer[1] }
+}
+
+/** Makes a root, a release certificate below it, and the key for set-up files. */
 export async function makeKeys(folder, name) {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const file = (each) => join(folder, each)
@@ -90,7 +108,12 @@ export async function makeKeys(folder, name) {
     '-out',
     file('release.pem'),
   ])
-  await tool('cp', [file('release-ca.pem'), file('setup-ca.pem')])
+  await key(file('setup.key'))
+  await tool('openssl', [
+    ...['req', '-x509', '-new', '-key', file('setup.key'), '-subj', `/O=${name}/CN=${name} set-up`],
+    ...['-days', String(days), '-addext', 'basicConstraints=critical,CA:TRUE'],
+    ...['-addext', 'keyUsage=critical,digitalSignature,keyCertSign', '-out', file('setup-ca.pem')],
+  ])
 }
 
 /** Signs a file: a detached CMS signature in DER, `FILE.sig`. */

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installPackages, pinnedNode, root } from '../../scripts/lib/prepare.mjs'
 import { run, StepError } from '../../scripts/lib/run.mjs'
-import { releaseKeys } from './keys.mjs'
+import { setupSigner } from './keys.mjs'
 import { tool } from './lib.mjs'
 
 export async function main(args) {
@@ -23,7 +23,7 @@ export async function main(args) {
   // Whatever the machine would refuse is found here, and not after the way to it.
   const checked = await run(pinnedNode, [join(root, 'appliance/image/check-setup.ts'), file])
   if (checked.status !== 0) throw new StepError(`Nothing was signed. ${checked.output.trim()}`)
-  const keys = await releaseKeys({ make: false })
+  const signer = setupSigner()
   // openssl writes into a file that is there, so nobody else can read it at any time.
   const half = `${values.out}.half`
   try {
@@ -31,7 +31,7 @@ export async function main(args) {
     writeFileSync(half, '', { mode: 0o600, flag: 'wx' })
     await tool('openssl', [
       ...['cms', '-sign', '-nodetach', '-binary', '-outform', 'DER', '-in', file, '-out', half],
-      ...['-signer', join(keys, 'release.pem'), '-inkey', join(keys, 'release.key')],
+      ...['-signer', signer.certificate, '-inkey', signer.key],
     ])
     renameSync(half, values.out)
   } finally {

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
+import { SignatureError, verifiedContent } from '../../apps/node/src/machine/cms.ts'
 import { repoRoot } from './programs.ts'
 
 /** Makes keys, then signs as `npm run appliance:stick` does, under the umask of most machines. */
@@ -34,13 +35,19 @@ function sign(setup: string, out: string, keys = ''): { status: number | null; s
   return { status, said: stderr }
 }
 
-it('a signed set-up, which holds a password, is its owner’s to read, also in place of an older file', () => {
+it('a signed set-up, which holds a password, is its owner’s to read, also in place of an older file', async () => {
   const [setup, out] = ['setup.json', 'holdfast-setup.p7s'].map((name) => join(folder, name))
   writeFileSync(setup!, good)
   writeFileSync(out!, 'older', { mode: 0o644 })
   expect(sign(setup!, out!, join(folder, 'keys'))).toMatchObject({ status: 0 })
   expect(statSync(out!).mode & 0o777).toBe(0o600)
   expect(readFileSync(out!, 'latin1')).toContain(good)
+
+  // Regression: the key that signed it could sign updates too.
+  const openedBy = (root: string) =>
+    verifiedContent(readFileSync(out!), readFileSync(join(folder, 'keys', root), 'utf8'))
+  expect(String(await openedBy('setup-ca.pem'))).toBe(good)
+  await expect(openedBy('release-ca.pem')).rejects.toThrow(SignatureError)
 })
 
 it('what the machine would refuse is not signed, and an older file stays', () => {
