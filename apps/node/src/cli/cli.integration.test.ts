@@ -161,7 +161,8 @@ describe('logging in', () => {
     writeFileSync(next, 'another-horse-battery')
     await json(['person', 'add', 'newcomer', '--password-file', password, '--must-change'])
     expect(await login('newcomer', 'newcomer', '--no-device')).toMatchObject({ code: 2 })
-    expect(await login('newcomer', 'newcomer', '--no-device', '--new-password-file', next)).toMatchObject({
+    // Regression: it was refused while it enrolled the machine.
+    expect(await login('newcomer', 'newcomer', '--new-password-file', next)).toMatchObject({
       code: 0,
     })
     await expect(node.login('newcomer', 'another-horse-battery')).resolves.toMatchObject({

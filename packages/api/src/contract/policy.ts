@@ -228,6 +228,7 @@ export const beforePasswordChange: ReadonlySet<string> = new Set([
   'auth.changePassword',
   'auth.logout',
   // Signing in enrols the device in the same step; it still waits for its approval.
+  'devices.mine',
   'devices.challenge',
   'devices.enrol',
 ])
@@ -237,7 +238,6 @@ export const beforeDevice: ReadonlySet<string> = new Set([
   ...beforePasswordChange,
   'auth.sessions',
   'auth.endSession',
-  'devices.mine',
   'notices.list',
   'notices.seen',
 ])
