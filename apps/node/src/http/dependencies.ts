@@ -89,6 +89,8 @@ export interface HttpDependencies {
   socketPath?: string
   tls: TlsMaterial
   services: Services
+  /** Whether the node has a facility. */
+  isSetUp(): boolean
   /** Finds the live session of the credentials; throws HoldfastError when there is none. */
   authenticate(credentials: Credentials, origin: Origin): Promise<Caller>
   /** Origins of other servers' pages that may come in with a token, separated by spaces. */
@@ -115,7 +117,7 @@ export interface HttpDependencies {
   closed(): string | null
   /** Prometheus text (exposition format 0.0.4), each line ended. */
   metrics(): string
-  /** Opens /metrics to requests that carry it; null: only loopback and signed-in staff. */
+  /** Opens /metrics to requests that carry it; null: loopback does. Signed-in staff need neither. */
   metricsToken: Secret | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */
   wellKnown(): object

@@ -68,16 +68,20 @@ test('other methods are refused and the possible ones named', async () => {
   expect((await server.call('/client/v1')).status).toBe(426)
 })
 
-test('metrics are for this machine, the token and people who may see the overview', async () => {
-  await using server = await startHttp({ metricsToken: new Secret('scrape-me') })
+test('without a token, metrics are for this machine', async () => {
+  await using server = await startHttp({ metricsToken: null })
   const local = await server.call('/metrics')
   expect(local.headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
   expect(local.body).toContain('holdfast_test 1\n')
   expect(local.body).toMatch(/^holdfast_http_connections 1$/m)
   // A proxy on this machine makes everybody look local, and says so.
-  const proxied = { 'x-forwarded-for': '10.0.0.9' }
+  expect((await server.call('/metrics', { headers: { 'x-forwarded-for': '10.0.0.9' } })).status).toBe(401)
+})
+
+test('regression: with a token, metrics are for it and for people who may see the overview, on this machine too', async () => {
+  await using server = await startHttp({ metricsToken: new Secret('scrape-me') })
   const status = async (headers: Record<string, string>) =>
-    (await server.call('/metrics', { headers: { ...proxied, ...headers } })).status
+    (await server.call('/metrics', { headers })).status
   expect(await status({})).toBe(401)
   expect(await status({ authorization: 'Bearer wrong' })).toBe(401)
   expect(await status({ authorization: 'Bearer scrape-me' })).toBe(200)

@@ -29,8 +29,8 @@ export function caCertificate({ type, name, body }: CaFile, response: ServerResp
 }
 
 /**
- * Numbers for Prometheus. They tell how busy the facility is, so they are for this machine itself, for the holder
- * of the metrics token, and for people who may see the overview.
+ * Numbers for Prometheus. They tell how busy the facility is, so they are for the holder of the metrics token, for this
+ * machine itself as long as there is none, and for people who may see the overview.
  */
 export async function metrics(
   dependencies: HttpDependencies,
@@ -42,7 +42,7 @@ export async function metrics(
     response.setHeader('WWW-Authenticate', 'Bearer realm="metrics"')
     answer(response, {
       status: 401,
-      body: 'Send the metrics token as "Authorization: Bearer", or read the metrics on the node itself.\n',
+      body: 'Send the metrics token as "Authorization: Bearer". A node without one answers on its own machine.\n',
     })
     return
   }
@@ -53,9 +53,10 @@ export async function metrics(
 }
 
 async function mayReadMetrics(dependencies: HttpDependencies, request: IncomingMessage): Promise<boolean> {
-  // Behind a proxy on this machine everybody comes from loopback; a proxy says so.
+  // Behind a proxy on this machine everybody comes from loopback; not every proxy says so.
   const proxied = request.headers.forwarded !== undefined || request.headers['x-forwarded-for'] !== undefined
-  if (!proxied && isLoopback(clientAddress(request.socket))) return true
+  const isLocal = !proxied && isLoopback(clientAddress(request.socket))
+  if (isLocal && dependencies.metricsToken === null) return true
   const token = headerToken(request)
   if (token !== null && dependencies.metricsToken !== null && isToken(token, dependencies.metricsToken)) {
     return true

@@ -132,6 +132,7 @@ export async function startHttp(overrides: Partial<HttpDependencies> = {}): Prom
   const http = new HttpServer({
     tls,
     services: fakeServices(seen),
+    isSetUp: () => true,
     authenticate: async (credentials) => {
       seen.credentials.push(credentials)
       const caller = sessions.get(credentials.token)

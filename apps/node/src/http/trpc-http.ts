@@ -61,7 +61,7 @@ export async function handleTrpc(
     const fault = refused ?? faultOf(dependencies, request) ?? dependencies.home?.refusalOf(path) ?? null
     if (fault === null) called = await findCaller(dependencies, request)
     if (response.closed) return
-    maxBytes = bodyBound(called.caller, !('restore' in dependencies.services))
+    maxBytes = bodyBound(called.caller, dependencies.isSetUp() || !('restore' in dependencies.services))
     const bodyBytes = request.method === 'GET' ? 0 : Number(request.headers['content-length'] ?? maxBytes)
     const isTooLarge = bodyBytes > maxBytes
     admission.takeCalls(request, response, {

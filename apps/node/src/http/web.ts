@@ -141,6 +141,7 @@ export class Web implements Part {
       ...(this.#o.socketPath !== null && { socketPath: this.#o.socketPath }),
       tls: this.#tls(),
       services: parts.api,
+      isSetUp: () => setup.setUp,
       authenticate: async (credentials, origin) => {
         const caller = await sessions.authenticate(credentials, origin)
         // After the wait: the node may have ended to serve meanwhile.

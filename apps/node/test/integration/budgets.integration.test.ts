@@ -90,6 +90,11 @@ test('before signing in a connection may send little', async () => {
   expect(await many.closed).toMatchObject({ code: 4429 })
   large.sendText(' '.repeat(shares.openBodyBytes.atOnce + 1))
   expect(await large.closed).toMatchObject({ code: 1009 })
+  // Regression: a single node, which can be restored in its set-up, took calls of 1 MB afterwards too.
+  const password = 'x'.repeat(shares.openBodyBytes.atOnce)
+  await expect(node.api().auth.login.mutate({ name: 'ada', password })).rejects.toMatchObject({
+    code: 'too-large',
+  })
   const ada = await node.connect(await node.newPerson())
   ada.sendText(`{"t":"ping","id":1}${' '.repeat(limits.frameBytes - 100)}`)
   expect(await ada.next('pong')).toEqual({ t: 'pong', id: 1 })
