@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { systemOf } from './guides.ts'
+import { commandFor, guides, systemOf } from './guides.ts'
 
 test.each([
   ['Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 Chrome/143.0 Safari/537.36', 0, 'windows'],
@@ -23,4 +23,10 @@ test.each([
   ['Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 Chrome/143.0 Safari/537.36', 0, 'debian'],
 ])('%s with %i touch points is shown the steps for it', (agent, touchPoints, system) => {
   expect(systemOf(agent, touchPoints)).toBe(system)
+})
+
+test('regression: a second CA gets other names on Debian, where certutil refuses one that is taken', () => {
+  const [programs, chromium] = guides.debian.steps
+  expect(commandFor(programs.command, '3D:65:B5:EB:4C')).toContain('ca-certificates/holdfast-3d65b5eb.crt ')
+  expect(commandFor(chromium.command, '3D:65:B5:EB:4C')).toContain(' -n holdfast-3d65b5eb ')
 })

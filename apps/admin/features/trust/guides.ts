@@ -84,12 +84,12 @@ export const guides = {
       {
         text: 'For programs:',
         command:
-          'openssl x509 -in ~/Downloads/holdfast-ca.crt | sudo tee /usr/local/share/ca-certificates/holdfast-ca.crt && sudo update-ca-certificates',
+          'openssl x509 -in ~/Downloads/holdfast-ca.crt | sudo tee /usr/local/share/ca-certificates/holdfast-{id}.crt && sudo update-ca-certificates',
       },
       {
         text: 'For Chromium and Chrome, which have a list of their own (certutil is in libnss3-tools):',
         command:
-          'mkdir -p ~/.pki/nssdb && certutil -d sql:$HOME/.pki/nssdb -A -t C,, -n Holdfast -i ~/Downloads/holdfast-ca.crt',
+          'mkdir -p ~/.pki/nssdb && certutil -d sql:$HOME/.pki/nssdb -A -t C,, -n holdfast-{id} -i ~/Downloads/holdfast-ca.crt',
       },
       { text: 'For Firefox, choose Firefox in the list above.' },
     ],
@@ -136,6 +136,10 @@ export const guides = {
     ],
   },
 } as const satisfies Record<string, Guide>
+
+/** A system keeps each CA under a name of its own: it may have that of another facility, or the one before. */
+export const commandFor = (command: string, fingerprint: string): string =>
+  command.replaceAll('{id}', fingerprint.replaceAll(':', '').slice(0, 8).toLowerCase())
 
 export type System = keyof typeof guides
 export const systems = Object.keys(guides) as System[]

@@ -4,7 +4,7 @@ import { Button, Content, FormSelect, FormSelectOption } from '@patternfly/react
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { useEffect, useState } from 'react'
 import { CopyableText } from '../../components/copyable-text.tsx'
-import { type Guide, guides, type System, systemOf, systems } from './guides.ts'
+import { commandFor, type Guide, guides, type System, systemOf, systems } from './guides.ts'
 
 /** The steps for one system; first that of the browser. */
 export function TrustGuide({ fingerprint }: { fingerprint: string }) {
@@ -45,7 +45,9 @@ export function TrustGuide({ fingerprint }: { fingerprint: string }) {
         {steps.map((step) => (
           <li key={step.text}>
             {step.text}
-            {'command' in step && step.command !== undefined && <Command text={step.command} />}
+            {'command' in step && step.command !== undefined && (
+              <Command text={commandFor(step.command, fingerprint)} />
+            )}
           </li>
         ))}
       </Content>

@@ -30,6 +30,8 @@ test('the profile for Apple’s systems holds the certificate, and is the same f
   expect(profile).toMatch(/<string>Holdfast CA [0-9A-F]{6}<\/string>/)
   const uuids = profile.match(/[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}/g)
   expect(new Set(uuids).size).toBe(2)
+  // Regression: it took the place of the profile of another facility, or of the CA before.
+  expect(profile).toContain(`<string>holdfast.ca.${fingerprint(pem).hex.slice(0, 16)}</string>`)
   expect(caFile('/ca.mobileconfig', pem)?.body).toBe(profile)
 })
 

@@ -29,10 +29,11 @@ export function caFile(path: string, pem: string): CaFile | null {
 
 /**
  * A configuration profile with one certificate (Apple Platform Deployment, "Certificates payload"). The same authority has the same
- * ids, so that a profile that is installed again replaces itself.
+ * ids, so that a profile that is installed again replaces itself, and not that of another authority.
  */
 function appleProfile({ raw, subject }: X509Certificate): string {
   const name = escaped(/^CN=(.+)$/m.exec(subject)?.[1] ?? 'Holdfast CA')
+  const id = `holdfast.ca.${createHash('sha256').update(raw).digest('hex').slice(0, 16)}`
   return `<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
 <plist version="1.0">
@@ -43,14 +44,14 @@ function appleProfile({ raw, subject }: X509Certificate): string {
       <key>PayloadCertificateFileName</key><string>holdfast-ca.crt</string>
       <key>PayloadContent</key><data>${raw.toString('base64')}</data>
       <key>PayloadDisplayName</key><string>${name}</string>
-      <key>PayloadIdentifier</key><string>holdfast.ca.certificate</string>
+      <key>PayloadIdentifier</key><string>${id}.certificate</string>
       <key>PayloadType</key><string>com.apple.security.root</string>
       <key>PayloadUUID</key><string>${uuidOf(raw, 'certificate')}</string>
       <key>PayloadVersion</key><integer>1</integer>
     </dict>
   </array>
   <key>PayloadDisplayName</key><string>${name}</string>
-  <key>PayloadIdentifier</key><string>holdfast.ca</string>
+  <key>PayloadIdentifier</key><string>${id}</string>
   <key>PayloadType</key><string>Configuration</string>
   <key>PayloadUUID</key><string>${uuidOf(raw, 'profile')}</string>
   <key>PayloadVersion</key><integer>1</integer>
