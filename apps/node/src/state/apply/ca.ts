@@ -9,6 +9,10 @@ const idPattern = /^[\da-f]{64}$/
 /** What has passed for sure: a clock that is ahead ends nothing. */
 const nowOf = ({ directory, at }: Applying) => certainTime(directory) ?? at
 
+/** What is sure lags behind by the time that the node was off, until somebody confirms its clock: that must not shorten an overlap. */
+const endOf = (applying: Applying, lifeMs: number) =>
+  lifeMs === 0 ? nowOf(applying) : Math.max(nowOf(applying), applying.at) + lifeMs
+
 interface ReplacePayload extends Omit<CaChange, 'endsAt' | 'formerDomain'> {
   domain: string
   fingerprint: string
@@ -23,7 +27,7 @@ const replace: Handler<ReplacePayload> = (applying, p, actor) => {
   const now = nowOf(applying)
   if ((caChangeOf(applying.directory)?.endsAt ?? 0) > now) throw beingReplaced()
   const formerDomain = applying.directory.setting<string | null>('domain', null)
-  const endsAt = now + p.lifeMs
+  const endsAt = endOf(applying, p.lifeMs)
   storeSetting(applying, caSetting, { certificate, bridge, former, formerDomain, endsAt } satisfies CaChange)
   storeSetting(applying, 'domain', domain)
   applying.audit(actor, {
@@ -38,7 +42,7 @@ const end: Handler<{ lifeMs: number }> = (applying, p, actor) => {
   const now = nowOf(applying)
   if (current === null || current.endsAt <= now) return refuse('conflict', 'No CA is being replaced.')
   if (!isLife(p.lifeMs)) refuse('bad-request', 'An overlap has a length in ms.')
-  const endsAt = now + p.lifeMs
+  const endsAt = endOf(applying, p.lifeMs)
   storeSetting(applying, caSetting, { ...current, endsAt } satisfies CaChange)
   applying.audit(actor, {
     action: 'facility.ca-overlap-changed',
