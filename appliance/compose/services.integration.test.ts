@@ -324,5 +324,5 @@ test('regression: a new CA still permits the name of a container', async () => {
     domain: 'test.internal',
     publicNames: [publicName],
   })
-  expect(publicNames).toEqual([publicName, 'log'])
+  expect(publicNames).toEqual(expect.arrayContaining([publicName, 'log']))
 })

@@ -1,12 +1,19 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../test/command.ts'
+import { freePorts } from '../../test/free-ports.ts'
 import { eventually, ownerName, startNode, testPassword } from '../../test/harness.ts'
+import { discover } from '../services/discovery/discover.ts'
+import { colons } from './node/discover.ts'
 
 test('a login that is used while the CA is replaced goes on with the new one', async () => {
-  await using node = await startNode()
+  const [beacon = 0] = await freePorts(1)
+  const discovery = { ...defaultDiscoverySettings, mdns: false, interfaces: ['lo'] }
+  const env = { HOLDFAST_BEACON_PORT: String(beacon) }
+  await using node = await startNode({ env, discovery })
   const home = mkdtempSync(join(tmpdir(), 'holdfast-new-ca-'))
   onTestFinished(() => rmSync(home, { recursive: true, force: true }))
   const [ca, password] = [join(home, 'ca.pem'), join(home, 'password')]
@@ -18,11 +25,15 @@ test('a login that is used while the CA is replaced goes on with the new one', a
   const { api } = node.owner
   const channel = await node.newChannel([])
 
-  await api.ca.replace.mutate({ domain: 'new.internal' })
-  await eventually(
-    'the node has the new CA',
-    async () => (await node.http().call('/ca.pem')).body !== node.ca,
-  )
+  const { fingerprint } = await api.ca.replace.mutate({ domain: 'new.internal' })
+  // Regression: the page that had replaced it showed the fingerprint of the CA before.
+  expect((await api.setup.state.query()).caFingerprint).toBe(fingerprint)
+  // Regression: the CA before was announced until the node restarted.
+  await eventually('it is announced', async () => {
+    const until = (peers: readonly unknown[]) => peers.length > 0
+    const [peer] = await discover({ interfaces: ['lo'], mdns: false, ports: { beacon }, until })
+    return colons(peer?.caFingerprint) === fingerprint
+  })
   const left = async () =>
     (await api.ca.status.query()).former?.laggards.filter(({ userAgent }) =>
       userAgent.startsWith('holdfast-cli'),

@@ -38,6 +38,7 @@ export function openBesideFolder(dataDir: string, name: string): DataFolder {
     saveIdentity: notHere,
     limitTrust: notHere,
     foreignNames: () => [],
+    publicNames: notHere,
     renewId: notHere,
     renewTrust: notHere,
     names: () => ({ hostnames: hostnamesOf(trust.node.certificate), ipAddresses: [] }),

@@ -107,6 +107,9 @@ test('a facility of 0.1 keeps its authority and all names of its nodes', async (
     for (const name of [safeHostname(), 'kiosk', 'localhost']) expect(certificate.checkHost(name)).toBe(name)
     expect(folder.trust.domain).toBeNull()
     expect(folder.foreignNames()).toEqual([])
+    // What a CA in its place goes on permitting.
+    expect(folder.publicNames()).toEqual(expect.arrayContaining(['kiosk', '127.0.0.1']))
+    expect(folder.publicNames()).not.toContain(safeHostname())
   } finally {
     folder.close()
     rmSync(dataDir, { recursive: true, force: true })

@@ -71,6 +71,8 @@ export interface DataFolder {
   renewId(): string
   /** Names and addresses of this machine, as its certificates carry them. */
   names(): { hostnames: string[]; ipAddresses: string[] }
+  /** Those of them that an authority has to permit: what the settings name, and the machine's IPv4 addresses. */
+  publicNames(): string[]
   /**
    * Lets the facility's authority issue for these names, and what the node has now, and for nothing else that is public. Only
    * before the facility exists: the authority has another fingerprint then.
@@ -245,6 +247,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
         return told
       },
       names,
+      publicNames: () => ownPublicNames([...options.publicNames, ...addressOf(membership)]),
       close: () => {
         nodeDb.close()
         lock.release()

@@ -311,6 +311,7 @@ export function nodeParts(options: NodePartsOptions) {
     foreignNames: () => folder.foreignNames(),
     use: () => {
       web.reloadCertificate()
+      void discovery.followCa()
       duties.lookSoon()
       processes.restart('its keys have changed')
       options.onNewCertificates?.()
@@ -319,6 +320,7 @@ export function nodeParts(options: NodePartsOptions) {
     alerts,
     logger,
   })
+  const renewed = () => certificates.look()
   const topology = new Topology({
     ...{ view: core, standing, edges: () => edges.list(), httpsPort: () => web.port },
     cluster: options.cluster ?? null,
@@ -327,7 +329,7 @@ export function nodeParts(options: NodePartsOptions) {
     ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
     ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
     ...{ config, loads: overview.loads },
-    renewed: () => certificates.look(),
+    renewed,
     serve: (connection, remote) => web.serve(connection, remote),
   })
   const ownsLog = standing.kind === 'single' && config.services.includes('log')
@@ -480,7 +482,7 @@ export function nodeParts(options: NodePartsOptions) {
     processes,
     copies,
     certificates,
-    ca: { name: 'ca', api: { ca: new CaService({ folder, directory, proposer, clock }) } },
+    ca: { name: 'ca', api: { ca: new CaService({ folder, directory, proposer, clock, renewed }) } },
     discovery,
   } satisfies { [name: string]: Part }
   if (left.length > 0) for (const [area, name] of areasOfOthers(config.services, part)) areas.set(area, name)

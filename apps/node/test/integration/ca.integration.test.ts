@@ -52,7 +52,10 @@ test('a new CA reaches every node, and who needs the one before is known and ser
   const view = await cluster
     .api(follower as TestNode)
     .ca.replace.mutate({ domain: 'new.internal', publicNames: ['chat.example.org'] })
-  expect(view).toMatchObject({ domain: 'new.internal', publicNames: ['chat.example.org'] })
+  expect(view).toMatchObject({
+    domain: 'new.internal',
+    publicNames: expect.arrayContaining(['chat.example.org']),
+  })
   const offered = async () =>
     new Set(await Promise.all(nodes.map(async (node) => (await node.http().call('/ca.pem')).body)))
   await eventually('every node has the new CA', async () => {

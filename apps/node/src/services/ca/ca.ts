@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { CaApi, CaLaggard, CaReplace, CaView } from '@holdfast/api/contract/ca'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { checkHost, isPublicName } from '@holdfast/api/contract/domain'
+import { checkHost } from '@holdfast/api/contract/domain'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -13,6 +13,7 @@ import type { Directory, SessionRecord } from '../../state/directory.ts'
 import { fingerprint, keyHash } from '../../trust/certificates.ts'
 import { prepareAuthority } from '../../trust/files.ts'
 import { permittedNames, publicOf } from '../../trust/name-constraints.ts'
+import { keptNames } from './kept-names.ts'
 
 const dayMs = 24 * 60 * 60_000
 /** Laggards that are named; the others are counted. */
@@ -23,6 +24,8 @@ export interface CaOptions {
   directory: Directory
   proposer: Proposer
   clock: Pick<Clock, 'now'>
+  /** Resolves when this node serves by the certificates that the state asks for. */
+  renewed: () => Promise<void>
 }
 
 /** The facility's CA, and how another one takes its place while everybody is served. */
@@ -54,9 +57,11 @@ export class CaService implements CaApi {
     const { folder, directory, proposer, clock } = this.o
     using _ = await this.replacing.take('ca')
     if (knownNames(directory, clock.now()).isOverlap) throw beingReplaced()
+    const asked = [domain, ...publicNames]
+    const present = permittedNames(folder.trust.authority.certificate)
     const prepared = await prepareAuthority(folder.path, {
       facility: directory.setting('facility', ''),
-      publicNames: [domain, ...publicNames, ...this.shortNames()],
+      publicNames: [...asked, ...keptNames(present, asked, this.usedNames())],
       nowMs: clock.now(),
     })
     await proposer.propose('ca.replace', callerActor(caller), {
@@ -65,6 +70,8 @@ export class CaService implements CaApi {
       fingerprint: fingerprint(prepared.certificate).colons,
       lifeMs: days * dayMs,
     })
+    // Who asked shows people the fingerprint next, and fetches the file.
+    await this.o.renewed()
     return this.status()
   }
 
@@ -98,11 +105,10 @@ export class CaService implements CaApi {
       await proposer.propose('ca.trusted', systemActor, { session: session.id, ca: id })
   }
 
-  /** Names that nobody can ask for stay permitted while nodes are reached by them. */
-  private shortNames(): string[] {
+  /** Of the other members only the address in the cluster is known here. */
+  private usedNames(): string[] {
     const { folder, directory } = this.o
-    const used = [...folder.names().hostnames, ...[...directory.nodes.values()].map(({ address }) => address)]
-    return (this.status().publicNames ?? []).filter((name) => !isPublicName(name) && used.includes(name))
+    return [...folder.publicNames(), ...[...directory.nodes.values()].flatMap(({ address }) => address ?? [])]
   }
 
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {

@@ -34,7 +34,10 @@ export class Announced implements Part {
   }
   readonly #o: AnnouncedOptions
   #discovery: Discovery | null = null
+  /** Fingerprint of the CA that is announced. */
+  #ca = ''
   #isSilent = false
+  #isStopped = false
 
   constructor(options: AnnouncedOptions) {
     this.#o = options
@@ -42,31 +45,41 @@ export class Announced implements Part {
 
   /** The start does not wait for the networks. */
   start(): void {
+    this.#isStopped = false
     void this.#announce()
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true
     await this.#discovery?.stop()
   }
 
   /** The node has another name and a facility from now on. */
   async restart(): Promise<void> {
-    await this.stop()
-    await this.#announce()
+    const before = this.#discovery
+    await before?.stop()
+    // Of two restarts at once the first one announces what both were for.
+    if (this.#discovery === before) await this.#announce()
+  }
+
+  /** People compare the fingerprint that is announced, and commands look for their facility by it. */
+  async followCa(): Promise<void> {
+    if (this.#discovery !== null && this.#ca !== this.#o.view.folder.caFingerprint.hex) await this.restart()
   }
 
   /** A copy of a node that gives way is found by nobody. */
   async silence(isSilent: boolean): Promise<void> {
     if (isSilent === this.#isSilent) return
     this.#isSilent = isSilent
-    await (isSilent ? this.stop() : this.#announce())
+    await (isSilent ? this.#discovery?.stop() : this.#announce())
   }
 
   async #announce(): Promise<void> {
-    if (this.#isSilent) return
+    if (this.#isSilent || this.#isStopped) return
     const { view, settings, siteName, beaconPort, httpsPort } = this.#o
     const { folder, directory, logger } = view
     const key = createPrivateKey(folder.trust.node.key)
+    this.#ca = folder.caFingerprint.hex
     this.#discovery = new Discovery({
       identity: {
         nodeId: folder.identity.nodeId,
@@ -75,7 +88,7 @@ export class Announced implements Part {
         siteName,
         httpsPort: httpsPort(),
         version,
-        caFingerprint: folder.caFingerprint.hex,
+        caFingerprint: this.#ca,
       },
       certificate: folder.trust.node.certificate,
       sign: (bytes) => sign('sha256', bytes, { key, dsaEncoding: 'ieee-p1363' }),
