@@ -178,6 +178,15 @@ describe('talking', () => {
     await json(['channel', 'create', 'ops', '--kind', 'group', '--members', 'bob'])
   })
 
+  test('regression: who manages all channels finds one by its name without being in it', async () => {
+    await json(['channel', 'create', 'bobs', '--kind', 'group', '--members', 'bob'])
+    await json(['channel', 'role', 'bobs', 'bob', 'manager'])
+    await json(['channel', 'leave', 'bobs'])
+    await json(['channel', 'add', 'bobs', ownerName])
+    await json(['channel', 'remove', 'bobs', ownerName, '--profile', 'bob'])
+    await json(['channel', 'archive', 'bobs'])
+  })
+
   test('send prints the sequence, and the same id is stored once', async () => {
     const first = await holdfast(['send', 'ops', 'hello', '--id', 'one', '--priority', 'urgent'])
     expect(first).toMatchObject({ code: 0, err: '' })

@@ -8,6 +8,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { plainName } from '@holdfast/api/contract/name-text'
 import { idSchema } from '@holdfast/api/contract/names'
 import type { PersonView } from '@holdfast/api/contract/people'
+import { allowed } from '@holdfast/api/contract/policy'
 import { CommandError } from './errors.ts'
 
 /** The rows of all pages of a list. */
@@ -48,7 +49,7 @@ export async function findGroup(api: Api, reference: string): Promise<GroupView>
   return found(rows, matches, `There is no group called ${reference}.`)
 }
 
-/** A channel the caller is in or may join; with `all`, any that is not direct. `@name` is the direct one. */
+/** A channel the caller is in or may join; with `all`, any that their role sees. `@name` is the direct one. */
 export async function findChannel(
   api: Api,
   reference: string,
@@ -58,7 +59,8 @@ export async function findChannel(
   if (isId(reference)) return api.channels.get.query({ id: reference })
   const name = plainName(reference.replace(/^#/, ''))
   const { list, listAll } = api.channels
-  const rows = await allRows((page) => (options.all ? listAll : list).query({ text: name, ...page }))
+  const seesAll = options.all && allowed('channels.listAll', (await api.auth.me.query()).role)
+  const rows = await allRows((page) => (seesAll ? listAll : list).query({ text: name, ...page }))
   return found(rows, (row) => row.name === name, `There is no channel called ${name} that you can see.`)
 }
 

@@ -207,7 +207,7 @@ async function members(
       `Name the people to ${verb}: holdfast channel ${verb} ${channel} NAME… [--groups NAMES]`,
     )
   await using remote = await openRemote(flags)
-  const { id } = await findChannel(remote.api, channel)
+  const { id } = await findChannel(remote.api, channel, { all: true })
   const { channels } = remote.api
   const procedure = verb === 'add' ? channels.addMembers : channels.removeMembers
   const view = await procedure.mutate({ id, ...change })
@@ -223,7 +223,10 @@ async function role(
 ): Promise<void> {
   await using remote = await openRemote(flags)
   const { api } = remote
-  const [{ id }, { id: personId }] = await Promise.all([findChannel(api, channel), findPerson(api, person)])
+  const [{ id }, { id: personId }] = await Promise.all([
+    findChannel(api, channel, { all: true }),
+    findPerson(api, person),
+  ])
   const view = await api.channels.setMemberRole.mutate({ id, person: personId, role: memberRole })
   if (flags.json) printJson(view)
   else print(`${person} is ${memberRole} in ${view.title} now.`)
