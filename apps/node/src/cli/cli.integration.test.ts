@@ -161,7 +161,8 @@ describe('logging in', () => {
     writeFileSync(next, 'another-horse-battery')
     await json(['person', 'add', 'newcomer', '--password-file', password, '--must-change'])
     expect(await login('newcomer', 'newcomer', '--no-device')).toMatchObject({ code: 2 })
-    expect(await login('newcomer', 'newcomer', '--no-device', '--new-password-file', next)).toMatchObject({
+    // Regression: it was refused while it enrolled the machine.
+    expect(await login('newcomer', 'newcomer', '--new-password-file', next)).toMatchObject({
       code: 0,
     })
     await expect(node.login('newcomer', 'another-horse-battery')).resolves.toMatchObject({
@@ -175,6 +176,15 @@ describe('talking', () => {
     await json(['person', 'add', 'bob', '--password-file', password])
     expect(await login('bob', 'bob', '--no-device')).toMatchObject({ code: 0 })
     await json(['channel', 'create', 'ops', '--kind', 'group', '--members', 'bob'])
+  })
+
+  test('regression: who manages all channels finds one by its name without being in it', async () => {
+    await json(['channel', 'create', 'bobs', '--kind', 'group', '--members', 'bob'])
+    await json(['channel', 'role', 'bobs', 'bob', 'manager'])
+    await json(['channel', 'leave', 'bobs'])
+    await json(['channel', 'add', 'bobs', ownerName])
+    await json(['channel', 'remove', 'bobs', ownerName, '--profile', 'bob'])
+    await json(['channel', 'archive', 'bobs'])
   })
 
   test('send prints the sequence, and the same id is stored once', async () => {

@@ -90,6 +90,8 @@ export interface HttpDependencies {
   socketPath?: string
   tls: TlsMaterial
   services: Services
+  /** Whether the node has a facility. */
+  isSetUp(): boolean
   /** Finds the live session of the credentials; throws HoldfastError when there is none. */
   authenticate(credentials: Credentials, origin: Origin): Promise<Caller>
   /** Why somebody who was let in would not be now, or not as the same; null: they would. */
@@ -118,7 +120,7 @@ export interface HttpDependencies {
   closed(): string | null
   /** Prometheus text (exposition format 0.0.4), each line ended. */
   metrics(): string
-  /** Opens /metrics to requests that carry it; null: only loopback and signed-in staff. */
+  /** Opens /metrics to requests that carry it; null: loopback does. Signed-in staff need neither. */
   metricsToken: Secret | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */
   wellKnown(): object
