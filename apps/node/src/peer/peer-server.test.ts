@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect as connectTcp } from 'node:net'
 import { connect } from 'node:tls'
@@ -145,6 +146,21 @@ describe('who may ask', () => {
     bare.resume()
     await new Promise((resolve) => bare.once('close', resolve))
     await until('it is counted', () => asked.server.refused.handshakes > 0)
+  })
+
+  it('regression: nobody whose certificate has no subject at all, which ended the node on either side', async () => {
+    const request = 'req -x509 -newkey ed25519 -nodes -subj / -keyout -'.split(' ')
+    const pem = execFileSync('openssl', request, { encoding: 'utf8', stdio: 'pipe' })
+    await using peers = await pair()
+    const { asked, asking } = peers
+    await using nameless = await TestPeer.start(3, {
+      material: { ...asking.material, key: pem, certificate: pem },
+    })
+    using client = nameless.clientOf(asked)
+    expect(await fault(client.status())).toBeTypeOf('string')
+    await until('it is counted', () => asked.server.refused.handshakes > 0)
+    using misled = asking.clientOf(nameless)
+    await expect(misled.status()).rejects.toThrow('without a name')
   })
 
   it('no device, whichever authority issued for it', async () => {

@@ -59,7 +59,12 @@ const shownBySocket = new WeakMap<TLSSocket, ShownIdentity | null>()
 export function shownBy(socket: TLSSocket): ShownIdentity | null {
   const known = shownBySocket.get(socket)
   if (known !== undefined) return known
-  const shown = readIdentity(socket)
+  let shown: ShownIdentity | null = null
+  try {
+    shown = readIdentity(socket)
+  } catch {
+    // Anybody can make a certificate, also one without a subject. This runs in listeners, where a throw ends the process.
+  }
   shownBySocket.set(socket, shown)
   return shown
 }
