@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { once } from 'node:events'
+import { on, once } from 'node:events'
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,6 +18,7 @@ import { edgePath } from '../../src/log/follow/protocol.ts'
 import { randomFrom } from '../../src/state/simulation-fixture.ts'
 import { createKeyPair } from '../../src/trust/ca.ts'
 import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
+import { loadEdgeKey } from '../../src/trust/edge-key.ts'
 import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.ts'
 import { effort } from '../effort.ts'
 import { eventually, type Person, startNode, testPassword } from '../harness.ts'
@@ -88,7 +89,25 @@ test('a session that ends at home ends at the edge, and an edge that is removed 
   const client = await edge.node.connect(anna)
   await home.owner.api.people.endSessions.mutate({ id: anna.id })
   expect((await client.closed).code).toBe(4403)
+  // Who has stolen its key keeps a second line waiting at the last step.
+  const url = `localhost:${home.port}${edgePath}`
+  const held = new WebSocket(`wss://${url}`, { ca: home.ca })
+  const said = on(held, 'message', { close: ['close'] })
+  const ended = once(held, 'close')
+  const { nonce } = JSON.parse(String((await said.next()).value?.[0]))
+  const proof = await (await loadEdgeKey(edge.node.dataDir)).proof({
+    htm: 'GET',
+    htu: `https://${url}`,
+    nonce,
+  })
+  held.send(JSON.stringify({ t: 'follow', edge: edge.id, version: '0', proof }))
+  await said.next()
   await home.owner.api.edges.remove.mutate({ id: edge.id })
+  held.send(JSON.stringify({ t: 'place', place: { index: 0, version: '', branch: '', heads: [] } }))
+  const webKey = publicKeyText(createKeyPair().publicKey)
+  held.send(JSON.stringify({ t: 'certify', n: 1, nodeName: 'pier', addresses: [], webKey }))
+  expect((await said.next()).done).toBe(true)
+  expect((await ended)[0]).toBe(closeCodes.revoked)
   await eventually('the edge knows that it was removed', async () =>
     edge.node.log.includes('does not accept'),
   )

@@ -291,8 +291,8 @@ export class Edges implements Part, EdgesApi {
    * @throws HoldfastError `forbidden` when it is none of the facility's
    */
   async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
-    const edge = this.#o.directory.edges.get(edgeId)
     const { place } = placeSchema.parse((await frames.next()).value)
+    const edge = this.#o.directory.edges.get(edgeId)
     async function* said(): AsyncGenerator<EdgeFrame> {
       for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
     }
@@ -322,10 +322,11 @@ export class Edges implements Part, EdgesApi {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
     if (place.index > log.index) await log.readIndex()
     if (socket.readyState !== socket.OPEN) return
+    // It may have been removed since it showed its key: a removal finds only the lines that are open.
+    if (!directory.edges.has(edge.id)) throw notKnown()
     const node = folder.identity.nodeId
     const met = (isOpen: boolean) => this.#met({ id: edge.id, node, isOpen, version, remote })
     if (edge.isRelay) {
-      if (!directory.edges.has(edge.id)) throw notKnown()
       void met(true)
       this.#relays.open(edge.id, socket, () => directory.edges.has(edge.id) && void met(false))
       return
