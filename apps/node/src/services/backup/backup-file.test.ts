@@ -205,6 +205,13 @@ describe('the folder', () => {
     expect(readdirSync(folder)).toHaveLength(3)
   })
 
+  test('regression: backups from a clock that was ahead do not push out the one that was just made', async () => {
+    const folder = facility.folder('ahead')
+    for (const day of [1, 2]) await facility.create({ folder, createdAt: Date.UTC(2036, 2, day), keep: 2 })
+    const { file } = await facility.create({ folder, createdAt: Date.UTC(2026, 2, 3), keep: 2 })
+    expect(readdirSync(folder).toSorted()).toEqual([file, 'mill-mill-1-20360302T000000Z.hfbackup'])
+  })
+
   test('two backups of one second have two names', async () => {
     const folder = facility.folder('twice')
     const first = await facility.create({ folder })

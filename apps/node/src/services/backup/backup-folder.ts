@@ -69,17 +69,20 @@ async function describe(folder: string, file: string, proofs: Proofs): Promise<B
   }
 }
 
-/** Removes the oldest backups that this node made of this facility, but for the newest `keep`. */
+/**
+ * Removes the oldest backups that this node made of this facility, but for the newest `keep`.
+ * @param made name of the one that was just made. It is the newest, whatever the others say: the clock may have been ahead
+ */
 export async function retain(
   folder: string,
-  { nodeId, facility, keep }: { nodeId: string; facility: string; keep: number },
+  { nodeId, facility, keep, made }: { nodeId: string; facility: string; keep: number; made?: string },
 ): Promise<string[]> {
   const own: { name: string; createdAt: number }[] = []
   for (const name of await namesIn(folder)) {
     if (!name.endsWith(backupSuffix) || name.startsWith('.')) continue
     const head = await readHead(join(folder, name)).catch(() => null)
     if (head?.about.node.id === nodeId && head.about.facility === facility)
-      own.push({ name, createdAt: head.about.createdAt })
+      own.push({ name, createdAt: name === made ? Number.POSITIVE_INFINITY : head.about.createdAt })
   }
   const over = own.toSorted((a, b) => b.createdAt - a.createdAt).slice(keep)
   for (const { name } of over) await discard(folder, name, nodeId)

@@ -101,7 +101,7 @@ export async function createBackup(request: CreateRequest): Promise<CreatedBacku
   try {
     await publish(folder, temporary, name)
     const { node, facility } = about
-    const removed = await retain(folder, { nodeId: node.id, facility, keep })
+    const removed = await retain(folder, { nodeId: node.id, facility, keep, made: name })
     return { ...written, file: name, caughtUp, removed }
   } catch (error) {
     throw asRefusal(error, folder)
