@@ -11,7 +11,7 @@
  *   key's fingerprint, so they are unique without it, and a copy of this node is found by its beacon.
  * - Its browser keeps everything it hears, without bound: responses are read here instead.
  */
-import type { RemoteInfo } from 'node:dgram'
+import type { RemoteInfo, Socket } from 'node:dgram'
 import { isIPv4 } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { systemClock } from '../../platform/clock.ts'
@@ -19,6 +19,7 @@ import { RateLimiter } from '../../trust/rate-limit.ts'
 import { DiscoverySocketError } from './errors.ts'
 import { announcedAddresses, type InterfaceDecision, onLinkOf } from './interfaces.ts'
 import { type DnsPacket, type DnsRecord, type MdnsNews, readResponse, SERVICE_TYPE } from './mdns-records.ts'
+import { sizeFilter } from './mdns-sizes.ts'
 import { UdpPort } from './udp-port.ts'
 
 const GROUP = '224.0.0.251'
@@ -97,6 +98,7 @@ export class MdnsLink {
       this.#problem(error),
     ) as unknown as BonjourLike
     this.#guard(bonjour.server.mdns)
+    if (port.socket) this.#boundReading(port.socket)
     this.#bonjour = bonjour
     bonjour.server.mdns.on('response', (packet, from) => {
       this.#options.onNews(readResponse(packet), from.address)
@@ -163,6 +165,17 @@ export class MdnsLink {
       await udp.close()
       throw new DiscoverySocketError(what, error)
     }
+  }
+
+  /** The library reads whatever comes, before anything else can look at it. */
+  #boundReading(socket: Socket): void {
+    const isRead = sizeFilter(systemClock)
+    const readers = socket.listeners('message')
+    socket.removeAllListeners('message')
+    socket.on('message', (datagram, from) => {
+      if (!isRead(datagram.length)) this.#malformed()
+      else for (const read of readers) read.call(socket, datagram, from)
+    })
   }
 
   /** Puts itself between the library and the network, in both directions. */
