@@ -192,9 +192,14 @@ export class MemberFiles implements Part, FileCopies {
 
   /** Finds what is missing, also after a restart or a repair. */
   async #look(): Promise<void> {
-    const here = new Set((await this.#files.store.ask('list', null)).files)
-    const ids = this.#core.db.prepare('SELECT id FROM file ORDER BY at').pluck().all() as string[]
-    this.added(ids.filter((id) => !here.has(id)))
+    try {
+      const here = new Set((await this.#files.store.ask('list', null)).files)
+      const ids = this.#core.db.prepare('SELECT id FROM file ORDER BY at').pluck().all() as string[]
+      this.added(ids.filter((id) => !here.has(id)))
+    } catch (error) {
+      if (!this.#stopping.signal.aborted)
+        this.#core.logger.warn({ err: error }, 'missing files were not looked for; it is tried again')
+    }
   }
 
   async #pullNext(): Promise<void> {
