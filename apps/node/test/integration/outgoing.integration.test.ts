@@ -150,6 +150,26 @@ test('a server that never ends its answer is cut off, and gets the next message'
   await eventually('both answers cut off', async () => taken === 2 && cutOff === 2)
 })
 
+test('regression: a server that answers by switching protocols is asked again', async () => {
+  const { node } = shared
+  let asked = 0
+  const odd = createServer((_, response) => {
+    asked += 1
+    if (asked === 1) response.writeHead(101, { Connection: 'Upgrade', Upgrade: 'other' })
+    response.end()
+  })
+  await new Promise<void>((done) => odd.listen(0, '127.0.0.1', done))
+  onTestFinished(() => {
+    odd.close()
+    odd.closeAllConnections()
+  })
+  const pushTo = `http://127.0.0.1:${(odd.address() as AddressInfo).port}/`
+  const channel = await node.newChannel([])
+  await node.owner.api.tokens.create.mutate({ name: 'odd', channels: [channel], can: ['read'], pushTo })
+  await node.sdk(node.owner).send(channel, 'one')
+  await eventually('it is asked again', async () => asked === 2)
+})
+
 function* repeat(text: string): Generator<string> {
   for (;;) yield text
 }

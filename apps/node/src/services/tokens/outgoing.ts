@@ -222,6 +222,8 @@ export class Outgoing implements Part {
         })
         answered(response.statusCode ?? 0)
       })
+      // An answer that switches protocols ends without either of the other events.
+      request.on('close', () => reject(new NotTaken(`${url.host} gave no answer`, false)))
       request.on('timeout', () => request.destroy(new Error(`no answer in ${answerMs / 1000} s`)))
       request.on('error', (error) => reject(new NotTaken(`${url.host}: ${error.message}`, false)))
       request.end(text)
