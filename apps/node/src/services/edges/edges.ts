@@ -297,9 +297,9 @@ export class Edges implements Part, EdgesApi {
    * @throws HoldfastError `forbidden` when it is none of the facility's
    */
   async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
+    const { place } = placeSchema.parse((await frames.next()).value)
     await this.#catchUp()
     const edge = this.#o.directory.edges.get(edgeId)
-    const { place } = placeSchema.parse((await frames.next()).value)
     async function* said(): AsyncGenerator<EdgeFrame> {
       for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
     }
@@ -338,10 +338,11 @@ export class Edges implements Part, EdgesApi {
     if (!edge.isRelay && !edge.isGateway) await this.#catchUp()
     else if (place.index > log.index) await log.readIndex()
     if (socket.readyState !== socket.OPEN) return
+    // It may have been removed since it showed its key: a removal finds only the lines that are open.
+    if (!directory.edges.has(edge.id)) throw notKnown()
     const node = folder.identity.nodeId
     const met = (isOpen: boolean) => this.#met({ id: edge.id, node, isOpen, version, remote })
     if (edge.isRelay) {
-      if (!directory.edges.has(edge.id)) throw notKnown()
       void met(true)
       this.#relays.open(edge.id, socket, () => directory.edges.has(edge.id) && void met(false))
       return
