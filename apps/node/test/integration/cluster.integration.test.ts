@@ -223,29 +223,6 @@ test(
 )
 
 test(
-  'a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows',
-  async () => {
-    const channel = await newChannel()
-    await say(cluster.first, channel, ['kept'])
-    await cluster.settled()
-    const reader = (cluster.nodes[1] as TestNode).sdk(cluster.first.owner, { since: { [channel]: 3 } })
-    const [undone, seen]: [unknown[], string[]] = [[], []]
-    reader.on('branch', (change) => void undone.push(...change.undone))
-    reader.on('entry', (entry) => void (entry.channel === channel && seen.push(entry.body)))
-    for (const node of cluster.nodes)
-      await eventually('the alert', async () => {
-        const { alerts } = await cluster.api(node).overview.status.query()
-        return alerts.some(({ code, message }) => code === 'state-went-back' && message.includes('2 to 3'))
-      })
-    await say(cluster.first, channel, ['second'])
-    await eventually('the reader has it', async () => seen.includes('second'))
-    expect(undone).toEqual([{ channel, from: 2, to: 3 }])
-    reader.close()
-  },
-  minutes(4),
-)
-
-test(
   'every node is restarted in turn while people talk, and no message is refused or lost',
   async () => {
     const channel = await newChannel()

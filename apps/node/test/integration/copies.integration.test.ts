@@ -88,6 +88,28 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
   expect((await node.owner.api.audit.search.query({ action: 'state.went-back' })).rows[1]).toBeDefined()
 })
 
+test('a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows', async () => {
+  await using cluster = await startCluster(2)
+  const { first } = cluster
+  const channel = await first.newChannel([])
+  const sender = first.sdk(first.owner)
+  await sender.send(channel, 'kept')
+  await cluster.settled()
+  const reader = (cluster.nodes[1] as TestNode).sdk(first.owner, { since: { [channel]: 3 } })
+  const undone: unknown[] = []
+  const seen: string[] = []
+  reader.on('branch', (change) => void undone.push(...change.undone))
+  reader.on('entry', ({ body }) => void seen.push(body))
+  for (const node of cluster.nodes)
+    await eventually('the alert', async () => {
+      const { alerts } = await cluster.api(node).overview.status.query()
+      return alerts.some(({ code, message }) => code === 'state-went-back' && message.includes('2 to 3'))
+    })
+  await sender.send(channel, 'second')
+  await eventually('the reader has it', async () => seen.includes('second'))
+  expect(undone).toEqual([{ channel, from: 2, to: 3 }])
+})
+
 test('two running copies: one takes no changes until a person decides, and can become a node of its own', async () => {
   await using node = await startNode()
   const channel = await node.newChannel([])
