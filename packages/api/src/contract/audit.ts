@@ -69,8 +69,8 @@ export interface AuditVerdict {
   head: string
   /** Signed checkpoints that agree with the events. */
   checkpoints: number
-  /** The checkpoint that was given along, and the names of the nodes that signed it; null without one to believe. */
-  against: { size: number; signedBy: string[] } | null
+  /** The checkpoint that was given along, and the names of the nodes that signed it; null without one to believe. `differs`: this log is not the one that they signed. */
+  against: { size: number; signedBy: string[]; differs?: true } | null
   /** Each place that does not verify, in one sentence with file, line and byte. */
   faults: string[]
   tookMs: number

@@ -117,6 +117,7 @@ test('a history that was rewritten, files and chain and all, is found by the che
   expect(ok).toBe(false)
   expect(faults.join('\n')).toContain('are not those that were signed')
   expect(faults.join('\n')).toContain('Putting back a snapshot')
+  expect((await node.status()).alerts).toContainEqual(expect.objectContaining({ code: 'checkpoint-differs' }))
   expect(faults.join('\n')).toContain('cannot prove that its newest checkpoint')
   await node.stop()
   expect(await holdfast('audit', 'verify', '--data', node.dataDir)).toMatchObject({ code: 0 })

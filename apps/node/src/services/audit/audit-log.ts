@@ -45,6 +45,8 @@ export class AuditLog implements Part {
     const audit = new AuditService({
       reader: this.#reader,
       proposer,
+      log: core.log,
+      alerts: core.alerts,
       folder: folder.auditFolder,
       database: folder.clusterFile,
       key: { node: folder.identity.nodeId, file: auditKeyFile(folder.path) },

@@ -9,7 +9,9 @@ import type {
 } from '@holdfast/api/contract/audit'
 import type { Caller, Page } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
+import type { Alerts } from '../../platform/alerts.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { AuditReader } from './audit-reader.ts'
 import type { AuditCheckpoints } from './checkpoints.ts'
@@ -21,6 +23,8 @@ import { auditView } from './view.ts'
 export class AuditService {
   private readonly reader: AuditReader
   private readonly proposer: Proposer
+  private readonly log: Pick<Log, 'readIndex'>
+  private readonly alerts: Alerts
   private readonly folder: string
   private readonly database: string
   private readonly key: OwnKey
@@ -30,6 +34,8 @@ export class AuditService {
   constructor(options: {
     reader: AuditReader
     proposer: Proposer
+    log: Pick<Log, 'readIndex'>
+    alerts: Alerts
     folder: string
     database: string
     key: OwnKey
@@ -38,6 +44,8 @@ export class AuditService {
   }) {
     this.reader = options.reader
     this.proposer = options.proposer
+    this.log = options.log
+    this.alerts = options.alerts
     this.folder = options.folder
     this.database = options.database
     this.key = options.key
@@ -57,6 +65,8 @@ export class AuditService {
   }
 
   async verify(caller: Caller, against?: string): Promise<AuditVerdict> {
+    // The checkpoint may be of a member that is further. Without a majority the record of this check is refused below.
+    if (against !== undefined) await this.log.readIndex().catch(() => {})
     const settledSeq = await this.segments.flush()
     const verdict = await this.reader.ask('verify', {
       folder: this.folder,
@@ -66,10 +76,22 @@ export class AuditService {
       ...(this.segments.status().state === 'following' && { settledSeq }),
       ...(against !== undefined && { against }),
     })
+    const differsFrom = verdict.against?.differs && verdict.against.size
     await this.proposer.propose('audit.used', callerActor(caller), {
       action: 'audit.verified',
-      detail: { ok: verdict.ok, events: verdict.events, faults: verdict.faults.length },
+      detail: {
+        ok: verdict.ok,
+        events: verdict.events,
+        faults: verdict.faults.length,
+        ...(differsFrom !== undefined && { differsFrom }),
+      },
     })
+    if (differsFrom !== undefined)
+      this.alerts.raise(
+        'alert',
+        'checkpoint-differs',
+        `The audit log is not the one that was signed at event ${differsFrom}: a snapshot, a folder or a backup was put back, and what was sent since is gone; or somebody rewrote the log. Find out which.`,
+      )
     return verdict
   }
 

@@ -1,3 +1,4 @@
+import type { AuditVerdict } from '@holdfast/api/contract/audit'
 import type Database from 'better-sqlite3'
 import { keyAction } from '../../state/apply/audit.ts'
 import { wentBackAction } from '../../state/apply/went-back.ts'
@@ -44,6 +45,7 @@ export class CheckpointCheck {
   #agreeing = 0
   #disagreeing = { first: '', more: 0 }
   #againstSigners: string[] | null = null
+  #differs = false
   /** The newest event of such an action. */
   #setBack: { seq: number; action: string } | null = null
 
@@ -81,10 +83,10 @@ export class CheckpointCheck {
   }
 
   /** Nodes that signed the checkpoint from elsewhere; null when there was none, or when it is not to be believed. */
-  get against(): { size: number; signedBy: string[] } | null {
+  get against(): AuditVerdict['against'] {
     return this.#against === null || this.#againstSigners === null
       ? null
-      : { size: this.#against.size, signedBy: this.#againstSigners }
+      : { size: this.#against.size, signedBy: this.#againstSigners, ...(this.#differs && { differs: true }) }
   }
 
   /** The next row. */
@@ -153,6 +155,7 @@ export class CheckpointCheck {
       this.#setBack === null
         ? '. Putting back a snapshot or a copy of the data folder does that too; messages since then are gone as well'
         : `. The state was set back (event ${this.#setBack.seq}, ${this.#setBack.action}): checkpoints that were signed shortly before that cannot match`
+    this.#differs = signatures.length > 0 && this.#againstRoot?.equals(against.root) !== true
     if (this.#againstRoot === null) {
       const end = this.#adrift ? 'lacks events' : `ends at event ${this.#tree.size}`
       this.#faults.add(
