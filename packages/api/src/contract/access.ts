@@ -1,6 +1,6 @@
 /** The one check of a call, whatever protocol it came by: role, own password, device, second factor, fresh proof. */
 import type { Caller } from './calls.ts'
-import { HoldfastError } from './errors.ts'
+import { type ErrorCode, HoldfastError } from './errors.ts'
 import { factorRequired } from './factors.ts'
 import {
   type Action,
@@ -46,6 +46,16 @@ export function refusalOf(
   if (!caller.isProven && needsProof(action as Action, input)) return proofNeeded()
   return null
 }
+
+const openDespite: Partial<Record<ErrorCode, ReadonlySet<string>>> = {
+  'must-change-password': beforePasswordChange,
+  'device-required': beforeDevice,
+  'factor-required': beforeFactor,
+}
+
+/** Whether a call goes on although this has become true of its caller since it began: a new one would be let in, too. */
+export const goesOnDespite = (action: string, { code }: HoldfastError): boolean =>
+  allowed(action, null) || (openDespite[code]?.has(action) ?? false)
 
 export const proofNeeded = () =>
   new HoldfastError(

@@ -1,9 +1,9 @@
 import { initTRPC, TRPCError } from '@trpc/server'
-import { refusalOf } from '../contract/access.ts'
+import { goesOnDespite, refusalOf } from '../contract/access.ts'
 import type { SignedIn } from '../contract/auth.ts'
 import type { Caller, Origin } from '../contract/calls.ts'
 import { type ErrorCode, errorStatus, HoldfastError } from '../contract/errors.ts'
-import { type Action, allowed } from '../contract/policy.ts'
+import type { Action } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
 
@@ -93,8 +93,8 @@ const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
     throw toTrpcError(new HoldfastError('not-found', `This node does not serve ${area}; ask another one.`))
   // A client can hold its input back for as long as a request may take, and send it after a revocation.
   const demandCaller = () => {
-    const lapse = allowed(path, null) ? null : ctx.lapse()
-    if (lapse !== null) throw toTrpcError(lapse)
+    const lapse = ctx.lapse()
+    if (lapse !== null && !goesOnDespite(path, lapse)) throw toTrpcError(lapse)
   }
   demandCaller()
   const result = await next({ getRawInput: () => getRawInput().finally(demandCaller) })
