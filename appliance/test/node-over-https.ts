@@ -75,6 +75,18 @@ export async function untilReady(vm: Vm, seconds: number): Promise<number> {
   )
 }
 
+/** Under emulation a handshake can take longer than the node waits for it, while the machine's other programs start. */
+async function patiently<T>(ask: (attempt: number) => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await ask(attempt)
+    } catch (error) {
+      if (attempt === maxAttempts || (error as NodeJS.ErrnoException).code !== 'ECONNRESET') throw error
+      await sleep(stepMs)
+    }
+  }
+}
+
 /** A mutation of the API. */
 async function mutate(vm: Vm, procedure: string, input: unknown, ca: string): Promise<unknown> {
   const { status, body } = await call(vm, `/trpc/${procedure}`, {
@@ -104,19 +116,14 @@ export async function setUp(vm: Vm, seen: { code: string; fingerprint: string })
   const { fingerprint256 } = new X509Certificate(ca)
   if (fingerprint256 !== seen.fingerprint)
     throw new Error(`the CA has ${fingerprint256}, the console shows ${seen.fingerprint}`)
-  await mutate(vm, 'setup.checkCode', { code: seen.code }, ca)
-  await mutate(
-    vm,
-    'setup.complete',
-    {
-      code: seen.code,
-      facility: 'Port of Kaldvik',
-      nodeName: 'kaldvik-1',
-      owner: owner.name,
-      password: owner.password,
-    },
-    ca,
-  )
+  const { code } = seen
+  await patiently(() => mutate(vm, 'setup.checkCode', { code }, ca))
+  const names = { facility: 'Port of Kaldvik', nodeName: 'kaldvik-1', owner: owner.name }
+  await patiently(async (attempt) => {
+    // Only the answer may have been lost.
+    if (attempt > 1 && (await wellKnown(vm)).setUp) return
+    await mutate(vm, 'setup.complete', { code, ...names, password: owner.password }, ca)
+  })
   return ca
 }
 
@@ -125,12 +132,12 @@ export const origin = ({ plug, port }: Vm): string =>
   plug ? `https://${plug.address}` : `https://localhost:${port}`
 
 export async function authority(vm: Vm): Promise<string> {
-  return (await call(vm, '/ca.pem')).body
+  return (await patiently(() => call(vm, '/ca.pem'))).body
 }
 
 /** What the node tells everybody about itself. */
 export async function wellKnown(vm: Vm): Promise<{ holdfast: string; setUp: boolean; facility: string }> {
-  return JSON.parse((await call(vm, '/.well-known/holdfast')).body)
+  return JSON.parse((await patiently(() => call(vm, '/.well-known/holdfast'))).body)
 }
 
 /** The product's own command as a client of the machine. */
