@@ -14,6 +14,7 @@ const facts: MachineFacts = {
   caFingerprint: Array.from({ length: 32 }, () => 'AB').join(':'),
   setup: null,
   setupCode: 'FAE4-XX9Z',
+  isEncrypted: false,
   update: null,
 }
 

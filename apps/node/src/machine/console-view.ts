@@ -19,6 +19,8 @@ export interface MachineFacts {
   setup: string | null
   /** The one-time code; null once the node is set up. */
   setupCode: string | null
+  /** Whether the data partition is encrypted. */
+  isEncrypted: boolean
   /** Result of the latest update, for people; null: nothing to say. */
   update: string | null
 }
@@ -50,6 +52,7 @@ export function screenLines(
     ...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: is the network cable in?'])),
   )
   lines.push(...row('CA fingerprint', ...fingerprintLines(facts.caFingerprint)))
+  if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every start needs the stick HF-KEY'))
   if (facts.setup) lines.push(...row('Set-up', facts.setup))
   if (facts.setupCode !== null)
     lines.push(

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isProvisional, lanAddresses } from '../platform/addresses.ts'
@@ -26,6 +26,7 @@ export async function machineFacts(paths: AppliancePaths, node: LocalNode): Prom
     caFingerprint: node.authority()?.fingerprint256 ?? null,
     setup: known?.setUp ? null : setupState(paths),
     setupCode: textOf(join(paths.node, 'setup-code')),
+    isEncrypted: existsSync(paths.encryptedData),
     update: updateSentence(new UpdateJournal(paths.update).current()),
   }
 }

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 export interface AppliancePaths {
   /** The data partition: all that lasts. */
   data: string
+  /** The device that it is opened as, if it is encrypted. */
+  encryptedData: string
   /** The node's own data folder. */
   node: string
   /** State and history of updates, copies of databases, packages to go back to; root's. */
@@ -42,6 +44,7 @@ export function appliancePaths(root = '/'): AppliancePaths {
   const release = at('usr/lib/holdfast/release.json')
   return {
     data: at('data'),
+    encryptedData: at('dev/mapper/data'),
     node: at('var/lib/holdfast'),
     update: at(isPackage(release) ? 'var/lib/holdfast-update' : 'data/update'),
     trial: at('run/holdfast-update/trial'),
