@@ -103,7 +103,7 @@ export const owner = { name: 'ingrid', password: 'a storm over the skerries 7' }
 /** What a person reads from the console: the code and the CA's fingerprint, which stands on two lines. */
 export async function readConsole(vm: Vm, seconds: number): Promise<{ code: string; fingerprint: string }> {
   const [, first, second] = await vm.says(
-    /CA fingerprint\s+((?:[0-9A-F]{2}:){15}[0-9A-F]{2})\s+((?:[0-9A-F]{2}:){15}[0-9A-F]{2})\s+Set-up code/,
+    /CA fingerprint\s+((?:[0-9A-F]{2}:){15}[0-9A-F]{2})\s+((?:[0-9A-F]{2}:){15}[0-9A-F]{2})\s+(?:Disk .*\s+)?Set-up code/,
     seconds,
   )
   const [, code] = await vm.says(/\s+([0-9A-Z]{4}-[0-9A-Z]{4})\s/, 5)
