@@ -41,7 +41,6 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
     await vm.powerOn({ sticks: [stick] })
     await untilReady(vm, bootSeconds)
     expect(await client.run('tail', 'traffic', '--since', '0', '--no-follow')).toContain(text)
-    await vm.switchOff(bootSeconds)
   }
   rmSync(folder, { recursive: true, force: true })
 })
