@@ -109,9 +109,9 @@ export class PackagedNode implements AsyncDisposable {
     return await this.machine.must(['journalctl', '-u', 'holdfast', '-o', 'cat', '--no-pager'])
   }
 
-  /** @returns what the expression's group finds in the journal */
+  /** @returns what the expression's group finds last in the journal: the set-up makes another CA */
   async journalLine(expression: RegExp): Promise<string> {
-    const found = expression.exec(await this.journal())?.[1]
+    const found = [...(await this.journal()).matchAll(new RegExp(expression, 'g'))].at(-1)?.[1]
     if (found === undefined) throw new Error(`the journal of the service has nothing like ${expression}`)
     return found
   }
