@@ -6,6 +6,7 @@ const programs = {
   image: () => import('../appliance/image/build.mjs'),
   bundle: () => import('../appliance/update/bundle.mjs'),
   stick: () => import('../appliance/image/sign-setup.mjs'),
+  withdraw: async () => ({ main: (await import('../appliance/image/keys.mjs')).withdrawReleaseKey }),
   deb: () => import('../appliance/deb/build.mjs'),
   oci: () => import('../appliance/oci/build.mjs'),
   chart: () => import('../appliance/chart/build.mjs'),

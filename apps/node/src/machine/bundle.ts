@@ -15,7 +15,8 @@ import * as z from 'zod'
 import { isVersion } from '../platform/versions.ts'
 import { BundleError } from './bundle-errors.ts'
 import { noCertificateBecause, openBundle } from './bundle-file.ts'
-import { SignatureError, verifiedContent } from './cms.ts'
+import { SignatureError, verifiedMessage } from './cms.ts'
+import { signerFault } from './release-signer.ts'
 import { Squashfs, SquashfsError } from './squashfs.ts'
 import { blockBytes, CheckedBlocks, VerityTree } from './verity.ts'
 
@@ -141,16 +142,20 @@ async function readSignature(handle: FileHandle, file: string): Promise<{ der: B
 
 async function verifiedManifest(der: Buffer, file: string, releaseRoot: string): Promise<string> {
   const root = await rootCertificate(releaseRoot)
-  try {
-    return (await verifiedContent(der, root)).toString('utf8')
-  } catch (error) {
+  const { content, chain } = await verifiedMessage(der, root).catch((error: unknown) => {
     if (!(error instanceof SignatureError)) throw error
     throw new BundleError(
       'foreign-signature',
       `The bundle ${file} is not signed by the vendor of this installation. Do not install it; find out where it came from.`,
       { cause: error },
     )
-  }
+  })
+  const fault = await signerFault(chain, root)
+  if (fault === null) return content.toString('utf8')
+  throw new BundleError(
+    'foreign-signature',
+    `The bundle ${file} is signed by a key that ${fault}. Do not install it; ask the vendor for one that is signed by the present key.`,
+  )
 }
 
 /** @throws BundleError `no-release-root` */

@@ -5,7 +5,7 @@
  *   1 parse · 2 find the signer's certificate · 3 its chain ends at the given root · 4 the signed attributes name the
  *   content's digest · 5 the signature is the signer's
  *
- * The dates of certificates are not looked at: a machine without internet may not know what day it is.
+ * Purpose, dates and withdrawal of a certificate are for the caller to judge (release-signer.ts).
  */
 import { createHash, verify, X509Certificate } from 'node:crypto'
 import type { SignedMessage } from './signed-message.ts'
@@ -37,13 +37,21 @@ export class SignatureError extends Error {
   }
 }
 
+/** The content alone, where every certificate below the root may sign. @throws SignatureError */
+export async function verifiedContent(der: Buffer, rootPem: string): Promise<Buffer> {
+  return (await verifiedMessage(der, rootPem)).content
+}
+
 /**
  * @param der the message with its content
  * @param rootPem certificate of the root
- * @returns the content, which the root vouches for
+ * @returns the content, which the root vouches for, and the certificates from its signer to the one that the root issued
  * @throws SignatureError
  */
-export async function verifiedContent(der: Buffer, rootPem: string): Promise<Buffer> {
+export async function verifiedMessage(
+  der: Buffer,
+  rootPem: string,
+): Promise<{ content: Buffer; chain: X509Certificate[] }> {
   const message = await parsed(der)
   const { content, attributes } = message
   const digest = digests[message.digest]
@@ -56,15 +64,15 @@ export async function verifiedContent(der: Buffer, rootPem: string): Promise<Buf
   const root = new X509Certificate(rootPem)
   const isBy = ({ publicKey }: X509Certificate) =>
     publicKey.asymmetricKeyType === method.key && verify(digest, signed, publicKey, message.signature)
-  let isSigned: boolean
+  let chain: X509Certificate[] | null
   try {
     const certificates = message.certificates.map((each) => new X509Certificate(each))
-    isSigned = certificates.some((each) => isBy(each) && isBelow(root, each, certificates))
+    chain = firstChain(certificates.filter(isBy), { root, all: certificates })
   } catch (cause) {
     throw new SignatureError('a certificate in it cannot be used', { cause })
   }
-  if (!isSigned) throw new SignatureError('its signer has no certificate from the root')
-  return content
+  if (chain === null) throw new SignatureError('its signer has no certificate from the root')
+  return { content, chain }
 }
 
 async function parsed(der: Buffer): Promise<SignedMessage> {
@@ -79,22 +87,23 @@ async function parsed(der: Buffer): Promise<SignedMessage> {
   }
 }
 
-/** Whether a chain of the message's certificates leads from one to the root. */
-function isBelow(
-  root: X509Certificate,
-  certificate: X509Certificate,
-  all: readonly X509Certificate[],
+/** The first chain of the message's certificates that leads from one of the candidates to the root. */
+function firstChain(
+  candidates: readonly X509Certificate[],
+  among: { root: X509Certificate; all: readonly X509Certificate[] },
   depth = 1,
-): boolean {
-  if (depth === maxChain) return false
-  if (isIssuedBy(certificate, root)) return true
-  return all.some(
-    (issuer) =>
-      issuer.ca &&
-      issuer.fingerprint256 !== certificate.fingerprint256 &&
-      isIssuedBy(certificate, issuer) &&
-      isBelow(root, issuer, all, depth + 1),
-  )
+): X509Certificate[] | null {
+  if (depth === maxChain) return null
+  for (const certificate of candidates) {
+    if (isIssuedBy(certificate, among.root)) return [certificate]
+    const issuers = among.all.filter(
+      (issuer) =>
+        issuer.ca && issuer.fingerprint256 !== certificate.fingerprint256 && isIssuedBy(certificate, issuer),
+    )
+    const above = firstChain(issuers, among, depth + 1)
+    if (above !== null) return [certificate, ...above]
+  }
+  return null
 }
 
 function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {

@@ -282,7 +282,8 @@ async function issue(authority: KeyedCertificate, request: LeafRequest): Promise
 
 type X509 = typeof import('@peculiar/x509')
 
-async function loadX509(): Promise<X509> {
+/** The library for certificates, which is loaded only where it is used. */
+export async function loadX509(): Promise<X509> {
   // The library's containers read metadata that this module has to set up first.
   await import('reflect-metadata')
   return import('@peculiar/x509')
