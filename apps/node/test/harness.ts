@@ -218,6 +218,10 @@ export class TestNode implements AsyncDisposable {
     return client
   }
 
+  async metrics({ token }: Person = this.owner): Promise<string> {
+    return (await this.http().call('/metrics', { headers: { authorization: `Bearer ${token}` } })).body
+  }
+
   status(): Promise<StatusView> {
     return this.owner.api.overview.status.query()
   }

@@ -194,9 +194,10 @@ export const configSchema = z
       .int()
       .min(0)
       .max(63_072_000)
-      .default(0)
+      .nullable()
+      .default(null)
       .describe(
-        'Lifetime of the Strict-Transport-Security header; 0 sends none. Set it once every browser trusts the CA: from then on browsers refuse this name without a valid certificate, with no way around.',
+        'Lifetime of the Strict-Transport-Security header; 0 sends none. A browser that trusted the CA refuses the name without a valid certificate for so long, with no way around. `null`: a year for names in the domain of the facility, none for others.',
       ),
     metricsTokenFile: z
       .string()
@@ -204,7 +205,7 @@ export const configSchema = z
       .nullable()
       .default(null)
       .describe(
-        'File with a token that opens `/metrics` to a remote Prometheus as `Authorization: Bearer`. `null`: the file `metrics-token` in `$CREDENTIALS_DIRECTORY`, if it is there.',
+        'File with a token that opens `/metrics` to Prometheus as `Authorization: Bearer`. `null`: the file `metrics-token` in `$CREDENTIALS_DIRECTORY`, if it is there.',
       ),
   })
   .refine((config) => config.headersTimeoutMs <= config.requestTimeoutMs, {

@@ -120,8 +120,10 @@ export interface HttpDependencies {
   closed(): string | null
   /** Prometheus text (exposition format 0.0.4), each line ended. */
   metrics(): string
-  /** Opens /metrics to requests that carry it; null: loopback does. Signed-in staff need neither. */
+  /** Opens /metrics to requests that carry it; null: there is none. Signed-in staff need none. */
   metricsToken: Secret | null
+  /** The facility's domain; null: it has none. */
+  domain: () => string | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */
   wellKnown(): object
   /** Folder of the built admin UI; null: it is not built, or another process serves it. */

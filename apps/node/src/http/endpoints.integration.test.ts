@@ -47,7 +47,19 @@ test('every answer carries the security headers', async () => {
   }
 })
 
-test('HSTS is sent when it is set', async () => {
+test('regression: names in the domain of the facility get HSTS, and others stay a way to its CA', async () => {
+  await using server = await startHttp()
+  const of = async (host: string) =>
+    (await server.call('/healthz', { headers: { host }, trustNobody: true })).headers[
+      'strict-transport-security'
+    ]
+  for (const host of ['node1.test.internal', 'Node1.Test.Internal:7443'])
+    expect(await of(host)).toBe('max-age=31536000')
+  for (const host of ['localhost:7443', '10.0.0.1', 'node1.local', 'latest.internal'])
+    expect(await of(host)).toBeUndefined()
+})
+
+test('HSTS is sent for every name when it is set', async () => {
   await using server = await startHttp({ config: { ...testConfig, hstsSeconds: 600 } })
   expect((await server.call('/healthz')).headers['strict-transport-security']).toBe('max-age=600')
 })
@@ -68,17 +80,16 @@ test('other methods are refused and the possible ones named', async () => {
   expect((await server.call('/client/v1')).status).toBe(426)
 })
 
-test('without a token, metrics are for this machine', async () => {
+test('regression: programs on the same machine, which a proxy makes of everybody, get no metrics', async () => {
   await using server = await startHttp({ metricsToken: null })
-  const local = await server.call('/metrics')
-  expect(local.headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
-  expect(local.body).toContain('holdfast_test 1\n')
-  expect(local.body).toMatch(/^holdfast_http_connections 1$/m)
-  // A proxy on this machine makes everybody look local, and says so.
-  expect((await server.call('/metrics', { headers: { 'x-forwarded-for': '10.0.0.9' } })).status).toBe(401)
+  expect((await server.call('/metrics')).status).toBe(401)
+  const { headers, body } = await server.call('/metrics', { headers: browser(server) })
+  expect(headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
+  expect(body).toContain('holdfast_test 1\n')
+  expect(body).toMatch(/^holdfast_http_connections 1$/m)
 })
 
-test('regression: with a token, metrics are for it and for people who may see the overview, on this machine too', async () => {
+test('metrics are for the token and for people who may see the overview', async () => {
   await using server = await startHttp({ metricsToken: new Secret('scrape-me') })
   const status = async (headers: Record<string, string>) =>
     (await server.call('/metrics', { headers })).status

@@ -4,9 +4,8 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import type { Secret } from '../config/secrets.ts'
 import { answer, answerJson } from './answers.ts'
 import type { CaFile } from './ca-files.ts'
-import { clientAddress } from './client-address.ts'
 import type { HttpDependencies } from './dependencies.ts'
-import { headerToken, isLoopback } from './request.ts'
+import { headerToken } from './request.ts'
 import { findCaller } from './trpc-context.ts'
 
 /** The process answers: nothing is looked at, so that an orchestrator does not restart a node that is merely busy. */
@@ -29,8 +28,8 @@ export function caCertificate({ type, name, body }: CaFile, response: ServerResp
 }
 
 /**
- * Numbers for Prometheus. They tell how busy the facility is, so they are for the holder of the metrics token, for this
- * machine itself as long as there is none, and for people who may see the overview.
+ * Numbers for Prometheus. They tell how busy the facility is, so they are for the holder of the metrics token and for
+ * people who may see the overview. Loopback proves nothing: behind a proxy on this machine everybody comes from there.
  */
 export async function metrics(
   dependencies: HttpDependencies,
@@ -42,7 +41,7 @@ export async function metrics(
     response.setHeader('WWW-Authenticate', 'Bearer realm="metrics"')
     answer(response, {
       status: 401,
-      body: 'Send the metrics token as "Authorization: Bearer". A node without one answers on its own machine.\n',
+      body: 'Sign in as staff, or send the metrics token (setting metricsTokenFile) as "Authorization: Bearer".\n',
     })
     return
   }
@@ -53,10 +52,6 @@ export async function metrics(
 }
 
 async function mayReadMetrics(dependencies: HttpDependencies, request: IncomingMessage): Promise<boolean> {
-  // Behind a proxy on this machine everybody comes from loopback; not every proxy says so.
-  const proxied = request.headers.forwarded !== undefined || request.headers['x-forwarded-for'] !== undefined
-  const isLocal = !proxied && isLoopback(clientAddress(request.socket))
-  if (isLocal && dependencies.metricsToken === null) return true
   const token = headerToken(request)
   if (token !== null && dependencies.metricsToken !== null && isToken(token, dependencies.metricsToken)) {
     return true

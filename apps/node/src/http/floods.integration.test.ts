@@ -6,7 +6,15 @@ import { rates } from '@holdfast/api/contract/budgets'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { browser, closeCode, readAll, startHttp, type TestServer, testToken } from './http-fixture.ts'
+import {
+  asScraper,
+  browser,
+  closeCode,
+  readAll,
+  startHttp,
+  type TestServer,
+  testToken,
+} from './http-fixture.ts'
 
 const floodBytes = 4 * 1024 ** 2
 const littleBytes = 512 * 1024
@@ -82,7 +90,7 @@ test('regression: a connection whose upgrade or request is refused ends, though 
     socket.write(text)
     await once(socket, 'data')
   }
-  const metrics = async () => (await server.call('/metrics')).body
+  const metrics = async () => (await server.call('/metrics', asScraper)).body
   await expect.poll(metrics, { timeout: 20_000, interval: 250 }).toContain('holdfast_http_connections 1\n')
 })
 

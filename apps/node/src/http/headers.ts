@@ -29,6 +29,23 @@ const always: readonly (readonly [string, string])[] = [
   ['Cache-Control', 'no-store'],
 ]
 
+const yearSeconds = 365 * 86_400
+
+/**
+ * For how long a browser is to refuse this host without a valid certificate; by default only names in the facility's domain, so
+ * that an address always leads to the CA. A browser that does not trust the CA yet ignores it (RFC 6797, section 8.1).
+ * @param setting `hstsSeconds`
+ */
+export function hstsSecondsFor(
+  host: string | undefined,
+  setting: number | null,
+  domain: string | null,
+): number {
+  if (setting !== null) return setting
+  const name = host?.replace(/:\d+$/, '').toLowerCase()
+  return domain !== null && name?.endsWith(`.${domain}`) ? yearSeconds : 0
+}
+
 /** Headers of every answer. A page then puts its own policy and caching over them. */
 export function setSecurityHeaders(response: ServerResponse, hstsSeconds: number): void {
   for (const [name, value] of always) response.setHeader(name, value)

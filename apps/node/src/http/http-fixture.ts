@@ -10,6 +10,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { Services } from '@holdfast/api/contract/services'
 import { WebSocket } from 'ws'
+import { Secret } from '../config/secrets.ts'
 import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
@@ -165,7 +166,8 @@ export async function startHttp(overrides: Partial<HttpDependencies> = {}): Prom
     readiness: () => ({ ready: true, reason: null }),
     closed: () => null,
     metrics: () => 'holdfast_test 1\n',
-    metricsToken: null,
+    metricsToken: new Secret('scrape-me'),
+    domain: () => 'test.internal',
     wellKnown: () => ({ facility: 'Test' }),
     uiFolder: null,
     logger: createLogger({ level: 'silent' }),
@@ -201,6 +203,9 @@ export async function startHttp(overrides: Partial<HttpDependencies> = {}): Prom
   }
 }
 
+/** What Prometheus sends. */
+export const asScraper = { headers: { authorization: 'Bearer scrape-me' } }
+
 export const testConfig: HttpDependencies['config'] = {
   host: '::',
   port: 0,
@@ -209,7 +214,7 @@ export const testConfig: HttpDependencies['config'] = {
   maxConnectionsPerAddress: 0,
   headersTimeoutMs: 10_000,
   requestTimeoutMs: 60_000,
-  hstsSeconds: 0,
+  hstsSeconds: null,
 }
 
 function send(options: CallOptions & { port: number; tls: TlsMaterial; path: string }): Promise<Answer> {

@@ -21,7 +21,7 @@ import * as endpoints from './endpoints.ts'
 import { CertificateError } from './errors.ts'
 import { FileTransfers, filesPrefix } from './file-transfers.ts'
 import { Handshakes } from './handshakes.ts'
-import { setSecurityHeaders } from './headers.ts'
+import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
 import { handleHook, hooksPrefix } from './hooks.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
@@ -214,7 +214,8 @@ export class HttpServer implements AsyncDisposable {
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    setSecurityHeaders(response, this.#dependencies.config.hstsSeconds)
+    const { config, domain } = this.#dependencies
+    setSecurityHeaders(response, hstsSecondsFor(request.headers.host, config.hstsSeconds, domain()))
     // A server that serves nobody says so, so that the client takes its next request elsewhere.
     if (this.#stopping || this.#dependencies.closed() !== null) response.setHeader('Connection', 'close')
     this.#counters.count(response)

@@ -4,7 +4,7 @@ import { shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import { httpBounds } from './bounds.ts'
-import { browser, makeTls, readAll, startHttp, testConfig } from './http-fixture.ts'
+import { asScraper, browser, makeTls, readAll, startHttp, testConfig } from './http-fixture.ts'
 
 const errorOf = (body: string): string => JSON.parse(body).error.data.holdfast
 
@@ -88,8 +88,8 @@ test('a connection over the bound is closed, and others go on', async () => {
   second.destroy()
   await once(second, 'close')
   // The place is free once the server has seen the end; until then it may refuse.
-  let metrics = await server.call('/metrics').catch(() => null)
-  while (metrics === null) metrics = await server.call('/metrics').catch(() => null)
+  let metrics = await server.call('/metrics', asScraper).catch(() => null)
+  while (metrics === null) metrics = await server.call('/metrics', asScraper).catch(() => null)
   expect(metrics.body).toMatch(/^holdfast_http_connections_refused_total [1-9]/m)
   first.destroy()
 })

@@ -7,7 +7,7 @@ import type { JWK } from 'jose'
 import { expect, test } from 'vitest'
 import { prover } from '../trust/relay-proof.ts'
 import { httpBounds } from './bounds.ts'
-import { startHttp, type TestServer, testConfig, testToken } from './http-fixture.ts'
+import { asScraper, startHttp, type TestServer, testConfig, testToken } from './http-fixture.ts'
 import { helloBytes, provenHeader } from './proxy-header.ts'
 import { readStart } from './read-start.ts'
 
@@ -169,7 +169,7 @@ test('regression: a connection that is reset after its first bytes, while it wai
   for (const socket of sockets) socket.write(head([10, 1, 2, 3]))
   const expectOpen = (others: number) =>
     expect
-      .poll(async () => (await server.call('/metrics')).body, { timeout: 20_000 })
+      .poll(async () => (await server.call('/metrics', asScraper)).body, { timeout: 20_000 })
       .toContain(`holdfast_http_connections ${others + 1}\n`)
   await expectOpen(sockets.length)
   for (const socket of sockets) socket.resetAndDestroy()

@@ -18,7 +18,7 @@ import type { Overview } from '../services/overview/overview.ts'
 import { prometheusText } from '../services/overview/prometheus.ts'
 import type { Presence } from '../services/presence/presence.ts'
 import { bridgeFor, knownNames } from '../state/ca-change.ts'
-import { facilitySettings } from '../state/facility-settings.ts'
+import { facilityDomain, facilitySettings } from '../state/facility-settings.ts'
 import type { KeyedCertificate } from '../trust/ca.ts'
 import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
@@ -175,6 +175,7 @@ export class Web implements Part {
           exceeded: budgets.exceeded,
         }),
       metricsToken,
+      domain: () => facilityDomain(directory),
       wellKnown: () => ({
         holdfast: version,
         protocols: [protocolVersion],

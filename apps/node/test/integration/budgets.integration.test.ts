@@ -17,7 +17,7 @@ test('a program that calls too much waits where it has to, and its calls succeed
   expect([answer.status, answer.headers['retry-after']]).toEqual([429, expect.stringMatching(/^\d+$/)])
   expect((await ask(bea.token)).status).toBe(200)
   expect((await ada.api.auth.me.query()).name).toBe(ada.name)
-  const metrics = (await http.call('/metrics')).body
+  const metrics = await node.metrics()
   expect(metrics).toMatch(/^holdfast_budget_exceeded_total\{budget="calls"\} [1-9]/m)
   expect(node.log).toMatch(/a budget is used up/)
 })
@@ -37,9 +37,7 @@ test('a person who sends without end is read on as the budget allows: nothing is
   await other.say(quiet, 'in between')
   expect((await sent).map(({ seq }) => seq)).toEqual(Array.from({ length: count }, (_, i) => i + 1))
   expect(states).toEqual([])
-  expect((await node.http().call('/metrics')).body).toMatch(
-    /^holdfast_budget_exceeded_total\{budget="frames"\} [1-9]/m,
-  )
+  expect(await node.metrics()).toMatch(/^holdfast_budget_exceeded_total\{budget="frames"\} [1-9]/m)
 })
 
 test('all connections of a person who is over the budget wait, a new one too, and are told for how long', async () => {

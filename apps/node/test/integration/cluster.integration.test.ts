@@ -313,7 +313,7 @@ test(
       stop = true
       await pausing
     }
-    const { body } = await asked.http().call('/metrics')
+    const body = await asked.metrics(cluster.first.owner)
     expect(body).toMatch(/holdfast_stage_seconds_bucket\{stage="log",le="0.25"\} \d+/)
     expect(body).toMatch(/holdfast_member_answer_seconds\{node="node\d"\} 0\.\d+/)
     expect(body).toMatch(/holdfast_member_flush_seconds\{node="node\d"\} /)

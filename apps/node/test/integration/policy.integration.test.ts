@@ -235,7 +235,7 @@ describe('a node that lets no client in', () => {
   test('refuses subscriptions, and metrics to a session', async () => {
     const { token } = shared.node.owner
     expect(await upgradeStatus(open(token))).toBe(503)
-    const metrics = { authorization: `Bearer ${token}`, 'x-forwarded-for': '10.0.0.1' }
+    const metrics = { authorization: `Bearer ${token}` }
     expect((await http.call('/metrics', { headers: metrics })).status).toBe(401)
   })
 
