@@ -1,5 +1,6 @@
 'use client'
 
+import { backupSigningKey } from '@holdfast/api/contract/backup-signing-key'
 import type { BackupSettings } from '@holdfast/api/contract/backups'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { Alert, Button, Checkbox, Content, Flex, Title } from '@patternfly/react-core'
@@ -16,14 +17,20 @@ import { nodeNow } from '../../lib/clock.ts'
 interface NewKey {
   secret: string
   recipient: string
+  signingKey: string
   madeAt: number
 }
 
-/** Made in this browser: the node is told the public half, and only after the secret is kept. */
+/** Made in this browser: the node is told what encrypts and signs, and only after the secret is kept. */
 async function makeKey(): Promise<NewKey> {
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
   const secret = await generateX25519Identity()
-  return { secret, recipient: await identityToRecipient(secret), madeAt: nodeNow() }
+  return {
+    secret,
+    recipient: await identityToRecipient(secret),
+    signingKey: await backupSigningKey(secret),
+    madeAt: nodeNow(),
+  }
 }
 
 /** Shows the public half, and makes a new key. */
@@ -39,6 +46,16 @@ export function RecoveryKeyCard({ settings, mayChange }: { settings: BackupSetti
         without it no backup can be opened.
       </Content>
       {recipient !== null && <CopyableText text={recipient} label="public key" isWrapped />}
+      {recipient !== null && !settings.signed && (
+        <Alert
+          variant="warning"
+          isInline
+          title="Backups for this key are not signed"
+          className="hf-gap-above"
+        >
+          A forged backup would look like a real one. With a new key they are signed.
+        </Alert>
+      )}
       <FailureAlert error={make.error} />
       {mayChange ? (
         <Flex className="hf-gap-above">
@@ -121,7 +138,9 @@ function NewKeySheet({
       <FailureAlert error={set.error} />
       <Flex gap={{ default: 'gapSm' }}>
         <BusyButton
-          onClick={() => set.mutate({ version: settings.version, recipient: made.recipient })}
+          onClick={() =>
+            set.mutate({ version: settings.version, recipient: made.recipient, signingKey: made.signingKey })
+          }
           isDisabled={!isKept}
           isBusy={set.isPending}
         >

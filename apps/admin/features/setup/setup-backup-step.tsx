@@ -1,8 +1,17 @@
 'use client'
 
-import { contentText } from '@holdfast/api/contract/backups'
+import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import type { BackupFacts } from '@holdfast/api/contract/restore'
-import { Alert, Button, FileUpload, FormGroup, Progress, Stack, StackItem } from '@patternfly/react-core'
+import {
+  Alert,
+  Button,
+  Checkbox,
+  FileUpload,
+  FormGroup,
+  Progress,
+  Stack,
+  StackItem,
+} from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -96,8 +105,9 @@ interface RestoreItProps {
 /** What the backup is, and the key that opens it; the key is kept nowhere. */
 function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
   const [key, setKey] = useState('')
+  const [allowUnsigned, setAllowUnsigned] = useState(false)
   const begin = useMutation({
-    mutationFn: () => api.restore.begin.mutate({ code, key }),
+    mutationFn: () => api.restore.begin.mutate({ code, key, allowUnsigned }),
     onSuccess: onBegun,
     gcTime: 0,
   })
@@ -142,9 +152,27 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
           The machine that this node replaces must never run again. Everybody signs in again.
         </Alert>
       </StackItem>
+      {!backup.signed && (
+        <StackItem>
+          <Alert variant="danger" isInline title="This backup is not signed">
+            <p>{unsignedBackupText}</p>
+            <Checkbox
+              id="allow-unsigned"
+              className="hf-gap-above"
+              label="I know where it was kept, and trust it"
+              isChecked={allowUnsigned}
+              onChange={(_event, checked) => setAllowUnsigned(checked)}
+            />
+          </Alert>
+        </StackItem>
+      )}
       <FailureAlert error={begin.error} />
       <StackItem>
-        <BusyButton onClick={() => begin.mutate()} isDisabled={key.trim() === ''} isBusy={begin.isPending}>
+        <BusyButton
+          onClick={() => begin.mutate()}
+          isDisabled={key.trim() === '' || !(backup.signed || allowUnsigned)}
+          isBusy={begin.isPending}
+        >
           Restore
         </BusyButton>
       </StackItem>

@@ -12,8 +12,8 @@ const readableFile = 0o644
 
 const id = z.string().max(64)
 const requestSchema = z.discriminatedUnion('do', [
-  /** Brings the newest backup to the stick for backups. */
-  z.strictObject({ do: z.literal('copy'), id }),
+  /** Brings the backup that was just made to the stick for backups. */
+  z.strictObject({ do: z.literal('copy'), id, file: z.string().max(255) }),
   /** Says which backups are on any stick. */
   z.strictObject({ do: z.literal('list'), id }),
   /** Hands a backup on a stick to the node, which is not set up yet. */

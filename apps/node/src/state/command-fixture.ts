@@ -139,6 +139,7 @@ const backupPayloads = {
       { requiredKeys: [] },
     ),
   }),
+  'backup.key': fc.record({ version: fc.integer({ min: 0, max: 3 }), recipient: line, signingKey: hash }),
   'backup.made': fc.record({
     node: nodeId,
     nodeName: line,

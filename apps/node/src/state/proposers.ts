@@ -122,6 +122,7 @@ const proposers: Record<ControlName, Proposer> = {
   'audit.cosign': 'node',
   'audit.disputed': 'node',
   'backup.configure': 'person',
+  'backup.key': 'person',
   'backup.made': 'node',
   'backup.failed': 'node',
   'backup.proven': 'person',

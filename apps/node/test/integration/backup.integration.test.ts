@@ -30,7 +30,11 @@ function folder(): string {
 async function withKey(node: TestNode): Promise<{ key: RecoveryKey; keyFile: string; path: string }> {
   const key = await newRecoveryKey()
   const { version } = (await node.owner.api.backups.status.query()).settings
-  await node.owner.api.backups.setKey.mutate({ version, recipient: key.recipient })
+  await node.owner.api.backups.setKey.mutate({
+    version,
+    recipient: key.recipient,
+    signingKey: key.signingKey,
+  })
   const path = folder()
   const keyFile = join(path, 'key')
   writeFileSync(keyFile, key.secret, { mode: 0o600 })
@@ -184,7 +188,7 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     expect(failure).toBe('The backup is damaged: its SHA-256 differs. Use another copy of it.')
 
     await give(backup)
-    const facts = { facility: 'Testbed', nodeName: 'node1', bytes: size }
+    const facts = { facility: 'Testbed', nodeName: 'node1', bytes: size, signed: true }
     expect(await restore.look.mutate({ code })).toMatchObject(facts)
     const another = (await newRecoveryKey()).secret
     await expect(restore.begin.mutate({ code, key: another })).rejects.toThrow('another recovery key')

@@ -192,8 +192,8 @@ test('regression: a home that is restored from a backup gives back what a site w
   const client = await edge.node.connect(await edge.node.signIn('anna'))
   await client.say(channel, 'in the backup')
   const { backups } = home.owner.api
-  const { recipient, secret } = await newRecoveryKey()
-  await backups.setKey.mutate({ version: 0, recipient })
+  const { secret, ...key } = await newRecoveryKey()
+  await backups.setKey.mutate({ version: 0, ...key })
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
   const later = await home.newChannel([anna, await home.newPerson({ name: 'ben' })])

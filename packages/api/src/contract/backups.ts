@@ -36,7 +36,15 @@ export const backupSettingsInput = z.object({
 })
 export type BackupSettingsInput = z.output<typeof backupSettingsInput>
 
-export const backupKeyInput = z.object({ version: z.int().min(0), recipient: recipientSchema })
+export const backupKeyInput = z.object({
+  version: z.int().min(0),
+  recipient: recipientSchema,
+  /** As `backupSigningKey` gives it. Without it backups are not signed. */
+  signingKey: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional(),
+})
 export type BackupKeyInput = z.output<typeof backupKeyInput>
 
 export const backupFileInput = z.object({
@@ -60,6 +68,8 @@ export type BackupProofInput = z.output<typeof backupProofInput>
 export interface BackupSettings {
   /** Public half of the recovery key; null: none was made, and no backup can be. */
   recipient: string | null
+  /** Whether backups are signed; those for a key of version 0.1 are not. */
+  signed: boolean
   schedule: BackupSchedule
   nodes: 'leader' | 'all'
   keep: number
@@ -69,6 +79,10 @@ export interface BackupSettings {
   /** Refuses a stale writer. */
   version: number
 }
+
+/** What a person has to know before restoring a backup that is not signed. */
+export const unsignedBackupText =
+  'Its recovery key is from version 0.1, or somebody who could write to its folder or stick forged it.'
 
 /** Files of messages that a backup has. */
 export interface BackupContent {
@@ -152,6 +166,8 @@ export interface BackupFile {
   createdAt: number
   index: number
   recipient: string
+  /** As its head says; the recovery key shows whether that is true. */
+  signed: boolean
   sha256: string
   /** Null: it is without files. */
   files: BackupContent | null

@@ -34,13 +34,15 @@ export const restoreBegin = z.object({
   code: restoreCode,
   /** The recovery key, or the text of its file. */
   key: z.string().min(1).max(4096),
+  /** The person trusts the backup although it is not signed. */
+  allowUnsigned: z.boolean().optional(),
 })
 export type RestoreBegin = z.output<typeof restoreBegin>
 
 /** What the head of a backup says, which everybody can read. */
 export type BackupFacts = Pick<
   BackupFile,
-  'facility' | 'nodeName' | 'version' | 'createdAt' | 'index' | 'recipient' | 'bytes' | 'files'
+  'facility' | 'nodeName' | 'version' | 'createdAt' | 'index' | 'recipient' | 'signed' | 'bytes' | 'files'
 >
 
 export interface StickBackupView {

@@ -159,6 +159,8 @@ async function status(flags: NodeFlags): Promise<void> {
     ['Last proven', view.proven === null ? 'never' : `${age(view.proven.at)} ago, ${view.proven.file}`],
   ])
   for (const line of lines) print(line)
+  if (settings.recipient !== null && !settings.signed)
+    print('Backups for this key are not signed. Make a new one: holdfast backup key create --replace')
   if (view.running !== null) print(`A backup is being made (${view.running.step}).`)
   if (view.failure !== null) print(red(`Failed ${age(view.failure.at)} ago: ${view.failure.message}`))
 }

@@ -19,7 +19,7 @@ export function backupKeyCommand(): Command {
     .addCommand(
       provenCommand(remoteCommand('create'))
         .description(
-          'Create the recovery key on this machine, show it once, and send the facility only its public half.',
+          'Create the recovery key on this machine, show it once, and send the facility only what encrypts and signs backups.',
         )
         .option('--out <file>', 'write it to a new file, such as one on a USB stick, instead of printing it')
         .option('--replace', 'replace the existing key without asking; old backups still need the old one')
@@ -48,7 +48,11 @@ async function create(flags: KeyFlags): Promise<void> {
   // The secret must be stored safely before the facility uses the key.
   if (flags.out !== undefined) await keepText(flags.out, text)
   try {
-    await remote.api.backups.setKey.mutate({ version: settings.version, recipient: key.recipient })
+    await remote.api.backups.setKey.mutate({
+      version: settings.version,
+      recipient: key.recipient,
+      signingKey: key.signingKey,
+    })
   } catch (error) {
     if (mayBeDone(error)) {
       if (flags.out === undefined) show()

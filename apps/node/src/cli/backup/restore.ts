@@ -1,9 +1,10 @@
 import { tmpdir } from 'node:os'
 import { basename } from 'node:path'
-import { contentText } from '@holdfast/api/contract/backups'
+import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { nameSchema } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
 import type { PreparedNode } from '../../roles/restore/prepare.ts'
+import { BackupError } from '../../services/backup/errors.ts'
 import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
 import { matching } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
@@ -23,6 +24,7 @@ interface RestoreFlags extends RemoteFlags {
   keyFile: string
   data: string
   node?: string
+  allowUnsigned?: boolean
 }
 
 export function verifyCommand(): Command {
@@ -50,6 +52,7 @@ export function restoreCommand(): Command {
       'name of the node; default: that of the node which made the backup',
       matching(nameSchema),
     )
+    .option('--allow-unsigned', 'restore a backup that is not signed, such as one of version 0.1')
     .addHelpText(
       'after',
       '\nAfterwards: holdfast serve --data DIR. The node has a new id, and a new certificate from the same CA; sessions have ended, devices stay enrolled.\nNever start the node that it replaces again. To get a cluster again: holdfast cluster create, then invite the others.',
@@ -98,6 +101,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       file,
       key,
       dataDir: flags.data,
+      allowUnsigned: flags.allowUnsigned ?? false,
       say: sayer(flags),
       ...(flags.node === undefined ? {} : { nodeName: flags.node }),
     }),
@@ -118,13 +122,14 @@ function tell({ manifest, messages, people, files, audit, caFingerprint }: Prepa
     print(
       'What is missing can be added later: copy it into the folder files of the node, as docs/operating/backup.md says.',
     )
+  print(manifest.signed ? 'It is signed by the facility.' : `It is NOT signed. ${unsignedBackupText}`)
   print(`CA fingerprint ${caFingerprint}`)
   if (!manifest.caughtUp)
     print('It was made without a quorum: other nodes may have acknowledged more than this one had.')
 }
 
 function summary({ head, manifest, messages, people, files, nodeId, nodeName, audit }: PreparedNode) {
-  const { facility, createdAt, index, chain, generation, caughtUp, version } = manifest
+  const { facility, createdAt, index, chain, generation, caughtUp, version, signed } = manifest
   return {
     facility,
     madeBy: manifest.node.name,
@@ -134,6 +139,7 @@ function summary({ head, manifest, messages, people, files, nodeId, nodeName, au
     chain,
     generation,
     caughtUp,
+    signed,
     audit: manifest.audit,
     auditOk: audit.ok,
     checkpoints: audit.checkpoints,
@@ -157,11 +163,13 @@ async function readKey(file: string): Promise<RecoveryKey> {
   )
 }
 
-/** A file that is not there is the command line's fault. */
+/** Says what the command line can do about a file that is not there, or not signed. */
 async function readable<T>(file: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
+    if (error instanceof BackupError && error.fault === 'unsigned')
+      throw new CommandError(`${error.message} If you trust it, give --allow-unsigned.`, { cause: error })
     const { code, path } = error as NodeJS.ErrnoException
     if (path !== file || (code !== 'ENOENT' && code !== 'EACCES' && code !== 'EISDIR')) throw error
     throw new CommandError(`The backup ${file} cannot be read (${code}).`, { cause: error })

@@ -2,7 +2,7 @@
  * Turns a backup file into a data folder that a node can be served from; restoring does it in place, proving it in a folder
  * that is thrown away.
  *
- * 1 the file is read whole and compared with its last line · 2 it is decrypted and unpacked, each part against its hash ·
+ * 1 the file is read whole and compared with its last line · 2 it is decrypted and unpacked, the manifest against its signature and each part against its hash ·
  * 3 the database is brought to this version, checked page by page, loaded by the state machine, and compared with the
  * manifest: index, state chain, head of the audit log, density of every channel · 4 the files of messages that came with it are
  * copied and checked · 5 a node of its own takes it over, alone, with a new id and certificate · 6 the audit files are written
@@ -11,7 +11,7 @@
 import { X509Certificate } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { AuditVerdict } from '@holdfast/api/contract/audit'
-import type { BackupContent } from '@holdfast/api/contract/backups'
+import { type BackupContent, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { clusterMigrations, MigrationError, migrate, openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { openDataFolder } from '../../data/data-folder.ts'
@@ -59,12 +59,17 @@ export async function prepareNode(options: {
   nodeName?: string
   /** The folder is thrown away: the files of messages are checked and not kept. */
   isTrial?: boolean
+  /** The person trusts the backup although it is not signed. */
+  allowUnsigned?: boolean
   say?: (step: string) => void
 }): Promise<PreparedNode> {
   const { file, key, folder, isTrial = false, say = () => {} } = options
   const name = basename(file)
   say('comparing the file with its SHA-256')
   const head = await checkOuter(file)
+  // A forger leaves the signature out.
+  if (!head.about.signed && !options.allowUnsigned)
+    throw new BackupError('unsigned', `${name} is not signed. ${unsignedBackupText}`)
   say('decrypting')
   const places = await filesOf(file, head)
   const fileBytes = isTrial ? 0 : lengthOfAll([...(places?.values() ?? [])])

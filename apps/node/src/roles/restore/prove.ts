@@ -28,7 +28,7 @@ export async function proveBackup(options: {
   process.once('SIGINT', onSignal)
   process.once('SIGTERM', onSignal)
   try {
-    return await prepareNode({ ...options, folder, isTrial: true })
+    return await prepareNode({ ...options, folder, isTrial: true, allowUnsigned: true })
   } finally {
     remove()
     process.off('SIGINT', onSignal)

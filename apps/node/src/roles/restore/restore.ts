@@ -24,6 +24,8 @@ export interface RestoreOptions {
   key: RecoveryKey
   dataDir: string
   nodeName?: string
+  /** The person trusts the backup although it is not signed. */
+  allowUnsigned?: boolean
   say?: (step: string) => void
 }
 

@@ -7,6 +7,7 @@ export interface RestoreRequest {
   key: RecoveryKey
   /** An empty folder that only its owner can enter. */
   folder: string
+  allowUnsigned: boolean
 }
 
 export type FromRestoreThread =

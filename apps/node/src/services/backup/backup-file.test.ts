@@ -119,6 +119,30 @@ test('a head that says something else than the manifest is refused', async () =>
   await expect(proving).rejects.toThrow('its head says version "0.0.0", its encrypted manifest "0.0.1"')
 })
 
+describe('regression: what somebody made who knows the public key alone', () => {
+  const forged = async (name: string, signingKey: string | null) => {
+    const folder = facility.folder(name)
+    return join(folder, (await facility.create({ folder, signingKey })).file)
+  }
+  const restore = (file: string, allowUnsigned: boolean) =>
+    faultOf(restoreBackup({ file, key: facility.key, dataDir: `${file}.data`, allowUnsigned }))
+
+  test('is refused with the signature of another key, whatever the person allows', async () => {
+    const file = await forged('by-a-stranger', (await newRecoveryKey()).signingKey)
+    expect(await restore(file, true)).toBe('forged')
+    expect(readdirSync(`${file}.data`)).not.toContain('cluster.db')
+  })
+
+  test('is restored without a signature only when the person allows it', async () => {
+    const file = await forged('unsigned', null)
+    expect(await restore(file, false)).toBe('unsigned')
+    const claimed = readFileSync(file, 'latin1').replace('"signed":false', '"signed":true')
+    writeFileSync(altered, resealed(Buffer.from(claimed, 'latin1')))
+    expect(await restore(altered, true)).toBe('forged')
+    expect(await restore(file, true)).toBe('accepted')
+  })
+})
+
 test('another key is refused, and named', async () => {
   const other = await newRecoveryKey()
   const proving = proveBackup({ file: good.path, key: other, workFolder: facility.path })

@@ -104,6 +104,7 @@ export class TestFacility implements AsyncDisposable {
         createdAt,
         recipient: this.key.recipient,
       },
+      signingKey: this.key.signingKey,
       filesFolder: join(this.dataDir, 'files'),
       keep: 7,
       snapshots: this.snapshots,

@@ -6,7 +6,7 @@ import { syncFolder } from '../../platform/files.ts'
 import { removeGently } from '../../platform/gentle-removal.ts'
 import type { Proofs } from '../../state/apply/backup.ts'
 import { contentOf, filesFolder } from './backup-files.ts'
-import { backupBounds, backupSuffix } from './format.ts'
+import { type About, backupBounds, backupSuffix, laterFirst } from './format.ts'
 import { readHead } from './read-backup.ts'
 
 /** A backup that is being written, or deleted; its owner removes it at its next start, and the files beside it. */
@@ -57,13 +57,13 @@ async function describe(folder: string, file: string, proofs: Proofs): Promise<B
     const path = join(folder, file)
     const head = await readHead(path)
     const { about, bytes, sha256 } = head
-    const { facility, node, version, createdAt, index, recipient } = about
+    const { facility, node, version, createdAt, index, recipient, signed } = about
     const provenAt = proofs[sha256]?.at ?? null
-    const facts = { facility, nodeName: node.name, version, createdAt, index, recipient, sha256 }
+    const facts = { facility, nodeName: node.name, version, createdAt, index, recipient, signed, sha256 }
     const files = contentOf(path, head)
     return { file, bytes, ...facts, files, provenAt, problem: null }
   } catch (error) {
-    const unknown = { facility: '', nodeName: '', version: '', createdAt: 0, index: 0 }
+    const unknown = { facility: '', nodeName: '', version: '', createdAt: 0, index: 0, signed: false }
     const problem = (error as Error).message
     return { file, bytes: 0, ...unknown, recipient: '', sha256: '', files: null, provenAt: null, problem }
   }
@@ -71,20 +71,22 @@ async function describe(folder: string, file: string, proofs: Proofs): Promise<B
 
 /**
  * Removes the oldest backups that this node made of this facility, but for the newest `keep`.
- * @param made name of the one that was just made. It is the newest, whatever the others say: the clock may have been ahead
+ * @param made name of the one that was just made. It is the newest, whatever the others say: the state may have gone back
  */
 export async function retain(
   folder: string,
   { nodeId, facility, keep, made }: { nodeId: string; facility: string; keep: number; made?: string },
 ): Promise<string[]> {
-  const own: { name: string; createdAt: number }[] = []
+  const own: { name: string; about: About }[] = []
   for (const name of await namesIn(folder)) {
     if (!name.endsWith(backupSuffix) || name.startsWith('.')) continue
     const head = await readHead(join(folder, name)).catch(() => null)
     if (head?.about.node.id === nodeId && head.about.facility === facility)
-      own.push({ name, createdAt: name === made ? Number.POSITIVE_INFINITY : head.about.createdAt })
+      own.push({ name, about: head.about })
   }
-  const over = own.toSorted((a, b) => b.createdAt - a.createdAt).slice(keep)
+  const over = own
+    .toSorted((a, b) => Number(b.name === made) - Number(a.name === made) || laterFirst(a.about, b.about))
+    .slice(keep)
   for (const { name } of over) await discard(folder, name, nodeId)
   return over.map(({ name }) => name)
 }

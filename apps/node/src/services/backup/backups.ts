@@ -26,7 +26,7 @@ import type { SnapshotSource } from '../../peer/snapshot-sender.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { backupSettingKeys, type Proofs } from '../../state/apply/backup.ts'
+import { backupSettingKeys, type Proofs, type SigningKey } from '../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 import { issuerOf, trustPaths } from '../../trust/files.ts'
@@ -108,6 +108,7 @@ export class Backups implements BackupsApi {
     const { recipient = null, schedule, nodes, keep, stick, files } = this.stored()
     return {
       recipient,
+      signed: this.signingKey() !== null,
       schedule: schedule ?? { kind: 'off' },
       nodes: nodes ?? 'leader',
       keep: keep ?? backupKeep.usual,
@@ -164,7 +165,7 @@ export class Backups implements BackupsApi {
     return this.settings()
   }
 
-  async setKey({ version, recipient }: BackupKeyInput, caller: Caller): Promise<BackupSettings> {
+  async setKey({ version, recipient, signingKey }: BackupKeyInput, caller: Caller): Promise<BackupSettings> {
     // A key that has the right form and a wrong check sum would make backups that nobody can open.
     const { Encrypter } = await import('age-encryption')
     try {
@@ -175,7 +176,10 @@ export class Backups implements BackupsApi {
         'The public recovery key is mistyped: its checksum does not match.',
       )
     }
-    await this.o.proposer.propose('backup.configure', callerActor(caller), { version, change: { recipient } })
+    const [{ proposer }, actor] = [this.o, callerActor(caller)]
+    if (signingKey === undefined)
+      await proposer.propose('backup.configure', actor, { version, change: { recipient } })
+    else await proposer.propose('backup.key', actor, { version, recipient, signingKey })
     return this.settings()
   }
 
@@ -221,6 +225,7 @@ export class Backups implements BackupsApi {
           createdAt: clock.now(),
           recipient,
         },
+        signingKey: this.signingKey(),
         filesFolder: this.settings().files ? join(folder.path, 'files') : null,
         keep: this.settings().keep,
         snapshots: this.o.snapshots,
@@ -243,7 +248,7 @@ export class Backups implements BackupsApi {
       if (missing !== null) alerts.raise('alert', alertCode, missing)
       logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'made a backup')
       await this.note(created, by)
-      await this.sticks.ask()
+      await this.sticks.ask(created.file)
     } catch (error) {
       if (!this.abort.signal.aborted) await this.failed(error as Error, by)
     }
@@ -305,6 +310,12 @@ export class Backups implements BackupsApi {
 
   private stored(): Stored {
     return this.o.directory.setting<Stored>(backupSettingKeys.settings, {})
+  }
+
+  /** Null: the present recovery key came without one. */
+  private signingKey(): string | null {
+    const known = this.o.directory.setting<SigningKey | null>(backupSettingKeys.signing, null)
+    return known !== null && known.recipient === this.stored().recipient ? known.signingKey : null
   }
 
   private made(): Record<string, BackupMade> {

@@ -18,7 +18,7 @@ import { threadUrl } from '../../platform/thread-url.ts'
 import { filesFolder } from './backup-files.ts'
 import { freeName, publish, retain, sweepTemporary, temporaryName } from './backup-folder.ts'
 import type { FromBackupThread } from './backup-thread.ts'
-import { type About, backupFileName } from './format.ts'
+import { backupFileName } from './format.ts'
 import type { WriteRequest, WrittenBackup } from './write-backup.ts'
 
 export interface CreateRequest {
@@ -27,7 +27,8 @@ export interface CreateRequest {
   /** The database that is copied, for the room it takes. */
   clusterFile: string
   authorityFile: string
-  about: Omit<About, 'index' | 'files'>
+  about: WriteRequest['about']
+  signingKey: WriteRequest['signingKey']
   /** Where the node keeps the files of messages; null: the backup is made without them. */
   filesFolder: string | null
   keep: number
@@ -79,6 +80,7 @@ export async function createBackup(request: CreateRequest): Promise<CreatedBacku
         authorityFile: request.authorityFile,
         target: join(folder, temporary),
         about,
+        signingKey: request.signingKey,
         caughtUp,
         files:
           request.filesFolder === null

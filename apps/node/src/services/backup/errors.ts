@@ -1,5 +1,16 @@
-/** `altered`: not what was written · `cut-off`: its end is missing · `not-a-backup` · `newer` · `wrong-key` · `unsound`. */
-export type BackupFault = 'altered' | 'cut-off' | 'not-a-backup' | 'newer' | 'wrong-key' | 'unsound'
+/**
+ * `altered`: not what was written · `cut-off`: its end is missing · `not-a-backup` · `newer` · `wrong-key` · `unsound` ·
+ * `unsigned` · `forged`: its signature is not the facility's.
+ */
+export type BackupFault =
+  | 'altered'
+  | 'cut-off'
+  | 'not-a-backup'
+  | 'newer'
+  | 'wrong-key'
+  | 'unsound'
+  | 'unsigned'
+  | 'forged'
 
 /** A backup file that cannot be used; the message is one line that names the file, what is wrong, and what to do. */
 export class BackupError extends Error {

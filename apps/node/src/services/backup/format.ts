@@ -8,7 +8,7 @@
  * Files of messages are beside it, or follow (backup-files.ts).
  *
  * The last line finds what a disk or a copy damaged, without the key; it protects from nobody who means it. What is
- * encrypted protects itself.
+ * encrypted protects itself, and the manifest's signature shows who made it.
  */
 import * as z from 'zod'
 
@@ -47,10 +47,15 @@ export const aboutSchema = z.object({
   index: z.int().min(0),
   /** Public key for which it is encrypted. */
   recipient: z.string().max(200),
+  /** Whether its manifest has a signature (signature.ts). */
+  signed: z.boolean().default(false),
   /** Files of messages that were put beside it (backup-files.ts); null or absent: it was made without them. */
   files: z.object({ count: z.int().min(0), bytes: z.int().min(0), missing: z.int().min(0) }).nullish(),
 })
 export type About = z.output<typeof aboutSchema>
+
+/** Order of one node's backups, the last one made first: by their place in the log, because a clock may have been ahead. */
+export const laterFirst = (a: About, b: About): number => b.index - a.index || b.createdAt - a.createdAt
 
 const partNames = ['cluster.db', 'secrets/ca.pem'] as const
 

@@ -14,6 +14,7 @@ import {
 import { findSticks, onStick, type Stick } from '../../machine/sticks.ts'
 import { type RunTool, runTool } from '../../machine/tools.ts'
 import { contentOf } from './backup-files.ts'
+import { laterFirst } from './format.ts'
 import { checkCopy, copyToStick, type FoundBackup, StickError, wholeBackups } from './stick-copy.ts'
 
 const uploadPatienceMs = 120_000
@@ -54,16 +55,16 @@ export class MachineSticks {
       )
       return await answerStick(this.#paths, 'take', { id, problem })
     }
-    await answerStick(this.#paths, 'copy', await this.#copyToLabelled())
+    await answerStick(this.#paths, 'copy', await this.#copyToLabelled(request?.file))
   }
 
-  async #copyToLabelled(): Promise<StickCopyAnswer> {
+  async #copyToLabelled(made?: string): Promise<StickCopyAnswer> {
     const at = () => Date.now()
     try {
       const stick = (await findSticks(this.#run)).find(({ label }) => label === backupStickLabel)
       if (stick === undefined)
         throw new StickError(`No stick with the label ${backupStickLabel} is plugged in: plug it in.`)
-      const { file, sha256, about, withoutFiles } = await this.copyNewest(stick)
+      const { file, sha256, about, withoutFiles } = await this.copyNewest(stick, made)
       const { createdAt, index } = about
       return {
         at: at(),
@@ -82,11 +83,13 @@ export class MachineSticks {
 
   /**
    * Copies the newest backup of this node, and reads it back.
+   * @param made name of the one that the node has just made
    * @returns it, and why the copy is without its files of messages; null: they are there, or it has none
    * @throws StickError, BackupError
    */
-  async copyNewest({ device }: Stick): Promise<FoundBackup & { withoutFiles: string | null }> {
-    const [newest] = await wholeBackups(this.#backups)
+  async copyNewest({ device }: Stick, made?: string): Promise<FoundBackup & { withoutFiles: string | null }> {
+    const own = (await wholeBackups(this.#backups)).toSorted((a, b) => laterFirst(a.about, b.about))
+    const newest = own.find(({ file }) => file === made) ?? own[0]
     if (newest === undefined)
       throw new StickError('This node has no backup yet: make one in the browser, under Settings, Backups.')
     const from = this.#backups

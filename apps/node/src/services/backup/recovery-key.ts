@@ -1,4 +1,5 @@
-/** The recovery key: an X25519 identity of age (age-encryption.org/v1). The node only ever has its public half. */
+/** The recovery key: an X25519 identity of age (age-encryption.org/v1). The node never has its secret half. */
+import { backupSigningKey } from '@holdfast/api/contract/backup-signing-key'
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { RestoreRefusedError } from './errors.ts'
 
@@ -11,11 +12,16 @@ export interface RecoveryKey {
   secret: string
   /** age1…; what the node encrypts to. */
   recipient: string
+  /** What the node signs backups with; hex. */
+  signingKey: string
+}
+
+async function keyOf(secret: string): Promise<RecoveryKey> {
+  return { secret, recipient: await identityToRecipient(secret), signingKey: await backupSigningKey(secret) }
 }
 
 export async function newRecoveryKey(): Promise<RecoveryKey> {
-  const secret = await generateX25519Identity()
-  return { secret, recipient: await identityToRecipient(secret) }
+  return await keyOf(await generateX25519Identity())
 }
 
 /** The key in the text of a key file, as age and `holdfast backup key create` write it. @throws RestoreRefusedError */
@@ -33,7 +39,7 @@ export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
   const [secret = ''] = found
   try {
     new Decrypter().addIdentity(secret)
-    return { secret, recipient: await identityToRecipient(secret) }
+    return await keyOf(secret)
   } catch (error) {
     throw new RestoreRefusedError(
       'The recovery key is mistyped: its checksum does not match. Compare it with the paper, letter by letter.',

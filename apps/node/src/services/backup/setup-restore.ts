@@ -50,7 +50,7 @@ export interface SetupRestoreOptions {
   setup: Pick<SetupService, 'checkCode' | 'reserve'>
   /** Makes a node of a backup in an empty folder. */
   prepare: (
-    request: { file: string; key: RecoveryKey; folder: string },
+    request: { file: string; key: RecoveryKey; folder: string; allowUnsigned: boolean },
     running: { signal: AbortSignal; say: (step: string) => void },
   ) => Promise<void>
   /** Stops this node and starts it again. */
@@ -133,13 +133,23 @@ export class SetupRestore implements RestoreApi {
     this.#allow(code, origin)
     if (bytesOf(this.#upload) === 0) return null
     const head = await this.#head()
-    const { facility, node, version, createdAt, index, recipient } = head.about
+    const { facility, node, version, createdAt, index, recipient, signed } = head.about
     const files = contentOf(this.#upload, head)
-    return { facility, nodeName: node.name, version, createdAt, index, recipient, bytes: head.bytes, files }
+    return {
+      facility,
+      nodeName: node.name,
+      version,
+      createdAt,
+      index,
+      recipient,
+      signed,
+      bytes: head.bytes,
+      files,
+    }
   }
 
   /** @throws HoldfastError `bad-request` when the key is not that of the backup */
-  async begin({ code, key: typed }: RestoreBegin, origin: Origin): Promise<void> {
+  async begin({ code, key: typed, allowUnsigned = false }: RestoreBegin, origin: Origin): Promise<void> {
     this.#allow(code, origin)
     const head = await this.#head()
     // Its library is for those who need it.
@@ -154,7 +164,7 @@ export class SetupRestore implements RestoreApi {
       )
     const reserved = this.#o.setup.reserve()
     this.#progress = { step: 'beginning', failure: null, isDone: false }
-    this.#work = this.#restore(key)
+    this.#work = this.#restore(key, allowUnsigned)
       .catch((error: unknown) => {
         if (this.#abort.signal.aborted) return
         this.#o.logger.error({ err: error }, 'the backup could not be restored')
@@ -171,14 +181,14 @@ export class SetupRestore implements RestoreApi {
     return this.#progress
   }
 
-  async #restore(key: RecoveryKey): Promise<void> {
+  async #restore(key: RecoveryKey, allowUnsigned: boolean): Promise<void> {
     const { dataDir, prepare, restart, logger } = this.#o
     const folder = this.#workFolder
     rmSync(folder, { recursive: true, force: true })
     mkdirSync(folder, { mode: 0o700 })
     try {
       await prepare(
-        { file: this.#upload, key, folder },
+        { file: this.#upload, key, folder, allowUnsigned },
         {
           signal: this.#abort.signal,
           say: (step) => {

@@ -34,11 +34,11 @@ export class StickCopies {
     if (last?.problem === null) this.#seen = last.at
   }
 
-  /** Asks for a copy of the newest backup. */
-  async ask(): Promise<void> {
+  /** Asks for a copy of the backup that was just made. */
+  async ask(file: string): Promise<void> {
     const { paths, isOn, logger } = this.#o
     if (this.label === null || !isOn()) return
-    await requestStick(paths, { do: 'copy', id: randomToken(6) }).catch((error: Error) =>
+    await requestStick(paths, { do: 'copy', id: randomToken(6), file }).catch((error: Error) =>
       logger.error({ err: error }, 'the copy of a backup to a stick could not be asked for'),
     )
   }

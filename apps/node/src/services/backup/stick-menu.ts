@@ -1,8 +1,8 @@
 /** Backups on the appliance's screen: the newest one to a stick, and on a new machine one from a stick. */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { contentText } from '@holdfast/api/contract/backups'
-import type { RestoreProgress } from '@holdfast/api/contract/restore'
+import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
+import type { BackupFacts, RestoreProgress } from '@holdfast/api/contract/restore'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import type { ConsoleAction, Dialogue } from '../../machine/console-screen.ts'
 import { LocalNode, LocalNodeError } from '../../machine/local-node.ts'
@@ -66,7 +66,10 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
     if (tenth > said) write(`Copying: ${tenth * 10} %`)
     said = tenth
   })
-  await node.mutate('restore.begin', { code, key }, patienceMs)
+  const { signed } = (await node.mutate('restore.look', { code }, patienceMs)) as BackupFacts
+  const question = `This backup is not signed.\n${unsignedBackupText}\nType yes to restore it, or Enter to go back`
+  if (!signed && (await ask(question)) !== 'yes') return
+  await node.mutate('restore.begin', { code, key, allowUnsigned: !signed }, patienceMs)
   for (let said = ''; ; await sleep(pollMs)) {
     const now = await progressOf(node, code)
     if (now === 'set-up') break

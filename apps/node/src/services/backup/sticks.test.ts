@@ -20,7 +20,9 @@ import type { RunTool } from '../../machine/tools.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { TestFacility } from './backup-fixture.ts'
 import { listBackups } from './backup-folder.ts'
+import { laterFirst } from './format.ts'
 import { MachineSticks } from './machine-sticks.ts'
+import { readHead } from './read-backup.ts'
 import { StickCopies } from './stick-copies.ts'
 
 let facility: TestFacility
@@ -95,7 +97,7 @@ test('the newest backup is on the stick, older ones make room, and what goes wro
     made.push(file)
     // Three of them fit, and what the stick needs for itself.
     if (day === 1) stick.fill(Math.ceil(bytes * 3.3) + 4 * 1024 ** 2)
-    await watch.ask()
+    await watch.ask(file)
     await sticks().serve()
     watch.look()
     expect(onStick()).toContain(made.at(-1))
@@ -140,6 +142,18 @@ test('files of messages go with the backup, and stay behind when the stick has n
   expect(await onTheStick()).toMatchObject({ file, files: null, problem: null })
   expect(alerts).toEqual([expect.stringMatching(/without the files of messages: The stick is full/)])
   facility.forgetFiles()
+})
+
+test('regression: a backup from a clock that was ahead does not keep later ones off the stick', async () => {
+  const ahead = await facility.create({ createdAt: Date.UTC(2036, 2, 1) })
+  const { file } = await facility.create({ createdAt: Date.UTC(2026, 2, 21) })
+  await requestStick(paths, { do: 'copy', id: 'one', file })
+  await sticks().serve()
+  expect(onStick()).toEqual([file])
+  // Nobody asks when the stick is plugged in: the place in the log decides.
+  const { about } = await readHead(join(facility.backups, ahead.file))
+  expect(laterFirst({ ...about, index: about.index + 1, createdAt: 0 }, about)).toBeLessThan(0)
+  rmSync(join(facility.backups, ahead.file))
 })
 
 test('a new node gets a backup from a stick, and its key', async () => {

@@ -14,6 +14,7 @@ import { BackupError, RestoreRefusedError } from './errors.ts'
 import { backupBounds, type Manifest, manifestSchema, type Part } from './format.ts'
 import { type BackupHead, parseJson, refuseNewer } from './read-backup.ts'
 import type { RecoveryKey } from './recovery-key.ts'
+import { isSignedBy } from './signature.ts'
 
 /**
  * Decrypts a file into a folder, each part under its name and compared with its hash. What is there afterwards is as the
@@ -37,6 +38,7 @@ export async function unpack(
       `${name} is encrypted for another recovery key: for ${head.about.recipient}, not for ${key.recipient}.`,
     )
   const { start, end } = head.content
+  const signingKey = head.about.signed ? key.signingKey : null
   const decrypter = new Decrypter()
   decrypter.addIdentity(key.secret)
   const sealed = createReadStream(path, { start, end: end - 1, highWaterMark: backupBounds.chunkBytes })
@@ -48,7 +50,7 @@ export async function unpack(
       const { header } = entry
       if (manifest === null) {
         if (header.name !== 'manifest.json') throw unsound(name, 'it does not begin with its manifest')
-        manifest = await readManifest(name, entry, header.size ?? 0)
+        manifest = await readManifest(entry, { name, size: header.size ?? 0, signingKey })
         await checkRoom(folder, manifest, fileBytes)
         continue
       }
@@ -87,7 +89,7 @@ export async function unpack(
   }
   const found = manifest as Manifest | null
   if (found === null) throw unsound(name, 'it lacks its manifest')
-  for (const key of ['facility', 'version', 'createdAt', 'index'] as const)
+  for (const key of ['facility', 'version', 'createdAt', 'index', 'signed'] as const)
     if (found[key] !== head.about[key])
       throw new BackupError(
         'altered',
@@ -96,14 +98,25 @@ export async function unpack(
   return found
 }
 
-async function readManifest(name: string, entry: AsyncIterable<Buffer>, size: number): Promise<Manifest> {
+async function readManifest(
+  entry: AsyncIterable<Buffer>,
+  { name, size, signingKey }: { name: string; size: number; signingKey: string | null },
+): Promise<Manifest> {
   if (size > backupBounds.manifestBytes) throw unsound(name, 'its manifest is too large')
   const chunks: Buffer[] = []
   for await (const chunk of entry) chunks.push(chunk)
-  const value = parseJson(Buffer.concat(chunks).toString('utf8')) as { version?: unknown } | null
+  const value = parseJson(Buffer.concat(chunks).toString('utf8')) as {
+    version?: unknown
+    signature?: unknown
+  } | null
   if (typeof value?.version === 'string') refuseNewer(name, value.version)
   const parsed = manifestSchema.safeParse(value)
   if (!parsed.success) throw unsound(name, 'its manifest cannot be read')
+  if (signingKey !== null && !isSignedBy(value ?? {}, signingKey))
+    throw new BackupError(
+      'forged',
+      `${name} is forged: no node of the facility signed it. Use another backup, and find out who can write to where this one was kept.`,
+    )
   return parsed.data
 }
 

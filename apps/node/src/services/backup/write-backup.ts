@@ -18,6 +18,7 @@ import { type Pack, pack } from 'tar-stream'
 import { diskBounds } from '../../platform/disk.ts'
 import { gatherFiles, NoRoomForFilesError, sentFilesSql, type WantedFile } from './backup-files.ts'
 import { type About, backupBounds, type Manifest, magic, type Part, trailer } from './format.ts'
+import { withSignature } from './signature.ts'
 
 export interface WriteRequest {
   /** The finished copy of cluster.db, with its hash. */
@@ -26,7 +27,9 @@ export interface WriteRequest {
   authorityFile: string
   /** A new file; the caller renames it. */
   target: string
-  about: Omit<About, 'index' | 'files'>
+  about: Omit<About, 'index' | 'files' | 'signed'>
+  /** Hex; null: the backup is not signed. */
+  signingKey: string | null
   caughtUp: boolean
   /** Where the node keeps its files, and the new folder for those of the backup; null: it is made without them. */
   files: { from: string; to: string } | null
@@ -51,12 +54,12 @@ export async function writeBackup(
   request: WriteRequest,
   onProgress: (doneBytes: number) => void = () => {},
 ): Promise<WrittenBackup> {
-  const { copy, authorityFile, target } = request
+  const { copy, authorityFile, target, signingKey } = request
   const place = await placeOf(copy.file)
   const authority = await readFile(authorityFile)
   await using file = await open(target, 'wx', 0o600)
   const files = request.files === null ? null : await gather(place.files, copy.bytes, request.files)
-  const made = { ...request.about, files }
+  const made = { ...request.about, files, signed: signingKey !== null }
   const { recipient, ...facts } = made
   const manifest: Manifest = {
     format: 1,
@@ -81,7 +84,8 @@ export async function writeBackup(
   const about: About = { ...made, index: place.index }
   await out.write(Buffer.from(`${magic}${JSON.stringify(about)}\n`))
   const archive = pack()
-  const fed = feed(archive, manifest, { copy: copy.file, authority, onProgress }).catch((error: Error) =>
+  const signed = signingKey === null ? manifest : withSignature(manifest, signingKey)
+  const fed = feed(archive, signed, { copy: copy.file, authority, onProgress }).catch((error: Error) =>
     archive.destroy(error),
   )
   const encrypter = new Encrypter()

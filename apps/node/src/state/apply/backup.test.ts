@@ -24,6 +24,18 @@ test('two people cannot overwrite each other’s settings unseen', () => {
   expect(machine.machine.directory.setting(backupSettingKeys.settings, {})).toEqual({ keep: 5 })
 })
 
+test('the key that signs backups is neither among the settings nor in the audit log', () => {
+  using machine = new TestMachine().setUp()
+  const key = { recipient: 'age1', signingKey: 'c0ffee'.repeat(10) }
+  expect(machine.control('backup.key', { version: 0, ...key })).toEqual({ value: null })
+  const { directory } = machine.machine
+  expect(directory.setting(backupSettingKeys.signing, null)).toEqual(key)
+  expect(directory.setting(backupSettingKeys.settings, null)).toEqual({ recipient: 'age1' })
+  const events = machine.db.prepare('SELECT event FROM audit_event').pluck().all().join()
+  expect(events).toContain('backup.key-set')
+  expect(events).not.toContain('c0ffee')
+})
+
 test('proofs are bounded, and the newest stay', () => {
   using machine = new TestMachine().setUp()
   for (let n = 0; n <= keptProofs + 5; n += 1)

@@ -9,6 +9,7 @@ import { type NewNode, takeOver } from './take-over.ts'
 
 export const backupSettingKeys = {
   settings: 'backup',
+  signing: 'backup-signing',
   made: 'backup-made',
   proofs: 'backup-proofs',
   outside: 'backup-outside',
@@ -44,6 +45,23 @@ const configure: Handler<{ version: number; change: Change }> = (applying, p, ac
     ),
   })
 }
+
+/** The secret by which backups for a recovery key are signed. */
+export interface SigningKey {
+  recipient: string
+  signingKey: string
+}
+
+/** A new recovery key. Its signing key stands apart from the settings, which are shown and audited. */
+const key: Handler<SigningKey & { version: number }> = (
+  applying,
+  { version, recipient, signingKey },
+  actor,
+) => {
+  configure(applying, { version, change: { recipient } }, actor)
+  storeSetting(applying, backupSettingKeys.signing, { recipient, signingKey })
+}
+key.since = '0.2.0'
 
 /** A node made a backup. */
 const made: Handler<Omit<BackupMade, 'at'> & { caughtUp: boolean; scheduled: boolean }> = (
@@ -92,7 +110,8 @@ const proven: Handler<{ file: string; sha256: string; index: number; auditSeq: n
 /** A backup is outside the machine that made it; the newest such one is kept. */
 const copied: Handler<Omit<BackupCopy, 'at' | 'by'>> = (applying, p, actor) => {
   const known = applying.directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
-  if (known === null || known.createdAt <= p.createdAt)
+  // One that is dated ahead would hide how old all later ones are.
+  if (known === null || known.createdAt <= p.createdAt || known.createdAt > applying.at)
     storeSetting(applying, backupSettingKeys.outside, { ...p, at: applying.at, by: actor.name })
   applying.audit(actor, {
     action: 'backup.copied',
@@ -153,6 +172,7 @@ const restored: Handler<RestoredPayload> = (applying, p, actor) => {
 
 export const backupHandlers = {
   'backup.configure': configure,
+  'backup.key': key,
   'backup.made': made,
   'backup.failed': failed,
   'backup.proven': proven,
