@@ -13,9 +13,24 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   await page.getByLabel('Restore from a backup').check()
   await page.getByLabel('Setup code').fill(node.setupCode ?? '')
   await page.getByRole('button', { name: 'Continue' }).click()
-  await page.locator('input[type=file]').first().setInputFiles(backup)
-  await expect(page.getByText('North Harbour')).toBeVisible()
+  const chooser = page.locator('input[type=file]').first()
   const typed = page.getByRole('textbox', { name: 'Recovery key' })
+  // Nothing but the head is read before the restore, so a head without the word is enough for the warning.
+  const unsigned = (await readFile(backup, 'latin1')).replace('"signed":true', '"singed":true')
+  await chooser.setInputFiles({
+    name: 'a.hfbackup',
+    mimeType: 'text/plain',
+    buffer: Buffer.from(unsigned, 'latin1'),
+  })
+  await expect(page.getByText('This backup is not signed')).toBeVisible()
+  await typed.fill(key)
+  await expect(page.getByRole('button', { name: 'Restore' })).toBeDisabled()
+  await page.getByLabel('I know where it was kept, and trust it').check()
+  await expect(page.getByRole('button', { name: 'Restore' })).toBeEnabled()
+
+  await chooser.setInputFiles(backup)
+  await expect(page.getByText('This backup is not signed')).toHaveCount(0)
+  await expect(page.getByText('North Harbour')).toBeVisible()
   await typed.fill('AGE-SECRET-KEY-1')
   await page.getByRole('button', { name: 'Restore' }).click()
   await expect(page.getByText(/recovery key is mistyped|no recovery key/)).toBeVisible()

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto'
+import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { Secret } from '../config/secrets.ts'
 import { browser, startHttp, testCaller, testConfig, testToken } from './http-fixture.ts'
@@ -49,10 +50,11 @@ test('every answer carries the security headers', async () => {
 
 test('regression: names in the domain of the facility get HSTS, and others stay a way to its CA', async () => {
   await using server = await startHttp()
-  const of = async (host: string) =>
-    (await server.call('/healthz', { headers: { host }, trustNobody: true })).headers[
-      'strict-transport-security'
-    ]
+  const of = async (host: string) => {
+    const socket = await server.connectTls()
+    socket.write(`GET /healthz HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)
+    return /^Strict-Transport-Security: (.*)\r$/m.exec(await text(socket))?.[1]
+  }
   for (const host of ['node1.test.internal', 'Node1.Test.Internal:7443'])
     expect(await of(host)).toBe('max-age=31536000')
   for (const host of ['localhost:7443', '10.0.0.1', 'node1.local', 'latest.internal'])
