@@ -54,7 +54,7 @@ const entrypoint = [
   '/usr/lib/holdfast/node/bin/node',
   '--disable-warning=ExperimentalWarning',
   '--max-semi-space-size=8',
-  '--initial-old-space-size=64',
+  '--initial-old-space-size=128',
   '--heap-growing-percent=50',
   '--no-parallel-scavenge',
   '/usr/bin/holdfast',

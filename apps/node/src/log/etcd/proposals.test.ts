@@ -177,3 +177,32 @@ test('regression: the time until a node takes part does not count as a wait for 
   proposals.applied(1, [7], 1)
   expect(batch).toHaveBeenCalledWith(expect.objectContaining({ wait: 0 }))
 })
+
+test('regression: what comes in slices, round after round, is one batch; a stream of them does not hold it up', async () => {
+  vi.useRealTimers()
+  const batches: number[] = []
+  const put = async (_: string, value: Buffer) =>
+    batches.push((JSON.parse(decodeEntry(value)) as Batch).c.length)
+  let nowMs = 0
+  const proposals = new Proposals({
+    nodeId: 'n_1',
+    client: { put } as unknown as EtcdClient,
+    now: () => 1,
+    clock: { ...systemClock, monotonic: () => nowMs },
+    logger: createLogger({ level: 'fatal' }),
+  })
+  proposals.begin(epoch)
+  const rounds = async (count: number, commands: number, tookMs = 0) => {
+    for (let round = 0; round < count; round += 1) {
+      for (let n = 0; n < commands; n += 1) proposals.add('[0]', () => {}, 'anna')
+      nowMs += tookMs
+      await new Promise(setImmediate)
+    }
+  }
+  await rounds(4, 10)
+  await rounds(2, 0)
+  await rounds(1, 1)
+  expect(batches).toEqual([40, 1])
+  await rounds(2, 10, proposalBounds.gatherMs)
+  expect(batches).toHaveLength(3)
+})

@@ -20,6 +20,8 @@ export const proposalBounds = {
    * whatever it holds, so what comes meanwhile gathers.
    */
   partialWrites: 1,
+  /** Longest time for which a batch waits while every round of the event loop adds to it. */
+  gatherMs: 5,
   /** Characters of commands in one batch; etcd keeps thousands of entries in memory. */
   batchCharacters: 100_000,
   /** A write that is not answered by then is made again, with the same number. */
@@ -159,10 +161,18 @@ export class Proposals {
     if (this.scheduled) return
     this.scheduled = true
     // After the sockets that are readable now, so that what they bring is one batch.
-    setImmediate(() => {
-      this.scheduled = false
-      while (this.cut());
-    })
+    setImmediate(() => this.gather(1, this.clock.monotonic() + proposalBounds.gatherMs))
+  }
+
+  /** What one person sends at once comes in slices, one in each round (platform/time-slices.ts): cuts when a round brought nothing. */
+  private gather(before: number, untilMs: number): void {
+    const { length } = this.queue
+    if (length > before && !this.fillsBatch && this.clock.monotonic() < untilMs) {
+      setImmediate(() => this.gather(length, untilMs))
+      return
+    }
+    this.scheduled = false
+    while (this.cut());
   }
 
   /** Writes the next batch if there is one and it may be written now. */
