@@ -144,11 +144,22 @@ export class Applying {
 }
 
 /** Applies one kind of control command. */
-export interface Handler<P> {
-  (applying: Applying, payload: P, actor: Actor): unknown
+export type Handler<P> = (applying: Applying, payload: P, actor: Actor) => unknown
+
+/** All that the state machine knows of one kind of control command. */
+export interface Handling<P> {
+  apply: Handler<P>
+  /**
+   * Who may propose it. `person`: only people who are in the directory. `node`: also a node by itself, as `system`.
+   * `stranger`: people, and those whom the facility does not know, such as somebody who tries to sign in.
+   */
+  by: 'person' | 'node' | 'stranger'
   /**
    * Version that brought the command, if it came after the first release; it may be a release candidate. Nodes before it
    * do not understand the command.
    */
   since?: string
 }
+
+/** The control commands of one noun, by their names. */
+export type Handlers = Record<string, Handling<never>>

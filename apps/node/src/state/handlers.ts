@@ -23,7 +23,7 @@ import { tokenHandlers } from './apply/tokens.ts'
 import { topologyHandlers } from './apply/topology.ts'
 import { rolloutHandlers } from './apply/updates.ts'
 import { wentBackHandlers } from './apply/went-back.ts'
-import type { Handler } from './applying.ts'
+import type { Handler, Handling } from './applying.ts'
 
 const table = {
   ...personHandlers,
@@ -54,10 +54,11 @@ const table = {
 }
 export type ControlName = keyof typeof table
 /** The payload of each control command, for those who propose them. */
-export type ControlPayload<N extends ControlName> = (typeof table)[N] extends Handler<infer P> ? P : never
+export type ControlPayload<N extends ControlName> =
+  (typeof table)[N]['apply'] extends Handler<infer P> ? P : never
 
 /** Every control command of the log. A name that was in a release is never given another meaning. */
-export const handlers = table as unknown as Record<string, Handler<unknown>>
+export const handlers = table as unknown as Record<string, Handling<unknown>>
 
 /** Version from which on nodes understand a command. */
 export const understoodSince = (command: string): string => handlers[command]?.since ?? '0.0.0'

@@ -8,7 +8,7 @@ import { Applying } from './applying.ts'
 import { beginBranch, beginRun, setWhole } from './branches.ts'
 import { noteChanges } from './changes.ts'
 import { asCommand } from './command-shape.ts'
-import { type Batch, commandTypes, systemActor } from './commands.ts'
+import { type Actor, type Batch, commandTypes, systemActor } from './commands.ts'
 import { Directory } from './directory.ts'
 import type { Effect } from './effects.ts'
 import { handlers } from './handlers.ts'
@@ -242,11 +242,7 @@ export class StateMachine {
   }
 
   /** A control command that is refused half-way leaves nothing behind: rows, effects and audit chain go back. */
-  private applyControl(
-    name: string,
-    actor: Parameters<(typeof handlers)[string]>[2],
-    payload: unknown,
-  ): Outcome {
+  private applyControl(name: string, actor: Actor, payload: unknown): Outcome {
     const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined
     if (handler === undefined)
       return {
@@ -263,7 +259,7 @@ export class StateMachine {
     this.db.exec('SAVEPOINT control')
     try {
       admitProposer(this.directory, name, actor)
-      const value = handler(applying, payload, actor)
+      const value = handler.apply(applying, payload, actor)
       this.db.exec('RELEASE control')
       return { value: value ?? null }
     } catch (error) {

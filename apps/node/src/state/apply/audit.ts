@@ -3,7 +3,7 @@
  * hold; whether a root is that of the events is for each node's checkpointer to say, because apply must come to the same
  * on a node whose history was rewritten.
  */
-import type { Applying, Handler } from '../applying.ts'
+import type { Applying, Handler, Handlers } from '../applying.ts'
 import { refuse } from '../applying.ts'
 import { hashBytes } from '../audit/chain.ts'
 import {
@@ -207,8 +207,8 @@ function thinOut(applying: Applying): void {
 const notSigned = (node: string) => `The line is not a signature of the node ${node} under this checkpoint.`
 
 export const auditHandlers = {
-  'audit.key': key,
-  'audit.checkpoint': checkpoint,
-  'audit.cosign': cosign,
-  'audit.disputed': disputed,
-}
+  'audit.key': { apply: key, by: 'node' },
+  'audit.checkpoint': { apply: checkpoint, by: 'node' },
+  'audit.cosign': { apply: cosign, by: 'node' },
+  'audit.disputed': { apply: disputed, by: 'node' },
+} satisfies Handlers

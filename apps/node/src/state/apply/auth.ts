@@ -2,7 +2,7 @@
 import type { FactorProof } from '@holdfast/api/contract/factors'
 import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
@@ -131,7 +131,6 @@ const prove: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.changed('session', id)
   applying.audit(actor, { action: 'auth.proven', target: actor.id, detail: { session: id } })
 }
-prove.since = '0.2.0'
 
 /** A session that is bound to no device was shown on one. */
 const showSession: Handler<{ id: string; device: string }> = (applying, { id, device }, actor) => {
@@ -144,7 +143,6 @@ const showSession: Handler<{ id: string; device: string }> = (applying, { id, de
   noteShown(applying, id, device)
   openPastBy(applying, person, device)
 }
-showSession.since = '0.2.0'
 
 /** Sessions that were in use since they were known to be. */
 const useSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
@@ -154,7 +152,6 @@ const useSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
     applying.changed('session', id)
   }
 }
-useSessions.since = '0.2.0'
 
 /** Sessions past their end; proposed by a timer, so not each is worth an event. */
 const sweepSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
@@ -324,16 +321,17 @@ const auditUsed: Handler<{ action: string; detail: Record<string, unknown> }> = 
 }
 
 export const authHandlers = {
-  'audit.used': auditUsed,
-  'session.create': createSession,
-  'session.end': endSession,
-  'session.prove': prove,
-  'session.shown': showSession,
-  'session.used': useSessions,
-  'session.sweep': sweepSessions,
-  'login.failed': loginFailed,
-  'auth.recover': recover,
-  'auth.renewRecoveryCodes': renewRecoveryCodes,
-  'facility.create': createFacility,
-  'security.event': securityEvent,
-}
+  'audit.used': { apply: auditUsed, by: 'node' },
+  'session.create': { apply: createSession, by: 'person' },
+  'session.end': { apply: endSession, by: 'person' },
+  'session.prove': { apply: prove, by: 'person', since: '0.2.0' },
+  'session.shown': { apply: showSession, by: 'person', since: '0.2.0' },
+  'session.used': { apply: useSessions, by: 'node', since: '0.2.0' },
+  'session.sweep': { apply: sweepSessions, by: 'node' },
+  'login.failed': { apply: loginFailed, by: 'stranger' },
+  'auth.recover': { apply: recover, by: 'person' },
+  // An owner without any is given one on the node's machine: holdfast recovery-codes owner.
+  'auth.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'node' },
+  'facility.create': { apply: createFacility, by: 'node' },
+  'security.event': { apply: securityEvent, by: 'stranger' },
+} satisfies Handlers

@@ -1,7 +1,7 @@
 /** What the state knows of backups: settings, the newest of each node, and what was proven. */
 
 import type { BackupCopy, BackupMade, BackupSettingsInput } from '@holdfast/api/contract/backups'
-import { type Handler, refuse } from '../applying.ts'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch } from '../branches.ts'
 import { storeSetting } from '../store-setting.ts'
 import { forgetUnsent } from './files.ts'
@@ -100,7 +100,6 @@ const copied: Handler<Omit<BackupCopy, 'at' | 'by'>> = (applying, p, actor) => {
     detail: { file: p.file, sha256: p.sha256, createdAt: p.createdAt, to: p.to, place: p.place },
   })
 }
-copied.since = '0.2.0'
 
 const deleted: Handler<{ node: string; file: string; sha256: string }> = (applying, p, actor) => {
   applying.audit(actor, {
@@ -109,7 +108,6 @@ const deleted: Handler<{ node: string; file: string; sha256: string }> = (applyi
     detail: { file: p.file, sha256: p.sha256 },
   })
 }
-deleted.since = '0.2.0'
 
 export interface RestoredPayload {
   node: NewNode
@@ -152,11 +150,11 @@ const restored: Handler<RestoredPayload> = (applying, p, actor) => {
 }
 
 export const backupHandlers = {
-  'backup.configure': configure,
-  'backup.made': made,
-  'backup.failed': failed,
-  'backup.proven': proven,
-  'backup.copied': copied,
-  'backup.deleted': deleted,
-  'backup.restored': restored,
-}
+  'backup.configure': { apply: configure, by: 'person' },
+  'backup.made': { apply: made, by: 'node' },
+  'backup.failed': { apply: failed, by: 'node' },
+  'backup.proven': { apply: proven, by: 'person' },
+  'backup.copied': { apply: copied, by: 'node', since: '0.2.0' },
+  'backup.deleted': { apply: deleted, by: 'node', since: '0.2.0' },
+  'backup.restored': { apply: restored, by: 'node' },
+} satisfies Handlers

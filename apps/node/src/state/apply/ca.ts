@@ -1,5 +1,5 @@
 import { certainTime } from '../agreed-time.ts'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beingReplaced, type CaChange, caChangeOf, caSetting } from '../ca-change.ts'
 import { storeSetting } from '../store-setting.ts'
 
@@ -62,5 +62,8 @@ const trusted: Handler<{ session: string; ca: string }> = (applying, p) => {
   applying.changed('session', p.session)
 }
 
-export const caHandlers = { 'ca.replace': replace, 'ca.end': end, 'ca.trusted': trusted }
-for (const handler of Object.values(caHandlers)) handler.since = '0.2.0'
+export const caHandlers = {
+  'ca.replace': { apply: replace, by: 'person', since: '0.2.0' },
+  'ca.end': { apply: end, by: 'person', since: '0.2.0' },
+  'ca.trusted': { apply: trusted, by: 'node', since: '0.2.0' },
+} satisfies Handlers

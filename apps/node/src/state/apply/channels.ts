@@ -1,7 +1,7 @@
 /** Channels and their membership as the state machine changes them. */
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { admit } from '../conversation.ts'
 import type { ChannelRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
@@ -255,13 +255,13 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
 }
 
 export const channelHandlers = {
-  'channel.create': create,
-  'channel.direct': direct,
-  'channel.update': update,
-  'channel.archive': archive,
-  'channel.addMembers': addMembers,
-  'channel.removeMembers': removeMembers,
-  'channel.setMemberRole': setMemberRole,
-  'channel.join': join,
-  'channel.leave': leave,
-}
+  'channel.create': { apply: create, by: 'person' },
+  'channel.direct': { apply: direct, by: 'person' },
+  'channel.update': { apply: update, by: 'person' },
+  'channel.archive': { apply: archive, by: 'person' },
+  'channel.addMembers': { apply: addMembers, by: 'person' },
+  'channel.removeMembers': { apply: removeMembers, by: 'person' },
+  'channel.setMemberRole': { apply: setMemberRole, by: 'person' },
+  'channel.join': { apply: join, by: 'person' },
+  'channel.leave': { apply: leave, by: 'person' },
+} satisfies Handlers

@@ -1,5 +1,5 @@
 /** Which nodes belong to the cluster, and who may join. */
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { NodeRecord } from '../directory.ts'
 import { presentRulesHold } from '../present-rules.ts'
@@ -156,7 +156,6 @@ const pinKey: Handler<{ id: string; key: string }> = (applying, p, actor) => {
     detail: { name: node.name, key: p.key },
   })
 }
-pinKey.since = '0.2.0'
 
 const removeNode: Handler<{ id: string; reason: string }> = (applying, p, actor) => {
   const node = nodeOf(applying, p.id)
@@ -285,17 +284,17 @@ const leftOut: Handler<LeftOut> = (applying, { id, node, lost }, actor) => {
     },
   })
 }
-leftOut.since = '0.2.0'
 
 export const clusterHandlers = {
-  'node.add': addNode,
-  'node.update': updateNode,
-  'node.pinKey': pinKey,
-  'node.remove': removeNode,
-  'invitation.create': createInvitation,
-  'invitation.revoke': revokeInvitation,
-  'cluster.created': created,
-  'cluster.recovered': recovered,
-  'cluster.noted': noted,
-  'cluster.leftOut': leftOut,
-}
+  'node.add': { apply: addNode, by: 'node' },
+  'node.update': { apply: updateNode, by: 'node' },
+  'node.pinKey': { apply: pinKey, by: 'node', since: '0.2.0' },
+  // One that could not be added after all is taken out again.
+  'node.remove': { apply: removeNode, by: 'node' },
+  'invitation.create': { apply: createInvitation, by: 'person' },
+  'invitation.revoke': { apply: revokeInvitation, by: 'person' },
+  'cluster.created': { apply: created, by: 'node' },
+  'cluster.recovered': { apply: recovered, by: 'node' },
+  'cluster.noted': { apply: noted, by: 'node' },
+  'cluster.leftOut': { apply: leftOut, by: 'node', since: '0.2.0' },
+} satisfies Handlers

@@ -1,5 +1,5 @@
 /** A second copy of a node: what was found and decided, and a copy that becomes a node of its own. */
-import { type Handler, refuse } from '../applying.ts'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch } from '../branches.ts'
 import { type NewNode, takeOver } from './take-over.ts'
 
@@ -7,7 +7,6 @@ const noted: Handler<{ action: 'found' | 'kept'; address: string }> = (applying,
   if (p.action !== 'found' && p.action !== 'kept') refuse('bad-request', 'There is nothing to record.')
   applying.audit(actor, { action: `copy.${p.action}`, target: 'node', detail: { address: p.address } })
 }
-noted.since = '0.2.0'
 
 /** The copy is a node of its own from here on, with the state that both had and what it has stored since. */
 const renewed: Handler<{ node: NewNode; by: string }> = (applying, p, actor) => {
@@ -22,6 +21,8 @@ const renewed: Handler<{ node: NewNode; by: string }> = (applying, p, actor) => 
     detail: { by: p.by, copyOf: removed.map(({ id }) => id).join(', '), sessionsEnded: sessions },
   })
 }
-renewed.since = '0.2.0'
 
-export const copyHandlers = { 'copy.noted': noted, 'copy.renewed': renewed }
+export const copyHandlers = {
+  'copy.noted': { apply: noted, by: 'node', since: '0.2.0' },
+  'copy.renewed': { apply: renewed, by: 'node', since: '0.2.0' },
+} satisfies Handlers

@@ -1,6 +1,6 @@
 /** The device registry as the state machine changes it. */
 import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
@@ -168,8 +168,8 @@ const update: Handler<{ id: string; name?: string; site?: string; tags?: string[
 }
 
 export const deviceHandlers = {
-  'device.enrol': enrol,
-  'device.approve': approve,
-  'device.revoke': revoke,
-  'device.update': update,
-}
+  'device.enrol': { apply: enrol, by: 'person' },
+  'device.approve': { apply: approve, by: 'person' },
+  'device.revoke': { apply: revoke, by: 'person' },
+  'device.update': { apply: update, by: 'person' },
+} satisfies Handlers

@@ -1,6 +1,6 @@
 /** Edge nodes: which may follow this state, with which key, and what they get of it. */
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
 import { awayMs, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
 import { endSessionsOn, noteShown } from './places.ts'
@@ -198,11 +198,10 @@ export function dropEdgeInvitations(applying: Applying, by?: string): void {
 }
 
 export const edgeHandlers = {
-  'edge.invite': invite,
-  'edge.join': join,
-  'edge.met': met,
-  'edge.shown': shown,
-  'edge.line': line,
-  'edge.remove': remove,
-}
-for (const handler of Object.values(edgeHandlers)) handler.since = '0.2.0'
+  'edge.invite': { apply: invite, by: 'person', since: '0.2.0' },
+  'edge.join': { apply: join, by: 'node', since: '0.2.0' },
+  'edge.met': { apply: met, by: 'node', since: '0.2.0' },
+  'edge.shown': { apply: shown, by: 'node', since: '0.2.0' },
+  'edge.line': { apply: line, by: 'person', since: '0.2.0' },
+  'edge.remove': { apply: remove, by: 'person', since: '0.2.0' },
+} satisfies Handlers

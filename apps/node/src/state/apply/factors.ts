@@ -1,7 +1,7 @@
 /** Second factors as the state machine keeps them. What one of them proves counts once, whichever node is asked. */
 import type { FactorKind } from '@holdfast/api/contract/factors'
 import { needsApprovalToReset } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { factorTime, lackingFactor } from '../factor-demand.ts'
@@ -75,7 +75,6 @@ const add: Handler<NewFactor & { keepSession: string }> = (applying, p, actor) =
   })
   tell(applying, person.id, 'factor-added', { name: p.name, remote: actor.remote })
 }
-add.since = '0.2.0'
 
 /**
  * Who shows a factor has not lost it, whatever the helpdesk was told; and they are the person who had it, though somebody else
@@ -118,7 +117,6 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
     detail: { name: actor.name, kind: factor.kind, factor: factor.name },
   })
 }
-use.since = '0.2.0'
 
 const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
   const factor = ownFactor(applying, id, actor)
@@ -143,7 +141,6 @@ const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
   })
   tell(applying, actor.id, 'factor-removed', { name: factor.name, remote: actor.remote })
 }
-remove.since = '0.2.0'
 
 /** Removes all factors of somebody who lost them. Of the helpdesk two have to ask for it, one after the other. */
 const reset: Handler<{ id: string }> = (applying, { id }, actor) => {
@@ -170,7 +167,6 @@ const reset: Handler<{ id: string }> = (applying, { id }, actor) => {
   })
   tell(applying, id, 'factors-reset', { by: actor.name, isDone })
 }
-reset.since = '0.2.0'
 
 /** Whether a person has a password, or a passkey that stands alone. */
 const hasWayIn = (applying: Applying, id: string): boolean =>
@@ -201,7 +197,6 @@ const dropPassword: Handler<{ keepSession: string }> = (applying, { keepSession 
     detail: { name: person.name },
   })
 }
-dropPassword.since = '0.2.0'
 
 const codesLeft = (applying: Applying, personId: string): number =>
   applying.get<{ n: number }>(
@@ -226,7 +221,6 @@ const renewRecoveryCodes: Handler<{ codeHashes: string[]; session?: string }> = 
   })
   tell(applying, person.id, 'recovery-codes', { remote: actor.remote })
 }
-renewRecoveryCodes.since = '0.2.0'
 
 /** A code of the recovery kit in the place of a factor that is lost. */
 const useRecoveryCode: Handler<{ codeHash: string }> = (applying, { codeHash }, actor) => {
@@ -243,7 +237,6 @@ const useRecoveryCode: Handler<{ codeHash: string }> = (applying, { codeHash }, 
     detail: { name: actor.name, codesLeft: codesLeft(applying, actor.id) },
   })
 }
-useRecoveryCode.since = '0.2.0'
 
 /** Whether what is noted of the person's time is so. */
 export function isFactorTimeRight(directory: Directory, person: PersonRecord, at: number): boolean {
@@ -275,23 +268,21 @@ const ask: Handler<{ people: string[] }> = (applying, { people }, actor) => {
   if (asked.length > 0)
     applying.audit(actor, { action: 'factor.asked', target: 'facility', detail: { people: asked } })
 }
-ask.since = '0.2.0'
 
 /** The first one stays: several nodes may offer one at the same time. */
 const keepKey: Handler<{ sealed: string; before: string | null }> = (applying, { sealed, before }) => {
   if (applying.directory.setting(factorKeySetting, null) === before)
     storeSetting(applying, factorKeySetting, sealed)
 }
-keepKey.since = '0.2.0'
 
 export const factorHandlers = {
-  'factor.add': add,
-  'factor.use': use,
-  'factor.remove': remove,
-  'factor.useRecoveryCode': useRecoveryCode,
-  'factor.dropPassword': dropPassword,
-  'factor.renewRecoveryCodes': renewRecoveryCodes,
-  'factor.ask': ask,
-  'factor.reset': reset,
-  'factor.keepKey': keepKey,
-}
+  'factor.add': { apply: add, by: 'person', since: '0.2.0' },
+  'factor.use': { apply: use, by: 'person', since: '0.2.0' },
+  'factor.remove': { apply: remove, by: 'person', since: '0.2.0' },
+  'factor.useRecoveryCode': { apply: useRecoveryCode, by: 'person', since: '0.2.0' },
+  'factor.dropPassword': { apply: dropPassword, by: 'person', since: '0.2.0' },
+  'factor.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'person', since: '0.2.0' },
+  'factor.ask': { apply: ask, by: 'node', since: '0.2.0' },
+  'factor.reset': { apply: reset, by: 'person', since: '0.2.0' },
+  'factor.keepKey': { apply: keepKey, by: 'node', since: '0.2.0' },
+} satisfies Handlers

@@ -4,7 +4,7 @@
  */
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { admit, admitChange, admitRewrite, firstReadable, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
@@ -379,14 +379,13 @@ const repaired: Handler<{ id: string; node: string }> = (applying, { id, node },
   applying.audit(actor, { action: 'file.repaired', target: id, detail: { node } })
 
 export const fileHandlers = {
-  'file.key': addKey,
-  'file.renew-key': renewKey,
-  'file.rewrapped': rewrapped,
-  'file.add': add,
-  'file.forget': forget,
-  'file.remove': remove,
-  'file.expire': expire,
-  'file.decide': decide,
-  'file.repaired': repaired,
-}
-for (const handler of Object.values(fileHandlers)) handler.since = '0.2.0'
+  'file.key': { apply: addKey, by: 'node', since: '0.2.0' },
+  'file.renew-key': { apply: renewKey, by: 'person', since: '0.2.0' },
+  'file.rewrapped': { apply: rewrapped, by: 'node', since: '0.2.0' },
+  'file.add': { apply: add, by: 'person', since: '0.2.0' },
+  'file.forget': { apply: forget, by: 'node', since: '0.2.0' },
+  'file.remove': { apply: remove, by: 'person', since: '0.2.0' },
+  'file.expire': { apply: expire, by: 'node', since: '0.2.0' },
+  'file.decide': { apply: decide, by: 'person', since: '0.2.0' },
+  'file.repaired': { apply: repaired, by: 'node', since: '0.2.0' },
+} satisfies Handlers

@@ -1,5 +1,5 @@
 /** Grants as the state machine changes them. One is good as long as the owner who gave it is one. */
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 
 /** Grants that can be used at the same time. */
@@ -61,14 +61,12 @@ const create: Handler<GrantPayload> = (applying, p, actor) => {
   const { action, input, uses } = p
   applying.audit(actor, { action: 'grant.created', target: p.id, detail: { action, input, uses, expiresAt } })
 }
-create.since = '0.2.0'
 
 const revoke: Handler<{ id: string }> = (applying, { id }, actor) => {
   const { changes } = applying.run('DELETE FROM "grant" WHERE id = ? AND used < uses', id)
   if (changes === 0) refuse('not-found', 'There is no open grant with this id.')
   applying.audit(actor, { action: 'grant.revoked', target: id })
 }
-revoke.since = '0.2.0'
 
 const use: Handler<{ id: string }> = (applying, { id }, actor) => {
   const grant = applying.get<GrantRow>('SELECT * FROM "grant" WHERE id = ?', id)
@@ -84,6 +82,9 @@ const use: Handler<{ id: string }> = (applying, { id }, actor) => {
     detail: { action: grant.action, left: grant.uses - grant.used - 1 },
   })
 }
-use.since = '0.2.0'
 
-export const grantHandlers = { 'grant.create': create, 'grant.revoke': revoke, 'grant.use': use }
+export const grantHandlers = {
+  'grant.create': { apply: create, by: 'person', since: '0.2.0' },
+  'grant.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
+  'grant.use': { apply: use, by: 'person', since: '0.2.0' },
+} satisfies Handlers

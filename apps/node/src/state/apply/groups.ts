@@ -1,6 +1,6 @@
 /** Groups as the state machine changes them. A group's people are in every channel that holds it. */
 import { allowed } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { presentRulesHold } from '../present-rules.ts'
@@ -134,9 +134,9 @@ const removeFromGroup: Handler<{ id: string; members: string[] }> = (applying, p
 }
 
 export const groupHandlers = {
-  'group.create': createGroup,
-  'group.update': updateGroup,
-  'group.remove': removeGroup,
-  'group.addMembers': addToGroup,
-  'group.removeMembers': removeFromGroup,
-}
+  'group.create': { apply: createGroup, by: 'person' },
+  'group.update': { apply: updateGroup, by: 'person' },
+  'group.remove': { apply: removeGroup, by: 'person' },
+  'group.addMembers': { apply: addToGroup, by: 'person' },
+  'group.removeMembers': { apply: removeFromGroup, by: 'person' },
+} satisfies Handlers

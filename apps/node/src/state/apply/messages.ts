@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { certainTime, keptFrom } from '../agreed-time.ts'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
 import type { DeleteCommand, EditCommand, MarksCommand, MessageCommand } from '../commands.ts'
 import {
@@ -230,7 +230,6 @@ const pin: Handler<{ channel: string; seq: number; pinned: boolean }> = (applyin
     detail: { seq: p.seq },
   })
 }
-pin.since = '0.1.1'
 
 /** Somebody takes a copy of what they read. */
 const noteExport: Handler<{ channel: string; from: number | null; to: number | null }> = (
@@ -247,13 +246,12 @@ const noteExport: Handler<{ channel: string; from: number | null; to: number | n
     detail: { name: channel.name, from, to },
   })
 }
-noteExport.since = '0.2.0'
 
 export const messageHandlers = {
-  'message.export': noteExport,
-  'message.pin': pin,
-  'channel.expire': expire,
-}
+  'message.export': { apply: noteExport, by: 'person', since: '0.2.0' },
+  'message.pin': { apply: pin, by: 'person', since: '0.1.1' },
+  'channel.expire': { apply: expire, by: 'node' },
+} satisfies Handlers
 
 const actorOf = (person: PersonRecord) => ({ id: person.id, name: person.name, remote: '' })
 const digest = (body: string): string => createHash('sha256').update(body).digest('hex')

@@ -6,7 +6,7 @@
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
 import { mayConfirm } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 
@@ -77,7 +77,6 @@ const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
   openPast(applying, person)
   applying.audit(actor, { action: 'person.confirmed', target: id, detail: { name: person.name } })
 }
-confirm.since = '0.2.0'
 
 function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor): void {
   const all = confirmers(applying, person, null)
@@ -86,4 +85,6 @@ function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor
     refuse('forbidden', 'You set the password; somebody else has to confirm who has it.')
 }
 
-export const pastHandlers = { 'person.confirm': confirm }
+export const pastHandlers = {
+  'person.confirm': { apply: confirm, by: 'person', since: '0.2.0' },
+} satisfies Handlers

@@ -6,7 +6,7 @@ import {
   maySpeakForServices,
   type Role,
 } from '@holdfast/api/contract/policy'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
@@ -182,7 +182,6 @@ const eraseAndKeepName: Handler<{ id: string; look?: string }> = (applying, p, a
   erase(applying, p, actor)
   eraseFilesOf(applying, no)
 }
-eraseAndKeepName.since = '0.2.0'
 
 const nameHash = (name: string): string => createHash('sha256').update(name).digest('hex')
 
@@ -301,14 +300,14 @@ const setPassword: Handler<{
 }
 
 export const personHandlers = {
-  'person.add': addPerson,
-  'person.update': updatePerson,
-  'person.setRole': setRole,
-  'person.suspend': suspend,
-  'person.resume': resume,
-  'person.unlock': unlock,
-  'person.erase': erase,
-  'person.eraseAndKeepName': eraseAndKeepName,
-  'person.endSessions': endAllSessions,
-  'person.setPassword': setPassword,
-}
+  'person.add': { apply: addPerson, by: 'person' },
+  'person.update': { apply: updatePerson, by: 'person' },
+  'person.setRole': { apply: setRole, by: 'person' },
+  'person.suspend': { apply: suspend, by: 'person' },
+  'person.resume': { apply: resume, by: 'person' },
+  'person.unlock': { apply: unlock, by: 'person' },
+  'person.erase': { apply: erase, by: 'person' },
+  'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person', since: '0.2.0' },
+  'person.endSessions': { apply: endAllSessions, by: 'person' },
+  'person.setPassword': { apply: setPassword, by: 'person' },
+} satisfies Handlers

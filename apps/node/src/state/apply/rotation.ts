@@ -1,5 +1,5 @@
 /** What the state knows of the rotation of the authority between the nodes. */
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import {
   type Rotation,
   type RotationEvent,
@@ -85,9 +85,8 @@ function current(applying: Applying, id: string): Rotation {
 }
 
 export const rotationHandlers = {
-  'interconnect.begin': begin,
-  'interconnect.step': step,
-  'interconnect.hurry': hurry,
-  'interconnect.end': end,
-}
-for (const handler of Object.values(rotationHandlers)) handler.since = '0.2.0'
+  'interconnect.begin': { apply: begin, by: 'node', since: '0.2.0' },
+  'interconnect.step': { apply: step, by: 'node', since: '0.2.0' },
+  'interconnect.hurry': { apply: hurry, by: 'node', since: '0.2.0' },
+  'interconnect.end': { apply: end, by: 'node', since: '0.2.0' },
+} satisfies Handlers

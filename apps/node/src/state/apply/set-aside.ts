@@ -3,7 +3,7 @@
  * a majority, when a node's state is replaced by that of the others, or when they had waited at a site and are refused. They wait
  * here until their sender posts them again, under the same id, or discards them.
  */
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { idSql } from '../record-key.ts'
 
 export interface LeftMessage {
@@ -49,7 +49,6 @@ const keep: Handler<KeepPayload> = (applying, { node, messages, most }, actor) =
   })
   return kept.length
 }
-keep.since = '0.2.0'
 
 /** False when its sender is gone or has got it back before, or when it is stored after all: a client that got no answer sends again by itself. */
 function keepOne(applying: Applying, node: string, message: LeftMessage): boolean {
@@ -93,7 +92,6 @@ const settle: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
   }
   return settled
 }
-settle.since = '0.2.0'
 
 /** Those of somebody who is erased. */
 export function dropSetAside(applying: Applying, personId: string): void {
@@ -102,4 +100,7 @@ export function dropSetAside(applying: Applying, personId: string): void {
   for (const { id } of applying.all<{ id: string }>(sql, personId)) applying.changed('set_aside', id)
 }
 
-export const setAsideHandlers = { 'message.setAside': keep, 'message.settle': settle }
+export const setAsideHandlers = {
+  'message.setAside': { apply: keep, by: 'node', since: '0.2.0' },
+  'message.settle': { apply: settle, by: 'person', since: '0.2.0' },
+} satisfies Handlers

@@ -1,4 +1,4 @@
-import { type Handler, refuse } from '../applying.ts'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
 
 /** Facility-wide policy is one versioned document, so that two administrators cannot overwrite each other unseen. */
@@ -36,4 +36,7 @@ const nodeChanged: Handler<{ node: string; settings: Record<string, unknown> }> 
   applying.audit(actor, { action: 'settings.node-changed', target: p.node, detail: p.settings })
 }
 
-export const settingsHandlers = { 'settings.update': update, 'settings.node': nodeChanged }
+export const settingsHandlers = {
+  'settings.update': { apply: update, by: 'person' },
+  'settings.node': { apply: nodeChanged, by: 'person' },
+} satisfies Handlers

@@ -1,6 +1,6 @@
 /** The facility's time: what each node says, and a person's word. */
 import { confirmedSetting, type ToldTimes, timeSetting } from '../agreed-time.ts'
-import { type Handler, refuse } from '../applying.ts'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { restamp } from '../restamp.ts'
 import { storeSetting } from '../store-setting.ts'
 
@@ -21,7 +21,6 @@ const tell: Handler<{ node: string; now: number; certain: number }> = (applying,
   const members = Object.fromEntries(told.filter(([id]) => directory.nodes.has(id)))
   storeSetting(applying, timeSetting, { ...members, [p.node]: { now: p.now, certain: p.certain } })
 }
-tell.since = '0.2.0'
 
 /** A person says that it is `at`. What was stamped later, because a clock was ahead, goes back to it. */
 const confirm: Handler<{ at: number }> = (applying, p, actor) => {
@@ -40,9 +39,8 @@ const confirm: Handler<{ at: number }> = (applying, p, actor) => {
     detail: { at: p.at, before, ...(entries === null ? {} : { entries }) },
   })
 }
-confirm.since = '0.2.0'
 
 export const timeHandlers = {
-  'time.tell': tell,
-  'time.confirm': confirm,
-}
+  'time.tell': { apply: tell, by: 'node', since: '0.2.0' },
+  'time.confirm': { apply: confirm, by: 'node', since: '0.2.0' },
+} satisfies Handlers

@@ -4,7 +4,7 @@
  */
 import { type Ability, maySpeakForServices } from '@holdfast/api/contract/policy'
 import { maxTokens } from '@holdfast/api/contract/tokens'
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { endless } from '../session-life.ts'
@@ -88,7 +88,6 @@ const create: Handler<{
     detail: { name, token: p.token.id, can, channels: p.channels, networks, pushTo, expiresAt },
   })
 }
-create.since = '0.2.0'
 
 /** What is sent to another server begins with the next message. */
 function deliverFromNow(applying: Applying, channelId: string, personId: string): void {
@@ -123,7 +122,6 @@ const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> =
     detail: { name: program.name, token: p.token.id, expiresAt, othersUntil: until },
   })
 }
-rotate.since = '0.2.0'
 
 const revoke: Handler<{ program: string; token?: string | undefined }> = (applying, p, actor) => {
   const program = programOf(applying, p.program)
@@ -137,6 +135,9 @@ const revoke: Handler<{ program: string; token?: string | undefined }> = (applyi
     detail: { name: program.name, tokens: ended.map(({ id }) => id) },
   })
 }
-revoke.since = '0.2.0'
 
-export const tokenHandlers = { 'token.create': create, 'token.rotate': rotate, 'token.revoke': revoke }
+export const tokenHandlers = {
+  'token.create': { apply: create, by: 'person', since: '0.2.0' },
+  'token.rotate': { apply: rotate, by: 'person', since: '0.2.0' },
+  'token.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
+} satisfies Handlers

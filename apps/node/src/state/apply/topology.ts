@@ -1,7 +1,7 @@
 /** How the drawing of the nodes looks: where each stands, what their networks are called, and the picture behind them. */
 import { createHash } from 'node:crypto'
 import { type Drawing, maxPlaces, pictureBytes, type TopologyPicture } from '@holdfast/api/contract/topology'
-import { type Handler, refuse } from '../applying.ts'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
 import { drawingSetting, pictureSetting } from '../topology-settings.ts'
 
@@ -41,5 +41,7 @@ const setPicture: Handler<{ picture: TopologyPicture | null }> = (applying, { pi
   applying.audit(actor, { action, target: 'facility', detail })
 }
 
-export const topologyHandlers = { 'topology.arrange': arrange, 'topology.setPicture': setPicture }
-for (const handler of Object.values(topologyHandlers)) handler.since = '0.2.0'
+export const topologyHandlers = {
+  'topology.arrange': { apply: arrange, by: 'person', since: '0.2.0' },
+  'topology.setPicture': { apply: setPicture, by: 'person', since: '0.2.0' },
+} satisfies Handlers

@@ -1,5 +1,5 @@
 /** What the state knows of an update of the whole cluster. */
-import { type Applying, type Handler, refuse } from '../applying.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import {
   isUnderWay,
   type Rollout,
@@ -128,8 +128,8 @@ function ended(applying: Applying, rollout: Rollout, actor: Parameters<typeof st
 }
 
 export const rolloutHandlers = {
-  'rollout.begin': begin,
-  'rollout.step': step,
-  'rollout.wait': wait,
-  'rollout.stop': stop,
-}
+  'rollout.begin': { apply: begin, by: 'person' },
+  'rollout.step': { apply: step, by: 'node' },
+  'rollout.wait': { apply: wait, by: 'node' },
+  'rollout.stop': { apply: stop, by: 'node' },
+} satisfies Handlers

@@ -1,4 +1,4 @@
-import type { Applying, Handler } from '../applying.ts'
+import type { Applying, Handler, Handlers } from '../applying.ts'
 import { beginForkedBranch, beginRunAgain } from '../branches.ts'
 import { messageKey, seqOf } from '../keys.ts'
 
@@ -33,7 +33,6 @@ const wentBack: Handler<WentBack> = (applying, { lost, again, fork }, actor) => 
   const channels = known.map(({ no: _, ...channel }) => channel)
   applying.audit(actor, { action: wentBackAction, target: 'facility', detail: { channels } })
 }
-wentBack.since = '0.2.0'
 
 /** Of the channels that were written to from a time on, the last entry before it. */
 function headsBefore(applying: Applying, at: number): [channelNo: number, head: number][] {
@@ -49,4 +48,6 @@ function headsBefore(applying: Applying, at: number): [channelNo: number, head: 
   })
 }
 
-export const wentBackHandlers = { 'state.wentBack': wentBack }
+export const wentBackHandlers = {
+  'state.wentBack': { apply: wentBack, by: 'node', since: '0.2.0' },
+} satisfies Handlers
