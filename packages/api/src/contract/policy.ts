@@ -1,4 +1,4 @@
-/** The one table of who may do what. Anything not in it is refused. */
+/** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
 export const roles = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk', 'member'] as const
 export type Role = (typeof roles)[number]
 
@@ -15,212 +15,286 @@ export const roleTitles: Record<Role, string> = {
 const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
 /** Everybody but auditor and installer, who do not take part in conversations. */
 const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']
+const allButMembers: readonly Role[] = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk']
+
+/** Results that cannot be taken back, or by which somebody gets more power. They need a fresh proof of the person. */
+export type GraveResult =
+  /** Another node has all that the facility has: every message, and the keys by which everybody knows it. */
+  | 'admits'
+  /** Somebody has another role, or a password or token that the caller knows. */
+  | 'appoints'
+  /** Keys that protect data are replaced. */
+  | 'keys'
+  /** What is asked of everybody is changed: passwords, devices, how long sessions and messages last. */
+  | 'rules'
+  /** Messages, people, backups or nodes are gone for good. */
+  | 'erases'
+  /** Somebody can sign in as the caller from then on, with what is not theirs. */
+  | 'signsin'
+  /** Somebody without a session may do one of these things. */
+  | 'grants'
 
 /**
- * `public`: without a session. `session`: any signed-in person. Otherwise the roles that may.
- * A tRPC procedure's action is its path; a protocol frame's action is `frame.<type>`.
+ * The others. `enters`: proves in the call itself who or what it is, by a password or a code. `own`: concerns the caller's own
+ * account. `shows`: what the role may see. `talks`: takes part in conversations that the caller is in. `runs`: daily work, which
+ * can be undone and gives nobody more than they had.
  */
+type PlainResult = 'enters' | 'own' | 'shows' | 'talks' | 'runs'
+
+/** Some have a grave result only with a certain input, which is looked at as it came. */
+interface DependingResult {
+  usually: PlainResult
+  may: GraveResult
+  when: (input: Input) => boolean
+}
+type Input = Readonly<Record<string, unknown>>
+
+export const inputOf = (value: unknown): Input =>
+  typeof value === 'object' && value !== null ? (value as Input) : {}
+const isStaff = ({ role }: Input): boolean => role !== undefined && role !== 'member'
+
+export interface Rule {
+  /** `public`: without a session. `session`: any signed-in person. Otherwise the roles that may. */
+  who: 'public' | 'session' | readonly Role[]
+  /** What it lets the caller do afterwards; results.ts says which roles may have a grave one at all. */
+  result: PlainResult | GraveResult | DependingResult
+}
+
+/** A tRPC procedure's action is its path; a protocol frame's action is `frame.<type>`. */
 export const policy = {
-  'setup.state': 'public',
-  'setup.checkCode': 'public',
-  'setup.complete': 'public',
+  'setup.state': { who: 'public', result: 'shows' },
+  'setup.checkCode': { who: 'public', result: 'enters' },
+  'setup.complete': { who: 'public', result: 'enters' },
   // Proved by a file that only root and the node's user can write.
-  'local.alerts': 'public',
-  'local.ownerCode': 'public',
-  'local.courierExport': 'public',
-  'local.courierImport': 'public',
-  'auth.login': 'public',
-  'auth.loginWithPasskey': 'public',
-  'auth.recover': 'public',
-  'auth.prove': 'session',
-  'auth.logout': 'session',
-  'auth.me': 'session',
-  'auth.changePassword': 'session',
-  'auth.renewRecoveryCodes': 'session',
-  'auth.sessions': 'session',
-  'auth.endSession': 'session',
-  'factors.mine': 'session',
-  'factors.addCode': 'session',
-  'factors.newPasskey': 'session',
-  'factors.addPasskey': 'session',
-  'factors.passkeyRequest': 'public',
+  'local.alerts': { who: 'public', result: 'shows' },
+  'local.ownerCode': { who: 'public', result: 'enters' },
+  'local.courierExport': { who: 'public', result: 'runs' },
+  'local.courierImport': { who: 'public', result: 'runs' },
+  'auth.login': { who: 'public', result: 'enters' },
+  'auth.loginWithPasskey': { who: 'public', result: 'enters' },
+  'auth.recover': { who: 'public', result: 'enters' },
+  'auth.prove': { who: 'session', result: 'enters' },
+  'auth.logout': { who: 'session', result: 'own' },
+  'auth.me': { who: 'session', result: 'own' },
+  'auth.changePassword': { who: 'session', result: 'enters' },
+  'auth.renewRecoveryCodes': { who: 'session', result: 'enters' },
+  'auth.sessions': { who: 'session', result: 'own' },
+  'auth.endSession': { who: 'session', result: 'own' },
+  'factors.mine': { who: 'session', result: 'own' },
+  'factors.addCode': { who: 'session', result: 'signsin' },
+  'factors.newPasskey': { who: 'session', result: 'signsin' },
+  'factors.addPasskey': { who: 'session', result: 'signsin' },
+  'factors.passkeyRequest': { who: 'public', result: 'enters' },
   // A terminal and a browser, neither of which has a session yet.
-  'terminals.ask': 'public',
-  'terminals.about': 'public',
-  'terminals.confirm': 'public',
-  'terminals.answer': 'public',
-  'factors.dropPassword': 'session',
-  'factors.remove': 'session',
-  'notices.list': 'session',
-  'notices.seen': 'session',
-  'overview.status': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'overview.live': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'presence.list': talkers,
-  'presence.live': talkers,
-  'presence.here': 'session',
-  'people.list': talkers,
-  'people.get': staff,
-  'people.add': ['owner', 'security', 'helpdesk'],
-  'people.update': ['owner', 'security', 'helpdesk'],
-  'people.setRole': ['owner', 'security'],
-  'people.setPassword': ['owner', 'security', 'helpdesk'],
-  'people.resetFactors': ['owner', 'security', 'helpdesk'],
-  'people.confirm': ['owner', 'security'],
-  'people.suspend': ['owner', 'security', 'helpdesk'],
-  'people.resume': ['owner', 'security', 'helpdesk'],
-  'people.erase': ['owner'],
-  'people.unlock': ['owner', 'security', 'helpdesk'],
-  'people.endSessions': ['owner', 'security', 'helpdesk'],
-  'people.addMany': ['owner', 'security'],
-  'tokens.list': staff,
-  'tokens.create': ['owner', 'security'],
-  'tokens.rotate': ['owner', 'security'],
-  'tokens.revoke': ['owner', 'security', 'helpdesk'],
-  'groups.list': talkers,
-  'groups.create': ['owner', 'security', 'operator', 'helpdesk'],
-  'groups.update': ['owner', 'security', 'operator', 'helpdesk'],
-  'groups.remove': ['owner', 'security', 'operator'],
-  'groups.addMembers': ['owner', 'security', 'operator', 'helpdesk'],
-  'groups.removeMembers': ['owner', 'security', 'operator', 'helpdesk'],
-  'channels.list': talkers,
-  'channels.listAll': ['owner', 'security', 'operator'],
-  'channels.get': talkers,
-  'channels.create': ['owner', 'security', 'operator', 'helpdesk'],
-  'channels.direct': talkers,
-  'channels.update': ['owner', 'security', 'operator'],
-  'channels.archive': ['owner', 'security', 'operator'],
-  'channels.unarchive': ['owner', 'security', 'operator'],
-  'channels.addMembers': talkers,
-  'channels.removeMembers': talkers,
-  'channels.setMemberRole': talkers,
-  'channels.join': talkers,
-  'channels.leave': talkers,
-  'messages.page': talkers,
-  'messages.search': talkers,
-  'messages.marks': talkers,
-  'messages.post': talkers,
-  'messages.pin': talkers,
+  'terminals.ask': { who: 'public', result: 'enters' },
+  'terminals.about': { who: 'public', result: 'enters' },
+  'terminals.confirm': { who: 'public', result: 'enters' },
+  'terminals.answer': { who: 'public', result: 'enters' },
+  'factors.dropPassword': { who: 'session', result: 'signsin' },
+  'factors.remove': { who: 'session', result: 'signsin' },
+  'notices.list': { who: 'session', result: 'own' },
+  'notices.seen': { who: 'session', result: 'own' },
+  'overview.status': { who: allButMembers, result: 'shows' },
+  'overview.live': { who: allButMembers, result: 'shows' },
+  'presence.list': { who: talkers, result: 'shows' },
+  'presence.live': { who: talkers, result: 'shows' },
+  'presence.here': { who: 'session', result: 'own' },
+  'people.list': { who: talkers, result: 'shows' },
+  'people.get': { who: staff, result: 'shows' },
+  // A member whom somebody adds has no past that the first password would open.
+  'people.add': {
+    who: ['owner', 'security', 'helpdesk'],
+    result: { usually: 'runs', may: 'appoints', when: isStaff },
+  },
+  'people.update': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'people.setRole': { who: ['owner', 'security'], result: 'appoints' },
+  'people.setPassword': { who: ['owner', 'security', 'helpdesk'], result: 'appoints' },
+  'people.resetFactors': { who: ['owner', 'security', 'helpdesk'], result: 'appoints' },
+  'people.confirm': { who: ['owner', 'security'], result: 'appoints' },
+  'people.suspend': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'people.resume': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'people.erase': { who: ['owner'], result: 'erases' },
+  'people.unlock': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'people.endSessions': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'people.addMany': {
+    who: ['owner', 'security'],
+    result: {
+      usually: 'runs',
+      may: 'appoints',
+      when: ({ people }) => Array.isArray(people) && people.some((each) => isStaff(inputOf(each))),
+    },
+  },
+  'tokens.list': { who: staff, result: 'shows' },
+  'tokens.create': { who: ['owner', 'security'], result: 'appoints' },
+  'tokens.rotate': { who: ['owner', 'security'], result: 'appoints' },
+  'tokens.revoke': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  'groups.list': { who: talkers, result: 'shows' },
+  'groups.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'groups.update': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'groups.remove': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'groups.addMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'groups.removeMembers': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'channels.list': { who: talkers, result: 'shows' },
+  'channels.listAll': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'channels.get': { who: talkers, result: 'shows' },
+  'channels.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'channels.direct': { who: talkers, result: 'talks' },
+  'channels.update': {
+    who: ['owner', 'security', 'operator'],
+    result: {
+      usually: 'runs',
+      may: 'erases',
+      when: ({ retentionDays, fileRetentionDays }) =>
+        retentionDays !== undefined || fileRetentionDays !== undefined,
+    },
+  },
+  'channels.archive': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'channels.unarchive': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'channels.addMembers': { who: talkers, result: 'runs' },
+  'channels.removeMembers': { who: talkers, result: 'runs' },
+  'channels.setMemberRole': { who: talkers, result: 'runs' },
+  'channels.join': { who: talkers, result: 'talks' },
+  'channels.leave': { who: talkers, result: 'talks' },
+  'messages.page': { who: talkers, result: 'talks' },
+  'messages.search': { who: talkers, result: 'talks' },
+  'messages.marks': { who: talkers, result: 'talks' },
+  'messages.post': { who: talkers, result: 'talks' },
+  'messages.pin': { who: talkers, result: 'talks' },
   // Only of channels that the caller is in.
-  'messages.export': ['owner', 'security'],
-  'messages.setAside': talkers,
-  'messages.settle': talkers,
-  'files.list': talkers,
-  'files.remove': talkers,
-  'files.renewKey': ['owner', 'operator'],
+  'messages.export': { who: ['owner', 'security'], result: 'talks' },
+  'messages.setAside': { who: talkers, result: 'own' },
+  'messages.settle': { who: talkers, result: 'own' },
+  'files.list': { who: talkers, result: 'talks' },
+  // Only what the caller sent, or may delete as a message.
+  'files.remove': { who: talkers, result: 'talks' },
+  'files.renewKey': { who: ['owner', 'operator'], result: 'keys' },
   // Requests at /files/, not procedures.
-  'files.upload': talkers,
-  'files.download': talkers,
+  'files.upload': { who: talkers, result: 'talks' },
+  'files.download': { who: talkers, result: 'talks' },
   // Names only of files that the caller may read.
-  'storedFiles.list': ['owner', 'security', 'operator'],
-  'storedFiles.get': ['owner', 'security', 'operator'],
-  'storedFiles.held': ['owner', 'security'],
-  'storedFiles.decide': ['owner', 'security'],
-  'storedFiles.usage': ['owner', 'security', 'operator'],
-  'storedFiles.nodes': ['owner', 'security', 'operator'],
-  'devices.challenge': 'session',
-  'devices.enrol': 'session',
-  'devices.mine': 'session',
-  'devices.list': ['owner', 'security', 'operator', 'helpdesk'],
-  'devices.get': ['owner', 'security', 'operator', 'helpdesk'],
-  'devices.approve': ['owner', 'security', 'operator'],
-  'devices.revoke': ['owner', 'security', 'operator', 'helpdesk'],
-  'devices.update': ['owner', 'security', 'operator'],
-  'audit.search': ['owner', 'security', 'auditor'],
-  'audit.get': ['owner', 'security', 'auditor'],
-  'audit.verify': ['owner', 'security', 'auditor'],
-  'audit.verifyAgainst': ['owner', 'security', 'auditor'],
-  'audit.export': ['owner', 'security', 'auditor'],
-  'audit.checkpoint': ['owner', 'security', 'auditor'],
-  'audit.takeCheckpoint': ['owner', 'security', 'auditor'],
-  'audit.prove': ['owner', 'security', 'auditor'],
-  'settings.get': ['owner', 'security', 'operator', 'installer'],
-  'settings.update': ['owner', 'security'],
-  'settings.node': ['owner', 'security', 'operator', 'installer'],
-  'settings.updateNode': ['owner', 'operator', 'installer'],
-  'updates.status': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'updates.upload': ['owner', 'operator', 'installer'],
-  'updates.check': ['owner', 'operator', 'installer'],
-  'updates.install': ['owner', 'operator', 'installer'],
-  'updates.stopRollout': ['owner', 'operator', 'installer'],
-  'time.read': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'time.confirm': ['owner', 'operator'],
-  'time.set': ['owner', 'operator'],
-  'ca.status': ['owner', 'security', 'operator'],
-  'ca.replace': ['owner'],
-  'ca.end': ['owner'],
-  'ca.check': 'session',
+  'storedFiles.list': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'storedFiles.get': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'storedFiles.held': { who: ['owner', 'security'], result: 'shows' },
+  'storedFiles.decide': {
+    who: ['owner', 'security'],
+    result: {
+      usually: 'runs',
+      may: 'erases',
+      when: ({ decision }) => decision === 'delete',
+    },
+  },
+  'storedFiles.usage': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'storedFiles.nodes': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'devices.challenge': { who: 'session', result: 'own' },
+  'devices.enrol': { who: 'session', result: 'own' },
+  'devices.mine': { who: 'session', result: 'own' },
+  'devices.list': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.get': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.approve': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'devices.revoke': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
+  'devices.update': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'audit.search': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.get': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.verify': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.verifyAgainst': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.export': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.checkpoint': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.takeCheckpoint': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.prove': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'settings.get': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
+  'settings.update': { who: ['owner', 'security'], result: 'rules' },
+  'settings.node': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
+  'settings.updateNode': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'updates.status': { who: allButMembers, result: 'shows' },
+  // Bundles are signed by those who make the product.
+  'updates.upload': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'updates.check': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'updates.install': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'updates.stopRollout': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'time.read': { who: allButMembers, result: 'shows' },
+  // By the time that a person confirms, messages are deleted and sessions end.
+  'time.confirm': { who: ['owner', 'operator'], result: 'erases' },
+  'time.set': { who: ['owner', 'operator'], result: 'erases' },
+  'ca.status': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'ca.replace': { who: ['owner'], result: 'keys' },
+  'ca.end': { who: ['owner'], result: 'keys' },
+  'ca.check': { who: 'session', result: 'own' },
   // Proved by a code that the browser got with its session.
-  'ca.confirm': 'public',
-  'discovery.peers': ['owner', 'security', 'operator', 'installer'],
-  'discovery.dns': ['owner', 'security', 'operator', 'installer'],
-  'cluster.status': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'cluster.live': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
+  'ca.confirm': { who: 'public', result: 'enters' },
+  'discovery.peers': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
+  'discovery.dns': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
+  'cluster.status': { who: allButMembers, result: 'shows' },
+  'cluster.live': { who: allButMembers, result: 'shows' },
   // A node that votes has all that the facility has: letting one in is making an owner.
-  'cluster.create': ['owner'],
-  'cluster.invite': ['owner'],
-  'cluster.revokeInvitation': ['owner', 'operator'],
-  'cluster.admit': 'public',
-  'cluster.join': 'public',
-  'cluster.offer': 'public',
-  'cluster.add': ['owner'],
-  'cluster.remove': ['owner', 'operator'],
-  'cluster.renewKeys': ['owner', 'operator'],
-  'cluster.setAddress': ['owner', 'operator', 'installer'],
-  'cluster.recoveryPlan': ['owner', 'operator'],
-  'cluster.recover': ['owner'],
-  'cluster.recoverAsRoot': 'public',
-  'edges.list': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'edges.former': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
+  'cluster.create': { who: ['owner'], result: 'admits' },
+  'cluster.invite': { who: ['owner'], result: 'admits' },
+  'cluster.revokeInvitation': { who: ['owner', 'operator'], result: 'runs' },
+  'cluster.admit': { who: 'public', result: 'enters' },
+  'cluster.join': { who: 'public', result: 'enters' },
+  'cluster.offer': { who: 'public', result: 'enters' },
+  'cluster.add': { who: ['owner'], result: 'admits' },
+  'cluster.remove': { who: ['owner', 'operator'], result: 'erases' },
+  'cluster.renewKeys': { who: ['owner', 'operator'], result: 'keys' },
+  'cluster.setAddress': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'cluster.recoveryPlan': { who: ['owner', 'operator'], result: 'shows' },
+  'cluster.recover': { who: ['owner'], result: 'erases' },
+  'cluster.recoverAsRoot': { who: 'public', result: 'enters' },
+  'edges.list': { who: allButMembers, result: 'shows' },
+  'edges.former': { who: allButMembers, result: 'shows' },
   // It gets messages of every channel that it is invited for.
-  'edges.invite': ['owner'],
-  'edges.join': 'public',
-  'edges.cost': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'edges.line': ['owner', 'security', 'operator'],
-  'edges.remove': ['owner', 'security', 'operator'],
-  'topology.get': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'topology.test': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'topology.arrange': ['owner', 'operator', 'installer'],
-  'topology.picture': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'topology.setPicture': ['owner', 'operator', 'installer'],
+  'edges.invite': { who: ['owner'], result: 'admits' },
+  'edges.join': { who: 'public', result: 'enters' },
+  'edges.cost': { who: allButMembers, result: 'shows' },
+  'edges.line': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'edges.remove': { who: ['owner', 'security', 'operator'], result: 'erases' },
+  'topology.get': { who: allButMembers, result: 'shows' },
+  'topology.test': { who: allButMembers, result: 'runs' },
+  'topology.arrange': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'topology.picture': { who: allButMembers, result: 'shows' },
+  'topology.setPicture': { who: ['owner', 'operator', 'installer'], result: 'runs' },
+  'grants.list': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'grants.create': { who: ['owner'], result: 'grants' },
+  'grants.revoke': { who: ['owner', 'security'], result: 'runs' },
+  'grants.use': { who: 'public', result: 'enters' },
   // Two copies of a node ask each other, and neither has a session; see services/copies.
-  'grants.list': ['owner', 'security', 'auditor'],
-  'grants.create': ['owner'],
-  'grants.revoke': ['owner', 'security'],
-  'grants.use': 'public',
-  'copies.facts': 'public',
-  'copies.get': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'copies.keep': ['owner', 'operator'],
-  'copies.renew': ['owner', 'operator'],
-  'backups.status': ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk'],
-  'backups.list': ['owner', 'security', 'operator'],
-  'backups.create': ['owner', 'operator'],
-  /** A file at /backups/, not a procedure. What it holds stays encrypted. */
-  'backups.download': ['owner', 'operator'],
-  'backups.remove': ['owner', 'operator'],
-  'backups.configure': ['owner', 'operator'],
+  'copies.facts': { who: 'public', result: 'shows' },
+  'copies.get': { who: allButMembers, result: 'shows' },
+  'copies.keep': { who: ['owner', 'operator'], result: 'runs' },
+  'copies.renew': { who: ['owner', 'operator'], result: 'runs' },
+  'backups.status': { who: allButMembers, result: 'shows' },
+  'backups.list': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'backups.create': { who: ['owner', 'operator'], result: 'runs' },
+  // A file at /backups/, not a procedure. What it holds stays encrypted.
+  // What it holds opens with the recovery key alone.
+  'backups.download': { who: ['owner', 'operator'], result: 'shows' },
+  'backups.remove': { who: ['owner', 'operator'], result: 'erases' },
+  'backups.configure': {
+    who: ['owner', 'operator'],
+    result: { usually: 'runs', may: 'erases', when: ({ keep }) => keep !== undefined },
+  },
   // The person who chooses the key can read every backup that is made from then on.
-  'backups.setKey': ['owner'],
-  'backups.proven': ['owner', 'operator'],
+  'backups.setKey': { who: ['owner'], result: 'keys' },
+  'backups.proven': { who: ['owner', 'operator'], result: 'runs' },
   // On a node that is not set up, with the code on its console.
-  'restore.upload': 'public',
-  'restore.sticks': 'public',
-  'restore.take': 'public',
-  'restore.look': 'public',
-  'restore.begin': 'public',
-  'restore.progress': 'public',
-  'frame.auth': 'public',
-  'frame.sync': talkers,
-  'frame.send': talkers,
-  'frame.edit': talkers,
-  'frame.delete': talkers,
-  'frame.sign': talkers,
-  'frame.mark': talkers,
-  'frame.history': talkers,
-  'frame.presence': 'session',
-  'frame.watch': talkers,
-  'frame.typing': talkers,
-  'frame.ping': 'public',
-} as const satisfies Record<string, 'public' | 'session' | readonly Role[]>
+  'restore.upload': { who: 'public', result: 'enters' },
+  'restore.sticks': { who: 'public', result: 'enters' },
+  'restore.take': { who: 'public', result: 'enters' },
+  'restore.look': { who: 'public', result: 'enters' },
+  'restore.begin': { who: 'public', result: 'enters' },
+  'restore.progress': { who: 'public', result: 'enters' },
+  'frame.auth': { who: 'public', result: 'enters' },
+  'frame.sync': { who: talkers, result: 'talks' },
+  'frame.send': { who: talkers, result: 'talks' },
+  'frame.edit': { who: talkers, result: 'talks' },
+  'frame.delete': { who: talkers, result: 'talks' },
+  'frame.sign': { who: talkers, result: 'talks' },
+  'frame.mark': { who: talkers, result: 'talks' },
+  'frame.history': { who: talkers, result: 'talks' },
+  'frame.presence': { who: 'session', result: 'own' },
+  'frame.watch': { who: talkers, result: 'shows' },
+  'frame.typing': { who: talkers, result: 'talks' },
+  'frame.ping': { who: 'public', result: 'shows' },
+} as const satisfies Record<string, Rule>
 
 /** What people whose password was set by somebody else may do before they have chosen their own. */
 export const beforePasswordChange: ReadonlySet<string> = new Set([
@@ -278,11 +352,11 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
 
 /** Whether `role` (null: nobody is signed in) may do `action`; an action outside the table is refused. */
 export function allowed(action: string, role: Role | null): boolean {
-  const rule = (policy as Record<string, 'public' | 'session' | readonly Role[] | undefined>)[action]
-  if (rule === undefined) return false
-  if (rule === 'public') return true
+  const who = (policy as Record<string, Rule | undefined>)[action]?.who
+  if (who === undefined) return false
+  if (who === 'public') return true
   if (role === null) return false
-  return rule === 'session' || rule.includes(role)
+  return who === 'session' || who.includes(role)
 }
 
 /** What the tokens of a program can be made for. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { refusalOf } from './access.ts'
 import { type Action, abilities, allowed, policy, programActions, roles } from './policy.ts'
-import { graveResult, mayHave, needsProof, results } from './results.ts'
+import { graveResult, mayHave, needsProof } from './results.ts'
 
 const actions = Object.keys(policy) as Action[]
 
@@ -22,7 +22,7 @@ test('a program takes part in talk: what its token lets it do manages nothing, a
   const given = actions.filter((action) => abilities.some((ability) => programActions[ability].has(action)))
   expect(new Set(given)).toEqual(new Set(abilities.flatMap((ability) => [...programActions[ability]])))
   expect(given.filter((action) => !allowed(action, 'member'))).toEqual([])
-  expect(new Set(given.map((action) => results[action]))).toEqual(new Set(['own', 'talks']))
+  expect(new Set(given.map((action) => policy[action].result))).toEqual(new Set(['own', 'talks']))
 })
 
 test('a program may do what is listed for its token, and nothing else that needs a session', () => {

@@ -1,7 +1,7 @@
 /** The procedures as an OpenAPI 3.1 document, made from the routers, the schemas of their inputs and the types of their results. */
 import * as z from 'zod'
 import { errorStatus } from '../contract/errors.ts'
-import { type Action, policy } from '../contract/policy.ts'
+import { type Action, allowed, policy } from '../contract/policy.ts'
 import { appRouter } from './router.ts'
 
 interface Procedure {
@@ -12,7 +12,7 @@ const procedures = Object.entries(appRouter._def.procedures as unknown as Record
 /** Those that one request can call, by their path; what needs no session is for browsers and nodes. */
 export const procedureKinds: ReadonlyMap<string, 'query' | 'mutation'> = new Map(
   procedures.flatMap(([path, { _def }]) =>
-    _def.type === 'subscription' || policy[path as Action] === 'public' ? [] : [[path, _def.type]],
+    _def.type === 'subscription' || allowed(path, null) ? [] : [[path, _def.type]],
   ),
 )
 
@@ -34,12 +34,11 @@ export function openApi(version: string, { results, schemas }: ResultSchemas): o
   const paths = procedures.flatMap(([path, { _def }]) => {
     if (!procedureKinds.has(path)) return []
     const [input] = _def.inputs
-    const rule = policy[path as Action]
+    const { who } = policy[path as Action]
     const operation = {
       operationId: path,
       tags: [path.split('.')[0]],
-      description:
-        rule === 'session' ? 'For everybody who is signed in.' : `For ${[rule].flat().join(', ')}.`,
+      description: who === 'session' ? 'For everybody who is signed in.' : `For ${[who].flat().join(', ')}.`,
       ...(input && {
         requestBody: { required: !input.safeParse(undefined).success, ...json(schemaOf(input)) },
       }),
