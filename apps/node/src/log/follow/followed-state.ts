@@ -8,6 +8,7 @@ import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import { Changed } from './changed.ts'
+import { channelLists } from './channel-lists.ts'
 import {
   columns,
   type FollowedKind,
@@ -53,12 +54,14 @@ export interface Followed {
 export class FollowedState implements RowReader {
   readonly #db: Database.Database
   readonly #statements = new Map<string, Database.Statement>()
+  readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
   #index = 0
 
   constructor(db: Database.Database) {
     this.#db = db
     // Rows come in the order of their last change, which is not that of their references.
     db.pragma('foreign_keys = OFF')
+    this.#lists = channelLists.map((list) => list.writer(db))
     db.prepare(
       'INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, 0, ?, 0, 0, ?) ON CONFLICT DO NOTHING',
     ).run(Buffer.alloc(32), Buffer.alloc(32))
@@ -295,7 +298,7 @@ export class FollowedState implements RowReader {
         ),
       )
     this.#run(upsert(kind, names), ...values)
-    if (record[0] === 'channel') this.#storeMembers(id, record)
+    if (record[0] === 'channel') this.#storeChannel(id, record)
     changed.note(kind, id)
   }
 
@@ -320,29 +323,11 @@ export class FollowedState implements RowReader {
     )
   }
 
-  #storeMembers(id: string, [, values, members, pins]: Extract<WireRecord, { 0: 'channel' }>): void {
+  /** What belongs to a channel besides its row: its lists, and no entries below its floor. */
+  #storeChannel(id: string, [, values, ...lists]: Extract<WireRecord, { 0: 'channel' }>): void {
     const no = Number(values[columns.channel.indexOf('no')])
     const floor = Number(values[columns.channel.indexOf('floor')])
-    for (const table of ['channel_member', 'reads_from'])
-      this.#run(`DELETE FROM ${table} WHERE channelId = ?`, id)
-    for (const [personNo, role, from] of members) {
-      this.#run(
-        'INSERT INTO channel_member (channelId, personId, role, addedAt) SELECT ?, id, ?, 0 FROM person WHERE no = ?',
-        id,
-        role,
-        personNo,
-      )
-      if (from > 1)
-        this.#run(
-          'INSERT INTO reads_from (channelId, personId, seq) SELECT ?, id, ? FROM person WHERE no = ?',
-          id,
-          from,
-          personNo,
-        )
-    }
-    const range = [messageKey(no, 0), messageKey(no + 1, 0)]
-    this.#run('DELETE FROM pin WHERE key > ? AND key < ?', ...range)
-    for (const seq of pins) this.#run('INSERT INTO pin (key) VALUES (?)', messageKey(no, seq))
+    for (const [i, replace] of this.#lists.entries()) replace({ id, no }, lists[i] ?? [])
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', messageKey(no, 0), messageKey(no, floor))
   }
 

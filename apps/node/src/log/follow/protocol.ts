@@ -96,8 +96,8 @@ export type FollowedKind = keyof typeof columns
 
 export type WireRecord =
   | [kind: Exclude<FollowedKind, 'channel'>, values: unknown[]]
-  /** Members by name or group alike, as [number, role, first sequence that they read], and sequences of pinned messages. */
-  | [kind: 'channel', values: unknown[], members: [number, string, number][], pins: number[]]
+  /** With the lists of channel-lists.ts, in their order. */
+  | [kind: 'channel', values: unknown[], ...lists: unknown[][]]
   /** A channel of the edge that it does not get any more. */
   | [kind: 'left', channelNo: number]
   | [kind: 'gone', of: FollowedKind, id: string]

@@ -1,5 +1,6 @@
 import { priorities } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
+import { channelLists } from '../../log/follow/channel-lists.ts'
 import {
   columns,
   entryNameSql,
@@ -57,7 +58,7 @@ export class Feed {
   readonly #entries: Database.Statement
   readonly #marks: Database.Statement
   readonly #marksOf: Database.Statement
-  readonly #pins: Database.Statement
+  readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
   readonly #urgent: Database.Statement
   readonly #rows: { [Kind in FollowedKind]: Database.Statement }
@@ -83,7 +84,7 @@ export class Feed {
         'SELECT channelNo, personNo, delivered, read FROM mark WHERE channelNo = ? AND personNo IN (SELECT value FROM json_each(?))',
       )
       .raw()
-    this.#pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()
+    this.#lists = channelLists.map((list) => list.reader(db))
     this.#at = db.prepare('SELECT at FROM message WHERE key = ?').pluck()
     this.#urgent = db.prepare('SELECT 1 FROM message WHERE key > ? AND key <= ? AND priority = ? LIMIT 1')
     const row = (kind: FollowedKind) =>
@@ -159,13 +160,7 @@ export class Feed {
     if (kind !== 'channel') return [kind, values]
     const channel = this.#directory.channels.get(id)
     if (channel === undefined) return null
-    const members = [...channel.members].map(([no, { role, from }]): [number, string, number] => [
-      no,
-      role,
-      from,
-    ])
-    const pins = this.#pins.all(messageKey(channel.no, 0), messageKey(channel.no + 1, 0)) as number[]
-    return [kind, values, members, pins.map(seqOf)]
+    return [kind, values, ...this.#lists.map((read) => read(channel))]
   }
 
   /** The oldest entries of a range, their times counted from `at`; without any, the place behind it. */
