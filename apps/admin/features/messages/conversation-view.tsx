@@ -20,14 +20,12 @@ import { useDirectory } from '../people/use-directory.ts'
 import { ChannelMark, channelTitle, kindTexts } from './channel-looks.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
-import { LeaveButton } from './leave-button.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import { LostBanner } from './lost-banner.tsx'
-import { MembersButton } from './members-button.tsx'
 import css from './messages.module.css'
-import { PinsButton } from './pins.tsx'
 import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
+import { ChannelTools } from './tools.tsx'
 import { TypingLine } from './typing-line.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useMembers } from './use-members.ts'
@@ -247,9 +245,7 @@ export function ConversationView(props: ConversationViewProps) {
               : channel.topic || (channel.kind === 'direct' ? presence : kindTexts[channel.kind].text)}
           </div>
         </div>
-        <PinsButton channel={channel} onJump={jump} />
-        {detail && channel.kind !== 'direct' && <MembersButton detail={detail} />}
-        {detail && <LeaveButton detail={detail} onLeft={onBack} />}
+        <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
       </header>
       <ConnectionBanner />
       <LostBanner />

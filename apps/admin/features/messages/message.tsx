@@ -1,47 +1,26 @@
 'use client'
 import { fileNames } from '@holdfast/api/contract/file-name'
-import type { FileView } from '@holdfast/api/contract/files'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { HelperText, HelperTextItem, Label } from '@patternfly/react-core'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
-import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
-import { ReplyIcon } from '@patternfly/react-icons/dist/esm/icons/reply-icon'
-import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
 import { memo } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
-import { PinTool } from './pins.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
 import { type MemberMark, receipts } from './receipts.ts'
-import { ToolButton } from './tool-button.tsx'
+import { MessageTools, type MessageToolsProps } from './tools.tsx'
 import { clockTime, fullTime, writtenText } from './when.ts'
 
-export interface MessageActions {
-  reply(entry: Entry): void
-  edit(entry: Entry): void
-  remove(entry: Entry): void
-  jump(seq: number): void
-  /** Shows a file on the whole page. */
-  open(file: FileView): void
-  activate(seq: number): void
-}
-
-interface MessageProps {
-  entry: Entry
+interface MessageProps extends MessageToolsProps {
   author: Author
   opensGroup: boolean
   mine: boolean
-  /** The one message that Tab reaches; arrow keys move it. */
-  active: boolean
   highlighted: boolean
   /** The members' marks, where the message says how far it has come. */
   marks: readonly MemberMark[] | null
-  mayReply: boolean
-  mayChange: boolean
-  actions: MessageActions
 }
 
 export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
@@ -62,39 +41,6 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
         Came through {lostNode} after it was lost; not certain who wrote it
       </HelperTextItem>
     </HelperText>
-  )
-}
-
-function Tools({ entry, active, mayReply, mayChange, actions }: MessageProps) {
-  const tabIndex = active ? 0 : -1
-  return (
-    <div className={css.tools}>
-      {mayReply && (
-        <ToolButton
-          label="Reply"
-          icon={<ReplyIcon />}
-          tabIndex={tabIndex}
-          onClick={() => actions.reply(entry)}
-        />
-      )}
-      <PinTool entry={entry} tabIndex={tabIndex} />
-      {mayChange && (
-        <>
-          <ToolButton
-            label="Edit"
-            icon={<PencilAltIcon />}
-            tabIndex={tabIndex}
-            onClick={() => actions.edit(entry)}
-          />
-          <ToolButton
-            label="Delete"
-            icon={<TrashIcon />}
-            tabIndex={tabIndex}
-            onClick={() => actions.remove(entry)}
-          />
-        </>
-      )}
-    </div>
   )
 }
 
@@ -172,7 +118,7 @@ export const Message = memo(function Message(props: MessageProps) {
           <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
         )}
       </div>
-      {entry.deleted !== true && <Tools {...props} />}
+      {entry.deleted !== true && <MessageTools {...props} />}
     </article>
   )
 })
