@@ -9,9 +9,13 @@ import type { Directory } from './directory.ts'
 /** Brought: who may propose what, and what a change of members lets people read. */
 const present = '0.2.0'
 
-export function presentRulesHold({ nodes }: Pick<Directory, 'nodes'>): boolean {
+export const presentRulesHold = (directory: Pick<Directory, 'nodes'>): boolean =>
+  allNodesKnow(directory, present)
+
+/** Whether every node runs the version `since`, or a later one. */
+export function allNodesKnow({ nodes }: Pick<Directory, 'nodes'>, since: string): boolean {
   // A node that is alone may not have said what it runs: it is this one.
   for (const { version } of nodes.values())
-    if (isVersion(version) && compareVersions(version, present) < 0) return false
+    if (isVersion(version) && compareVersions(version, since) < 0) return false
   return true
 }

@@ -5,7 +5,7 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { admit } from '../conversation.ts'
 import type { ChannelRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { allNodesKnow } from '../present-rules.ts'
 import { changeMembers, demandManager } from './members.ts'
 import { personOf } from './people.ts'
 
@@ -37,6 +37,20 @@ interface ChannelPayload {
 }
 
 const changeable = ['name', 'topic', 'retentionDays', 'fileRetentionDays'] as const
+type Field = (typeof changeable)[number]
+/** Version that brought each field; null: the first release. */
+const fieldSince: Record<Field, string | null> = {
+  name: null,
+  topic: null,
+  retentionDays: null,
+  fileRetentionDays: '0.2.0',
+}
+
+/** A field counts once all nodes know it: one of an earlier version would come to another state. */
+function isKnown({ directory }: Applying, field: Field): boolean {
+  const since = fieldSince[field]
+  return since === null || allNodesKnow(directory, since)
+}
 
 function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string): void {
   applying.run(
@@ -82,7 +96,7 @@ function nameFree(applying: Applying, name: string, exceptId?: string): void {
 
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {
   nameFree(applying, p.name ?? '')
-  const fileRetentionDays = presentRulesHold(applying.directory) ? p.fileRetentionDays : undefined
+  const fileRetentionDays = isKnown(applying, 'fileRetentionDays') ? p.fileRetentionDays : undefined
   insertChannel(applying, { ...p, fileRetentionDays }, actor.id)
   if (actor.id !== 'system') insertMember(applying, p.id, actor.id, 'manager')
   for (const member of p.members) insertMember(applying, p.id, member, 'member')
@@ -143,9 +157,7 @@ interface ChannelChange {
 const update: Handler<ChannelChange> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   if (p.name !== undefined) nameFree(applying, p.name, p.id)
-  // Members of an earlier version do not know it, and would come to another state.
-  const isLast = presentRulesHold(applying.directory)
-  const fields = changeable.filter((field) => isLast || field !== 'fileRetentionDays')
+  const fields = changeable.filter((field) => isKnown(applying, field))
   const before = Object.fromEntries(fields.map((field) => [field, channel[field]]))
   const after = Object.fromEntries(
     fields.map((field) => [field, p[field] === undefined ? channel[field] : p[field]]),
