@@ -14,12 +14,6 @@ import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import { auditHead } from '../services/audit/audit-head.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
-import { SecurityEvents } from '../services/audit/security-events.ts'
-import { Attempts } from '../services/auth/attempts.ts'
-import { AuthService } from '../services/auth/auth.ts'
-import { ProofsHere } from '../services/auth/proofs-here.ts'
-import { SessionGuard } from '../services/auth/session-guard.ts'
-import { SessionUse } from '../services/auth/session-use.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { Backups } from '../services/backup/backups.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
@@ -34,10 +28,6 @@ import { Edges } from '../services/edges/edges.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
-import { FactorsService } from '../services/factors/factors.ts'
-import { passkeyNames } from '../services/factors/passkey-names.ts'
-import { Passkeys } from '../services/factors/passkeys.ts'
-import { Terminals } from '../services/factors/terminals.ts'
 import { Files } from '../services/files/files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
@@ -59,16 +49,16 @@ import { Outgoing } from '../services/tokens/outgoing.ts'
 import { TokensService } from '../services/tokens/tokens.ts'
 import { Topology } from '../services/topology/topology.ts'
 import { MachineUpdates } from '../services/updates/machine-updates.ts'
-import { beganAt, restoredFrom } from '../state/branches.ts'
+import { restoredFrom } from '../state/branches.ts'
 import { knownNames } from '../state/ca-change.ts'
 import { facilitySettings } from '../state/facility-settings.ts'
 import { CertificateRenewal } from '../trust/certificate-renewal.ts'
 import { validity } from '../trust/certificates.ts'
-import { DpopVerifier } from '../trust/dpop.ts'
 import { issuerOf, keptAuthorities } from '../trust/files.ts'
 import { accessPart } from './access-part.ts'
 import type { NodePartsOptions } from './node-parts-options.ts'
 import { areasOfOthers } from './service-parts.ts'
+import { signInServices } from './sign-in-services.ts'
 
 const siteName = 'main'
 
@@ -98,30 +88,11 @@ export function nodeParts(options: NodePartsOptions) {
       return folder.identity.nodeName
     },
   }
-  const dpop = new DpopVerifier(
-    machineClock,
-    (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
-  )
-  const security = new SecurityEvents({ proposer, logger, clock })
-  const use = new SessionUse({
-    directory,
-    proposer,
-    clock,
-    logger,
-    open: () => [...gateway.openSessions(), ...edges.openSessions()],
-  })
-  const proofs = new ProofsHere(clock)
-  const sessions = new SessionGuard({
-    use,
-    proofs,
-    directory,
-    dpop,
-    security,
-    clock,
-    catchUp: () => log.readIndex(),
+  const signIn = signInServices(core, {
     home: standing.home,
-    restoredAt: () => beganAt(db, folder.identity.nodeId),
+    openSessions: () => [...gateway.openSessions(), ...edges.openSessions()],
   })
+  const { dpop, security, use, sessions, factors, attempts, auth } = signIn
   const budgets = new Budgets({
     clock: machineClock,
     logger,
@@ -193,35 +164,6 @@ export function nodeParts(options: NodePartsOptions) {
       processes.restart('the node is set up')
       await certificates.look()
     },
-  })
-  const passkeys = new Passkeys({
-    clock,
-    names: () => passkeyNames(core),
-    facility: () => directory.setting('facility', ''),
-  })
-  const factors = new FactorsService({
-    directory,
-    db,
-    proposer,
-    clock,
-    authorities: () => keptAuthorities(folder.path),
-    passkeys,
-    newest: () => sessions.newest(),
-  })
-  const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
-  const auth = new AuthService({
-    directory,
-    db,
-    proposer,
-    attempts,
-    passwords,
-    dpop,
-    clock,
-    logger,
-    factors,
-    proofs,
-    newest: () => sessions.newest(),
-    home: standing.home,
   })
   const deviceQueries = new DeviceQueries(core.db, presence)
   const devices = new DevicesService({
@@ -416,7 +358,7 @@ export function nodeParts(options: NodePartsOptions) {
     }),
     auth: {
       name: 'sign-in',
-      api: { auth, factors, terminals: new Terminals({ clock, factors, host: () => passkeys.host() }) },
+      api: { auth, factors, terminals: signIn.terminals },
     },
     duties,
     use,

@@ -1,0 +1,82 @@
+import type { Authority } from '../data/authority.ts'
+import type { Home } from '../data/standing.ts'
+import { SecurityEvents } from '../services/audit/security-events.ts'
+import { Attempts } from '../services/auth/attempts.ts'
+import { AuthService } from '../services/auth/auth.ts'
+import { ProofsHere } from '../services/auth/proofs-here.ts'
+import { SessionGuard } from '../services/auth/session-guard.ts'
+import { SessionUse } from '../services/auth/session-use.ts'
+import { FactorsService } from '../services/factors/factors.ts'
+import { passkeyNames } from '../services/factors/passkey-names.ts'
+import { Passkeys } from '../services/factors/passkeys.ts'
+import { Terminals } from '../services/factors/terminals.ts'
+import { beganAt } from '../state/branches.ts'
+import { facilitySettings } from '../state/facility-settings.ts'
+import { DpopVerifier } from '../trust/dpop.ts'
+import { keptAuthorities } from '../trust/files.ts'
+
+interface SignInOptions {
+  home: Home | null
+  /** Ids of the sessions that have connections now. */
+  openSessions: () => Iterable<string>
+}
+
+/** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
+export function signInServices(core: Authority, { home, openSessions }: SignInOptions) {
+  const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
+  const dpop = new DpopVerifier(
+    machineClock,
+    (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
+  )
+  const security = new SecurityEvents({ proposer, logger, clock })
+  const use = new SessionUse({
+    directory,
+    proposer,
+    clock,
+    logger,
+    open: openSessions,
+  })
+  const proofs = new ProofsHere(clock)
+  const sessions = new SessionGuard({
+    use,
+    proofs,
+    directory,
+    dpop,
+    security,
+    clock,
+    catchUp: () => log.readIndex(),
+    home,
+    restoredAt: () => beganAt(db, folder.identity.nodeId),
+  })
+  const passkeys = new Passkeys({
+    clock,
+    names: () => passkeyNames(core),
+    facility: () => directory.setting('facility', ''),
+  })
+  const factors = new FactorsService({
+    directory,
+    db,
+    proposer,
+    clock,
+    authorities: () => keptAuthorities(folder.path),
+    passkeys,
+    newest: () => sessions.newest(),
+  })
+  const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
+  const auth = new AuthService({
+    directory,
+    db,
+    proposer,
+    attempts,
+    passwords,
+    dpop,
+    clock,
+    logger,
+    factors,
+    proofs,
+    newest: () => sessions.newest(),
+    home,
+  })
+  const terminals = new Terminals({ clock, factors, host: () => passkeys.host() })
+  return { dpop, security, use, sessions, factors, attempts, auth, terminals }
+}
