@@ -9,7 +9,6 @@ import {
   type EdgeJoin,
   type EdgeLine as EdgeLineChange,
   type EdgeRemove,
-  type EdgeState,
   type EdgesApi,
   type EdgeView,
   type FormerEdgeView,
@@ -36,7 +35,6 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { throughEdge } from '../../platform/networks.ts'
 import { newId } from '../../platform/random.ts'
-import { trustedUntil } from '../../state/apply/lost-edges.ts'
 import { caChangeOf, caSetting } from '../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../state/directory.ts'
@@ -56,6 +54,7 @@ import { CopyWatch } from './copy-watch.ts'
 import { edgeCertificates } from './edge-certificate.ts'
 import { EdgeDoor, type KnownLine, notKnown, placeSchema, type Wire } from './edge-door.ts'
 import { EdgeLine, type EdgeSocket } from './edge-line.ts'
+import { edgeView } from './edge-view.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
 import { leaveReadOnly, watchLine } from './line-watch.ts'
@@ -460,25 +459,14 @@ export class Edges implements Part, EdgesApi {
     return courierKey(issuerOf(this.#o.folder.trust.authority).key, edgeId).toString('base64url')
   }
 
-  #view(record: EdgeRecord): EdgeView {
-    const { channels, groups, key, node, metAt, no: _, awayAt: __, names: ___, ...edge } = record
+  #view(edge: EdgeRecord): EdgeView {
     const { directory, folder } = this.#o
     // A node that ended cannot say that its lines did.
     const isOpen =
-      node === folder.identity.nodeId
+      edge.node === folder.identity.nodeId
         ? this.#lines.has(edge.id) || this.#relays.has(edge.id)
-        : node !== null && directory.nodes.has(node)
-    const state: EdgeState = key === null ? 'invited' : isOpen ? 'connected' : 'cut'
-    return {
-      ...edge,
-      state,
-      sent: isOpen ? (this.#usage.get(edge.id)?.lastHour() ?? null) : null,
-      channels: channels && [...channels].map((id) => directory.channels.get(id)?.name ?? id),
-      groups: groups && [...groups].map((id) => directory.groups.get(id)?.name ?? id),
-      node: state === 'connected' ? (directory.nodes.get(node ?? '')?.name ?? null) : null,
-      since: metAt,
-      trustedAt: trustedUntil(record),
-    }
+        : edge.node !== null && directory.nodes.has(edge.node)
+    return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
   }
 }
 
