@@ -5,7 +5,6 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FilesApi, FilesQuery } from '@holdfast/api/contract/files'
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
@@ -13,7 +12,7 @@ import type { Part } from '../../data/part.ts'
 import { newId } from '../../platform/random.ts'
 import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
-import { firstReadable } from '../../state/conversation.ts'
+import { admit, firstReadable } from '../../state/conversation.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { messageKey } from '../../state/keys.ts'
 import { demandDevice } from '../auth/device-policy.ts'
@@ -160,10 +159,8 @@ export class Files implements Part, FilesApi {
 
   async list({ channel: channelId, before, limit }: FilesQuery, caller: Caller) {
     const { db, directory } = this.#o.core
-    const channel = directory.channels.get(channelId)
     const personNo = this.#personNo(caller)
-    if (channel === undefined || !channel.members.has(personNo))
-      throw new HoldfastError('not-member', 'You are not a member of this channel.')
+    const { channel } = admit('read', directory.channels.get(channelId), directory.peopleByNo.get(personNo))
     const from = messageKey(channel.no, firstReadable(channel, personNo) - 1)
     const to = before === undefined ? messageKey(channel.no + 1, 0) : messageKey(channel.no, before)
     return sentFiles(db, { from, to, limit })
