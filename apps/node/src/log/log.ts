@@ -4,7 +4,8 @@ import type { StageTimes } from './stage-times.ts'
 
 /**
  * The replicated log: takes encoded commands, puts them in one order, makes them durable, and has the state machine
- * apply them. Engines: `local` (single node) and `etcd` (cluster). Every engine keeps these promises:
+ * apply them. Engines: `local` (single node), `etcd` (cluster), `follow` (edge node) and `beside` (another process of a
+ * node). Every engine keeps these promises:
  * - `settle` is called exactly once for each accepted command, after its batch is durable and applied;
  * - commits are told in log order, after the settles of their own commands;
  * - a command whose settle reported success is never lost.
