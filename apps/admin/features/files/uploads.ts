@@ -185,7 +185,11 @@ export class Uploads {
     let speed = new Speed()
     let shownAt = 0
     const options: SendOptions = {
-      ...{ name, type, begun, signal, keepsPlace: photoPlace === 'kept' },
+      name,
+      type,
+      begun,
+      signal,
+      keepsPlace: photoPlace === 'kept',
       onFound: ({ hasPlace, picture }) =>
         change({
           photoPlace: hasPlace ? (photoPlace ?? 'removed') : null,

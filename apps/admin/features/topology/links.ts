@@ -48,7 +48,9 @@ function betweenMembers(members: readonly TopologyNode[], paths: readonly PathVi
     members.slice(i + 1).map((b) => ({ a, b, state: worst(paths, a.id, b.id) })),
   )
   const link = ({ a, b, state }: (typeof pairs)[number], d: string): Link => ({
-    ...{ key: `${a.id} ${b.id}`, d, state },
+    key: `${a.id} ${b.id}`,
+    d,
+    state,
     ends: [a.id, b.id],
   })
   if (boxes.length === 0)

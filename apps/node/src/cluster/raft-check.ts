@@ -344,7 +344,9 @@ function evidenceOf({ log, noted, witnesses }: StartFacts) {
     own: log && ends(log),
     noted,
     others: witnesses.map(({ name, heard, log: theirs, entries }) => ({
-      ...{ name, heard, log: theirs && ends(theirs) },
+      name,
+      heard,
+      log: theirs && ends(theirs),
       entries: entries.slice(-3).map(([index, term, sum]) => [index, term, sum, log?.sumOf(index) ?? null]),
     })),
   }

@@ -12,7 +12,9 @@ export function lineNotice(state: LineState): ServerFrame {
   return state.isLive
     ? { t: 'notice', level: 'info', message: 'The line to home is back.', ...about }
     : {
-        ...{ t: 'notice', level: 'warning', ...about },
+        t: 'notice',
+        level: 'warning',
+        ...about,
         message:
           state.refused ??
           'This site is cut off from home. What you write waits here, and is sent when the line is back.',
@@ -31,7 +33,9 @@ export function pendingText(
     channel: channelsByNo.get(channelNo)?.id ?? '',
     id: clientId,
     from: peopleByNo.get(personNo)?.id ?? '',
-    ...{ at, kind, body },
+    at,
+    kind,
+    body,
     ...(priority !== 0 && { priority: priorities[priority] }),
     ...(target !== null && { target }),
     ...more,

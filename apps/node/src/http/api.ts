@@ -38,7 +38,9 @@ export async function handleApi(
   if (!methodAllowed(request, response, ['POST'])) return
   let called: Called = { caller: null, refusal: null }
   await answerCall(admission, {
-    ...{ request, response, tooLarge },
+    request,
+    response,
+    tooLarge,
     maxBytes: limits.httpBodyBytes,
     caller: async () => {
       const closed = dependencies.closed()

@@ -141,7 +141,9 @@ export class HomeRequests {
     const line = this.#o.connect({ from: clientAddress(request.socket), isFile })
     if (line === null) throw cutOff()
     return httpRequest({
-      ...{ method, path, createConnection: () => line },
+      method,
+      path,
+      createConnection: () => line,
       headers: { ...onwardHeaders(request), connection },
     })
   }

@@ -29,7 +29,9 @@ export async function handleHook(
   if (!methodAllowed(request, response, ['POST'])) return
   const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
   await answerCall(admission, {
-    ...{ request, response, tooLarge },
+    request,
+    response,
+    tooLarge,
     maxBytes: limits.frameBytes,
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
     work: (caller, text) => {

@@ -101,7 +101,10 @@ export class ServiceRequests {
   #ask(socketPath: string, request: IncomingMessage): ClientRequest {
     const { method, url: path } = request
     return httpRequest({
-      ...{ agent: this.#agent, socketPath, method, path },
+      agent: this.#agent,
+      socketPath,
+      method,
+      path,
       // The name of an edge node may have any letters.
       headers: {
         ...onwardHeaders(request),

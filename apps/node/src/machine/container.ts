@@ -32,14 +32,12 @@ export async function noteRefusal(
   if (!(error instanceof BundleError) || error.fault === 'no-release-root') return
   if (folder === undefined || !existsSync(join(folder, 'cluster.db'))) return
   await new UpdateJournal(paths.update).enter({
-    ...{
-      id: '',
-      phase: 'refused',
-      from: readRelease(paths).version,
-      to: 'unknown',
-      slot: null,
-      snapshot: null,
-    },
+    id: '',
+    phase: 'refused',
+    from: readRelease(paths).version,
+    to: 'unknown',
+    slot: null,
+    snapshot: null,
     reason: error.message.slice(0, 2000),
     by: 'command line',
   })
@@ -58,7 +56,13 @@ export async function noteVersion(paths: AppliancePaths, folder: string): Promis
   if (before === version) return
   if (before !== null)
     await new UpdateJournal(paths.update).enter({
-      ...{ id: '', phase: 'confirmed', from: before, to: version, slot: null, snapshot: null, reason: null },
+      id: '',
+      phase: 'confirmed',
+      from: before,
+      to: version,
+      slot: null,
+      snapshot: null,
+      reason: null,
       by: 'a new container',
     })
   await atomicWriteFile(file, `${version}\n`)

@@ -39,7 +39,10 @@ export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
     const startedAt = performance.now()
     let isConnected = false
     const socket = connect({
-      ...{ host, port, ca: authorities, minVersion: 'TLSv1.3' },
+      host,
+      port,
+      ca: authorities,
+      minVersion: 'TLSv1.3',
       ...(own && { cert: own.certificate, key: own.key }),
       // Any address of the right node will do.
       checkServerIdentity: () => undefined,

@@ -24,7 +24,9 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
   const core = makeAuthority(host, log)
   const parts = new Parts()
   const { part } = nodeParts({
-    ...{ core, parts, config },
+    core,
+    parts,
+    config,
     standing: besideStanding(log),
     listeningSockets: [],
     socketPath: requestSocket(folder.path, services),

@@ -38,7 +38,10 @@ export async function edge(
   let told: string | null | undefined
   const members = () => clientAddresses(core.directory).map(({ url }) => url)
   const log = new FollowLog({
-    ...{ clock, logger, version, authorities },
+    clock,
+    logger,
+    version,
+    authorities,
     edgeId: home.edgeId,
     key: await loadEdgeKey(folder.path),
     databaseFile: folder.clusterFile,
@@ -71,7 +74,11 @@ export async function edge(
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
   const parts = new Parts()
   const { part } = nodeParts({
-    ...{ core, parts, config, listeningSockets, standing },
+    core,
+    parts,
+    config,
+    listeningSockets,
+    standing,
     snapshots: new SnapshotMaker({
       dataFolder: folder.path,
       logger,
@@ -103,7 +110,11 @@ export async function edge(
     part.certificates,
     part.discovery,
     new EdgeWays({
-      ...{ clock, authorities, kind: 'edge', edgeId: home.edgeId, line: log },
+      clock,
+      authorities,
+      kind: 'edge',
+      edgeId: home.edgeId,
+      line: log,
       members: () => [...core.directory.nodes.values()],
     }),
     line(standing.readOnly),

@@ -119,7 +119,12 @@ export function nodeParts(options: NodePartsOptions) {
     refusal: () => disk.refusal(),
   })
   const messages = new MessagesService({
-    ...{ directory, views, conversations, proposer, db, home: standing.home },
+    directory,
+    views,
+    conversations,
+    proposer,
+    db,
+    home: standing.home,
     searches: new Searches(reader, budgets),
   })
   const lost = new LostEntries({
@@ -133,7 +138,9 @@ export function nodeParts(options: NodePartsOptions) {
   const formerIds = restoredFrom(db, node.id)
   const discovery = new Announced({
     view: core,
-    ...{ settings, siteName, formerIds },
+    settings,
+    siteName,
+    formerIds,
     beaconPort: config.beaconPort,
     httpsPort: () => config.publicPort || web.port,
     home: standing.home && (() => standing.home?.state.url ?? ''),
@@ -267,13 +274,33 @@ export function nodeParts(options: NodePartsOptions) {
   })
   const renewed = () => certificates.look()
   const topology = new Topology({
-    ...{ view: core, standing, edges: () => edges.list(), httpsPort: () => web.port },
+    view: core,
+    standing,
+    edges: () => edges.list(),
+    httpsPort: () => web.port,
     cluster: options.cluster ?? null,
   })
   const edges = new Edges({
-    ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
-    ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
-    ...{ config, loads: overview.loads, lost: standing.kind === 'single' ? lost : null },
+    folder,
+    db,
+    directory,
+    log,
+    proposer,
+    dpop,
+    sessions,
+    conversations,
+    budgets,
+    clock,
+    logger,
+    version,
+    facility,
+    alerts,
+    presence,
+    topology,
+    typing: typingPeers,
+    config,
+    loads: overview.loads,
+    lost: standing.kind === 'single' ? lost : null,
     readOnly: () => standing.unfit() ?? standing.readOnly(),
     renewed,
     serve: (connection, remote) => web.serve(connection, remote),
@@ -281,7 +308,14 @@ export function nodeParts(options: NodePartsOptions) {
   const ownsLog = standing.kind === 'single' && config.services.includes('log')
   const left = ownsLog ? services.filter((service) => !config.services.includes(service)) : []
   const processes = new Processes({
-    ...{ log, clock, presence, typing: typingPeers, alerts, logger, version, loads: overview.loads },
+    log,
+    clock,
+    presence,
+    typing: typingPeers,
+    alerts,
+    logger,
+    version,
+    loads: overview.loads,
     onCopy: (address, port) => copies.suspect(address, port),
     dataDir: folder.path,
     others: left,
@@ -352,8 +386,17 @@ export function nodeParts(options: NodePartsOptions) {
     },
     updates,
     access: accessPart({
-      ...{ core, gateway, directory, sessions, channelViews: views, clock: machineClock, standing },
-      ...{ attempts, security, setup, auth },
+      core,
+      gateway,
+      directory,
+      sessions,
+      channelViews: views,
+      clock: machineClock,
+      standing,
+      attempts,
+      security,
+      setup,
+      auth,
       courier: options.home?.courier ?? homeCourier(core, edges),
     }),
     auth: {
@@ -378,7 +421,12 @@ export function nodeParts(options: NodePartsOptions) {
     },
     tokens: { name: 'tokens', api: { tokens: new TokensService({ directory, proposer, views }) } },
     outgoing: new Outgoing({
-      ...{ directory, conversations, marks, views, clock, logger },
+      directory,
+      conversations,
+      marks,
+      views,
+      clock,
+      logger,
       leads: standing.leads,
       ca: () => folder.trust.authority.certificate,
     }),

@@ -32,7 +32,12 @@ export async function relay(
     )
   await keepAuthorities()
   const line = new RelayLine({
-    ...{ clock, logger, version, urls, authorities, edgeId: home.edgeId },
+    clock,
+    logger,
+    version,
+    urls,
+    authorities,
+    edgeId: home.edgeId,
     key: await loadEdgeKey(folder.path),
     onNodes: (told) => {
       const hasNewAuthority = told.authorities !== nodes.authorities
@@ -49,7 +54,11 @@ export async function relay(
   })
   const pass = new PassThrough({ config, listeningSockets, nodes: ready, prove: loadProver(folder.path) })
   const ways = new EdgeWays({
-    ...{ line, clock, authorities, kind: 'relay', edgeId: home.edgeId },
+    line,
+    clock,
+    authorities,
+    kind: 'relay',
+    edgeId: home.edgeId,
     members: () => nodes.nodes,
   })
   const parts = new Parts()

@@ -10,7 +10,8 @@ export function drawingOf({ settings }: Pick<Directory, 'settings'>): DrawingVie
   const picture = settings.get(pictureSetting)
   const { width, height } = (picture?.value as TopologyPicture | null | undefined) ?? {}
   return {
-    ...{ places: {}, networks: {} },
+    places: {},
+    networks: {},
     ...(drawing?.value as Partial<DrawingView>),
     version: drawing?.version ?? 0,
     picture: width && height ? { version: picture?.version ?? 0, width, height } : null,

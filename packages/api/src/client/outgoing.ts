@@ -19,7 +19,10 @@ export function messageFrame(
   { priority, reply, files }: Pick<SendOptions, 'priority' | 'reply' | 'files'>,
 ): Submission {
   return {
-    ...{ t: 'send', channel, id, body },
+    t: 'send',
+    channel,
+    id,
+    body,
     ...(priority === undefined ? {} : { priority }),
     ...(reply === undefined ? {} : { reply }),
     ...(files === undefined ? {} : { files: [...files] }),

@@ -28,7 +28,8 @@ async function run({ channel, from, to, out, json, ...flags }: ExportFlags): Pro
   const { format = json && out === undefined ? 'jsonl' : 'csv' } = flags
   await using remote = await openRemote(flags)
   const wanted = {
-    ...{ channel: channel.replace(/^#/, ''), format },
+    channel: channel.replace(/^#/, ''),
+    format,
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to }),
   }

@@ -35,7 +35,8 @@ async function* askThroughRelay(dataDir: string, port: number): AsyncGenerator<F
   yield answer.ready
     ? ok(check, 'It is a relay, and a node at home serves through it.')
     : {
-        ...{ check, level: 'wrong' },
+        check,
+        level: 'wrong',
         found: `It is a relay, and no node at home serves through port ${port} (${answer.reason}).`,
         mend: 'Check the nodes at home, the line and the firewall between; holdfast edge paths there prints the rules.',
       }

@@ -83,7 +83,10 @@ async function create(
   const { can, displayName } = flags
   const channels = flags.channels.map((channel) => channel.replace(/^#/, ''))
   const made = await remote.api.tokens.create.mutate({
-    ...{ name, can, channels, ...madeFor(flags) },
+    name,
+    can,
+    channels,
+    ...madeFor(flags),
     ...(displayName !== undefined && { displayName }),
   })
   show(made, flags)

@@ -39,7 +39,10 @@ async function create(
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-webhook`), displayName } = flags
   const { token, program } = await remote.api.tokens.create.mutate({
-    ...{ name, channels: [channel], can: ['post'], ...madeFor(flags) },
+    name,
+    channels: [channel],
+    can: ['post'],
+    ...madeFor(flags),
     ...(displayName !== undefined && { displayName }),
   })
   const { id = channel } = program.channels[0] ?? {}
@@ -60,7 +63,11 @@ async function push(reference: string, url: string, flags: TokenFlags & { name?:
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-push`) } = flags
   const made = await remote.api.tokens.create.mutate({
-    ...{ name, channels: [channel], can: ['read'], pushTo: url, ...madeFor(flags) },
+    name,
+    channels: [channel],
+    can: ['read'],
+    pushTo: url,
+    ...madeFor(flags),
   })
   if (flags.json) return printJson(made)
   printSecret(made.token, {

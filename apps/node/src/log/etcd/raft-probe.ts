@@ -96,7 +96,9 @@ export class RaftProbe {
       agent: new Agent({
         keepAlive: true,
         maxSockets: 1,
-        ...{ ca, cert: certificate, key },
+        ca,
+        cert: certificate,
+        key,
         // As between the etcds: the authority vouches for nodes only, and addresses change.
         checkServerIdentity: () => undefined,
       }),

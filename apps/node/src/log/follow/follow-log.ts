@@ -111,7 +111,9 @@ export class FollowLog implements Log {
     })
     const tell = (effects: Effect[], at: number) => this.#tell(effects, { at })
     this.#sessions = new SiteSessions({
-      ...{ store: this.#store, clock, tell },
+      store: this.#store,
+      clock,
+      tell,
       line: () => this.state,
       ask: (frame) => this.#ask(frame),
     })
@@ -127,7 +129,9 @@ export class FollowLog implements Log {
       tell,
     })
     this.carried = new CarriedFrames({
-      ...{ store: this.#store, waiting: this.#waiting, voices: this.#voices },
+      store: this.#store,
+      waiting: this.#waiting,
+      voices: this.#voices,
       isLive: () => this.#isLive,
       take: async (frames) => tell(await this.#take(frames), clock.now()),
     })

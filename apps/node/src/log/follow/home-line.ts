@@ -135,7 +135,10 @@ export class HomeLine {
       this.#streams = streams
       this.#wire = wire
       this.#paced = new PacedLine({
-        ...{ socket, wire, sources, clock },
+        socket,
+        wire,
+        sources,
+        clock,
         usage: this.usage,
         settings: () => this.#settings,
       })

@@ -79,7 +79,11 @@ export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame
         { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo },
       )
       .map(({ personNo, clientId, body, priority, files, at }) => ({
-        ...{ personNo, channelNo, clientId, at, isUrgent: false },
+        personNo,
+        channelNo,
+        clientId,
+        at,
+        isUrgent: false,
         command: JSON.stringify([
           commandTypes.message,
           channelNo,

@@ -118,7 +118,9 @@ export class CaService implements CaApi {
     const cutOff = [...edges.values()]
       .filter(({ key, node }) => key !== null && node === null)
       .map(({ id: sessionId, name, metAt, createdAt }) => ({
-        ...{ sessionId, person: name, userAgent: 'an edge node that is cut off' },
+        sessionId,
+        person: name,
+        userAgent: 'an edge node that is cut off',
         signedInAt: metAt ?? createdAt,
       }))
     const signedIn = [...sessions.values()]

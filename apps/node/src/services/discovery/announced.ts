@@ -117,7 +117,10 @@ export class Announced implements Part {
       const host = hostname.replace(/^\[|\]$/g, '')
       if (isIP(host) === 0) return []
       const identity = {
-        ...{ nodeId: id, nodeName: name, siteName, version: runs || version },
+        nodeId: id,
+        nodeName: name,
+        siteName,
+        version: runs || version,
         facility: directory.setting('facility', ''),
         httpsPort: Number(port || 443),
         caFingerprint: folder.caFingerprint.hex,

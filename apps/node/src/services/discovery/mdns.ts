@@ -107,7 +107,7 @@ export class MdnsLink {
       if (packet.questions?.some(asksForUs)) this.#askedAtMs = performance.now()
     })
     for (const { name, host, port: at, txt } of [...(announcement ? [announcement] : []), ...others])
-      bonjour.publish({ ...{ name, host, txt, port: at }, type: 'holdfast', protocol: 'tcp', probe: false })
+      bonjour.publish({ name, host, txt, port: at, type: 'holdfast', protocol: 'tcp', probe: false })
     this.query()
   }
 

@@ -145,7 +145,9 @@ export class EdgeLine {
     if (frame.t === 'say')
       for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
         await this.speakers.say(command, {
-          ...{ writtenAt, proof, writer },
+          writtenAt,
+          proof,
+          writer,
           settled: this.#settled(n, channelOf(command)),
           isOpen: () => this.#isOpen,
           meanwhile: () => this.#takeShown(),

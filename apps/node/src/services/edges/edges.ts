@@ -252,7 +252,9 @@ export class Edges implements Part, EdgesApi {
       await proposer.propose('edge.join', { ...systemActor, remote }, { hash, key, version, names }),
     )
     return {
-      ...{ edgeId, ca, facility: directory.setting('facility', '') },
+      edgeId,
+      ca,
+      facility: directory.setting('facility', ''),
       // With a certificate a relay could open what it hands on.
       own: directory.edges.get(edgeId)?.isRelay
         ? null
@@ -413,7 +415,12 @@ export class Edges implements Part, EdgesApi {
   ): { line: EdgeLine; streams: LineStreams } {
     const { directory, log, clock, version, logger, serve } = this.#o
     const follower = new Follower({
-      ...{ edgeId: edge.id, feed: this.#feed, log, directory, clock, version },
+      edgeId: edge.id,
+      feed: this.#feed,
+      log,
+      directory,
+      clock,
+      version,
       isTextUsedUp: () => usage.isUsedUp('text'),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
@@ -431,9 +438,17 @@ export class Edges implements Part, EdgesApi {
       courierKey: this.#courierKey(edge.id),
     })
     const line = new EdgeLine({
-      ...{ socket, wire, streams, usage, clock },
+      socket,
+      wire,
+      streams,
+      usage,
+      clock,
       settings: () => this.#settings(edge.id),
-      ...{ follower, speakers, log, logger, certify },
+      follower,
+      speakers,
+      log,
+      logger,
+      certify,
     })
     return { line, streams }
   }

@@ -76,7 +76,10 @@ export class RelayLines {
   #tell(socket: WebSocket): void {
     const { directory, authorities } = this.#o
     const nodes = [...directory.nodes.values()].map(({ id, name, address, httpsPort }) => ({
-      ...{ id, name, address, httpsPort },
+      id,
+      name,
+      address,
+      httpsPort,
     }))
     const payload: HomeNodes = { nodes, authorities: authorities() }
     say(socket, { t: 'tell', kind: homeKind, payload })

@@ -32,7 +32,15 @@ export function speakersAt(
   const name = db.prepare<[number], string>(entryNameSql).pluck()
   let hasUnknown = false
   return new Speakers({
-    ...{ edge: edge.no, remote, log, clock, directory, sessions, conversations, has, ...more },
+    edge: edge.no,
+    remote,
+    log,
+    clock,
+    directory,
+    sessions,
+    conversations,
+    has,
+    ...more,
     wasThere: (personId) => known.get(edge.id, personId) !== undefined,
     nameAt: (channelNo, seq) => name.get(messageKey(channelNo, seq)),
     noteShown: async (id) => {

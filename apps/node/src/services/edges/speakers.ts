@@ -334,7 +334,11 @@ function frameOf(command: WrittenCommand, channel: string): WrittenFrame {
   const parsed =
     command[0] === commandTypes.message
       ? clientFrames.send.safeParse({
-          ...{ t: 'send', channel, id, body: command[4], priority: priorities[command[5]] },
+          t: 'send',
+          channel,
+          id,
+          body: command[4],
+          priority: priorities[command[5]],
           ...(command[6] !== null && { reply: command[6] }),
           ...(command[7] != null && { files: command[7] }),
         })

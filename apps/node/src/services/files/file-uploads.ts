@@ -325,7 +325,11 @@ export class FileUploads {
     const { core, read, scanner } = this.#o
     const held = await scanner.reasonToHold(() => read(id, size))
     await core.proposer.propose('file.add', callerActor(caller), {
-      ...{ id, size, digest, name, type },
+      id,
+      size,
+      digest,
+      name,
+      type,
       ...(preview !== undefined && { preview }),
       ...(held !== null && { held }),
     })

@@ -99,22 +99,34 @@ export class Files implements Part, FilesApi {
     this.keys = new FileKeys({ core, store: this.store, recoveryRecipient: options.recoveryRecipient })
     this.#fetches = new Fetches(folder.nodeDb, () => clock.now())
     this.#scanner = new Scanner({
-      ...{ alerts, clock, logger, socketPath: options.clamdSocket },
+      alerts,
+      clock,
+      logger,
+      socketPath: options.clamdSocket,
       uncheckedFiles: () => facilitySettings(core.directory).uncheckedFiles,
     })
     const [store, keys, scanner, records] = [this.store, this.keys, this.#scanner, this.#records]
     this.readable = new ReadableFiles({
-      ...{ core, store, fetches: this.#fetches },
+      core,
+      store,
+      fetches: this.#fetches,
       copies: () => this.copies,
       repair: (file) => this.#repair(file),
     })
     this.uploads = new FileUploads({
-      ...{ core, store, keys, scanner, records },
+      core,
+      store,
+      keys,
+      scanner,
+      records,
       row: (id) => this.readable.row(id),
       read: (id, size) => this.readable.readHere(id, size),
     })
     const storedFiles = new StoredFiles({
-      ...{ core, store, folder: this.folder, fetches: this.#fetches },
+      core,
+      store,
+      folder: this.folder,
+      fetches: this.#fetches,
       uploads: () => records.all(),
       check: () => this.#scrub.report,
       scanner: () => this.#scanner.state(),
@@ -125,7 +137,10 @@ export class Files implements Part, FilesApi {
     const next = core.db.prepare(`${row} WHERE id > ? ORDER BY id LIMIT 1`)
     const find = core.db.prepare(`${row} WHERE id = ?`)
     this.#scrub = new Scrub({
-      ...{ values, clock, alerts, logger },
+      values,
+      clock,
+      alerts,
+      logger,
       next: (after) => next.get(after) as ScrubbedFile | undefined,
       find: (id) => find.get(id) as ScrubbedFile | undefined,
       changeOf: (id) =>

@@ -74,8 +74,15 @@ export class GrantsService implements GrantsApi {
       throw new HoldfastError('wrong-code', 'There is no such grant; it may have been revoked.')
     const { id: personId, name, displayName, role } = giver
     const caller: Caller = {
-      ...{ personId, name, displayName, role, remote },
-      ...{ sessionId: '', deviceId: null, isProven: true, grant: row.id },
+      personId,
+      name,
+      displayName,
+      role,
+      remote,
+      sessionId: '',
+      deviceId: null,
+      isProven: true,
+      grant: row.id,
     }
     await this.o.proposer.propose('grant.use', callerActor(caller), { id: row.id })
     return { caller, call: callOf(row) }

@@ -11,7 +11,9 @@ const tlsHandshake = 22
 
 /** TLS with the node's certificate. Only for devices 1.2 is good enough: many know nothing newer. */
 export const deviceTls = ({ node: { key, certificate } }: Pick<Trust, 'node'>) => ({
-  ...{ key, cert: certificate, minVersion: 'TLSv1.2' as const },
+  key,
+  cert: certificate,
+  minVersion: 'TLSv1.2' as const,
 })
 
 /**

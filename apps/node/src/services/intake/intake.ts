@@ -196,8 +196,13 @@ export class Intake implements Part {
       leftOut === undefined ? text : `${text} (${leftOut} before it were too many and are left out)`
     const minute = Math.floor(clock.now() / bounds.repeatMs)
     const caller: Caller = {
-      ...{ sessionId: '', personId: program.id, name: program.name, displayName: program.displayName },
-      ...{ role: program.role, deviceId: null, remote },
+      sessionId: '',
+      personId: program.id,
+      name: program.name,
+      displayName: program.displayName,
+      role: program.role,
+      deviceId: null,
+      remote,
     }
     try {
       const all = [...directory.channelsOf(program.no)]

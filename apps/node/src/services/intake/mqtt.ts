@@ -122,9 +122,13 @@ class Session {
       if (this.#will !== null && !this.#isOver) void this.#intake.take(this.#will, this.#address)
     })
     this.#send({
-      ...{ cmd: 'connack', sessionPresent: false, returnCode: 0, reasonCode: 0 },
+      cmd: 'connack',
+      sessionPresent: false,
+      returnCode: 0,
+      reasonCode: 0,
       properties: {
-        ...{ receiveMaximum: bounds.waiting, sessionExpiryInterval: 0 },
+        receiveMaximum: bounds.waiting,
+        sessionExpiryInterval: 0,
         ...(clientId === '' && { assignedClientIdentifier: id }),
       },
     })

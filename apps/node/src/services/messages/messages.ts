@@ -165,7 +165,9 @@ export class MessagesService {
     const me = this.personNo(caller)
     const channel = conversations.joined(this.channelId(reference), me)
     await proposer.propose('message.export', callerActor(caller), {
-      ...{ channel: channel.id, from: from ?? null, to: to ?? null },
+      channel: channel.id,
+      from: from ?? null,
+      to: to ?? null,
     })
     const timeAt = db.prepare(timeAtSql).pluck()
     const since = (at: number) => firstSince(channel, at, (key) => timeAt.get(key) as number | undefined)

@@ -46,7 +46,11 @@ export class TokensService implements TokensApi {
     const id = newId('p')
     const { token, hash } = newProgramToken()
     await this.#proposer.propose('token.create', callerActor(caller), {
-      ...{ id, name, displayName, networks, pushTo },
+      id,
+      name,
+      displayName,
+      networks,
+      pushTo,
       channels: [...channels],
       can: [...new Set(can)],
       token: { id: newId('t'), hash, lifeMs },

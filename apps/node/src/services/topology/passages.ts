@@ -34,7 +34,8 @@ export function passagesOf(nodes: readonly Reached[]): Passage[] {
       return way === null || ports.length === 0 ? [] : [{ ...way, ports }]
     })
     return gathered(ways, (way) => [way.from, way.ports]).map(([{ from: place, ports }, all]) => ({
-      ...{ from: place, ports },
+      from: place,
+      ports,
       to: all.map(({ to }) => to),
     }))
   })

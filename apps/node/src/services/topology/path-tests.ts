@@ -85,7 +85,9 @@ export class PathTests {
       }),
     )
     this.latest = {
-      ...{ round: this.#round, at: clock.now(), paths },
+      round: this.#round,
+      at: clock.now(),
+      paths,
       networks: ownNetworks(),
       addresses: lanAddresses().slice(0, mostAddresses),
       waiting: waiting(),

@@ -236,7 +236,9 @@ export class Topology implements Part, TopologyApi {
     const isOwn = node.id === view.folder.identity.nodeId
     const report = this.#reports.get(node.id)
     return {
-      ...{ id: node.id, name: node.name, kind: 'member' },
+      id: node.id,
+      name: node.name,
+      kind: 'member',
       state: isOwn || cluster?.isThere(node.id) !== false ? 'online' : 'unreachable',
       since: null,
       isLeader: standing.leader() === node.id,
@@ -261,7 +263,10 @@ export class Topology implements Part, TopologyApi {
     const line = this.#ownLine(id) ?? this.#lines.get(id)
     const isOpen = state === 'connected'
     return {
-      ...{ id, name, since, version: runs },
+      id,
+      name,
+      since,
+      version: runs,
       kind: isRelay ? 'relay' : 'edge',
       state: isOpen ? 'online' : 'cut',
       isLeader: false,

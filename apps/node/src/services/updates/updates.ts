@@ -58,7 +58,8 @@ export class Updates implements UpdatesApi {
     const history = this.#journal.history().slice(-shownHistory).reverse()
     const { version, kind } = readRelease(paths)
     return {
-      ...{ version, kind },
+      version,
+      kind,
       canInstall: installs(paths) !== null,
       nodes: directory.nodes.size,
       slot: runningSlot(paths),
@@ -92,7 +93,10 @@ export class Updates implements UpdatesApi {
       const { id, version, contents } = bundle
       const notes = await releaseNotes(bundle)
       return {
-        ...{ id, version, date: contents.date, notes: notes.slice(0, maxNotesChars) },
+        id,
+        version,
+        date: contents.date,
+        notes: notes.slice(0, maxNotesChars),
         findings: [...findings, ...memberFindings(others, version)],
       }
     } catch (error) {
@@ -121,7 +125,13 @@ export class Updates implements UpdatesApi {
     const { bytes, version } = held
     await this.#mustSpareNodes(version, options)
     await proposer.propose('rollout.begin', callerActor(caller), {
-      ...{ id: newId('up'), bundle: id, bytes, version, source: nodeId, by, ...options },
+      id: newId('up'),
+      bundle: id,
+      bytes,
+      version,
+      source: nodeId,
+      by,
+      ...options,
       nodes: this.#order(),
     })
   }
@@ -156,7 +166,13 @@ export class Updates implements UpdatesApi {
     if (rollout === null) return null
     const { id, version, by, startedAt, state, reason, waits, nodes } = rollout
     return {
-      ...{ id, version, by, startedAt, state, reason, waits },
+      id,
+      version,
+      by,
+      startedAt,
+      state,
+      reason,
+      waits,
       nodes: nodes.map((node) => ({
         nodeId: node.id,
         name: node.name,

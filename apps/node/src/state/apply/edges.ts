@@ -60,7 +60,11 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
     action: 'edge.invited',
     target: p.id,
     detail: {
-      ...{ name: p.name, channels: p.channels, groups: p.groups ?? null, days: p.days, expiresAt },
+      name: p.name,
+      channels: p.channels,
+      groups: p.groups ?? null,
+      days: p.days,
+      expiresAt,
       ...(p.isRelay && { relay: true }),
       ...(p.isGateway && { gateway: true }),
     },
@@ -179,7 +183,9 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
     action: edge === undefined && since === null ? 'edge.found' : 'edge.lost',
     target: p.id,
     detail: {
-      ...{ name: former.name, since, messages },
+      name: former.name,
+      since,
+      messages,
       ...(edge && { metAt: edge.metAt, sessionsEnded: before - directory.sessions.size }),
     },
   })

@@ -91,8 +91,15 @@ export function markSince(
     if (first === null || by === undefined) continue
     const body = noticeOf(marked, name)
     append(applying, {
-      ...{ channel, person: by, clientId: `lost-${applying.auditSeq}-${channel.no}` },
-      ...{ kind: 'notice', priority: 0, target: seqOf(first), stored: body, body, files: null },
+      channel,
+      person: by,
+      clientId: `lost-${applying.auditSeq}-${channel.no}`,
+      kind: 'notice',
+      priority: 0,
+      target: seqOf(first),
+      stored: body,
+      body,
+      files: null,
     })
   }
   return all
