@@ -17,19 +17,14 @@ import { AuditLog } from '../services/audit/audit-log.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { Backups } from '../services/backup/backups.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
-import { CaService } from '../services/ca/ca.ts'
 import { ChannelViews } from '../services/channels/channel-views.ts'
-import { ChannelsService } from '../services/channels/channels.ts'
 import { Copies } from '../services/copies/copies.ts'
-import { DevicesService } from '../services/devices/devices.ts'
-import { DeviceQueries } from '../services/devices/queries.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { Edges } from '../services/edges/edges.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
-import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
 import { Conversations } from '../services/messages/conversations.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
@@ -37,16 +32,12 @@ import { MarkCollector } from '../services/messages/mark-collector.ts'
 import { MessagesService } from '../services/messages/messages.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { Searches } from '../services/messages/searches.ts'
-import { NoticesService } from '../services/notices/notices.ts'
 import { Overview } from '../services/overview/overview.ts'
-import { GroupsService, PeopleService } from '../services/people/people.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { Processes } from '../services/processes/processes.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
-import { SettingsService } from '../services/settings/settings.ts'
 import { Timekeeper } from '../services/time/timekeeper.ts'
 import { Outgoing } from '../services/tokens/outgoing.ts'
-import { TokensService } from '../services/tokens/tokens.ts'
 import { Topology } from '../services/topology/topology.ts'
 import { MachineUpdates } from '../services/updates/machine-updates.ts'
 import { restoredFrom } from '../state/branches.ts'
@@ -54,8 +45,9 @@ import { knownNames } from '../state/ca-change.ts'
 import { facilitySettings } from '../state/facility-settings.ts'
 import { CertificateRenewal } from '../trust/certificate-renewal.ts'
 import { validity } from '../trust/certificates.ts'
-import { issuerOf, keptAuthorities } from '../trust/files.ts'
+import { keptAuthorities } from '../trust/files.ts'
 import { accessPart } from './access-part.ts'
+import { apiParts } from './api-parts.ts'
 import type { NodePartsOptions } from './node-parts-options.ts'
 import { areasOfOthers } from './service-parts.ts'
 import { signInServices } from './sign-in-services.ts'
@@ -131,7 +123,6 @@ export function nodeParts(options: NodePartsOptions) {
     ...core,
     ...(standing.kind === 'member' && { readIndex: () => log.readIndex() }),
   })
-  const channels = new ChannelsService({ directory, proposer, views })
   const settings = new NodeSettingsFile(core.values, () =>
     processes.restart('the node is announced in another way', 'discovery'),
   )
@@ -171,15 +162,6 @@ export function nodeParts(options: NodePartsOptions) {
       processes.restart('the node is set up')
       await certificates.look()
     },
-  })
-  const deviceQueries = new DeviceQueries(core.db, presence)
-  const devices = new DevicesService({
-    directory,
-    proposer,
-    queries: deviceQueries,
-    dpop,
-    authority: () => issuerOf(folder.trust.authority),
-    clock,
   })
   const overview = new Overview({
     node,
@@ -405,21 +387,7 @@ export function nodeParts(options: NodePartsOptions) {
     },
     duties,
     use,
-    people: {
-      name: 'people',
-      api: {
-        people: new PeopleService({
-          directory,
-          attempts,
-          proposer,
-          passwords,
-          presence,
-          devices: deviceQueries,
-        }),
-        groups: new GroupsService(directory, proposer),
-      },
-    },
-    tokens: { name: 'tokens', api: { tokens: new TokensService({ directory, proposer, views }) } },
+    ...apiParts(core, { signIn, presence, views, settings, facility, renewed }),
     outgoing: new Outgoing({
       directory,
       conversations,
@@ -430,20 +398,6 @@ export function nodeParts(options: NodePartsOptions) {
       leads: standing.leads,
       ca: () => folder.trust.authority.certificate,
     }),
-    grants: {
-      name: 'grants',
-      api: {
-        grants: new GrantsService({
-          db,
-          directory,
-          proposer,
-          newest: () => sessions.newest(),
-          facility,
-        }),
-      },
-    },
-    notices: { name: 'notices', api: { notices: new NoticesService({ db, proposer }) } },
-    channels: { name: 'channels', api: { channels } },
     intake: new Intake({ config, folder, directory, messages, budgets, use, logger, clock }),
     messages: {
       name: 'messages',
@@ -457,18 +411,6 @@ export function nodeParts(options: NodePartsOptions) {
     },
     lost,
     files,
-    devices: { name: 'devices', api: { devices } },
-    settings: {
-      name: 'settings',
-      api: {
-        settings: new SettingsService({
-          directory,
-          proposer,
-          nodeId: folder.identity.nodeId,
-          store: settings,
-        }),
-      },
-    },
     web,
     gateway,
     edges,
@@ -476,7 +418,6 @@ export function nodeParts(options: NodePartsOptions) {
     processes,
     copies,
     certificates,
-    ca: { name: 'ca', api: { ca: new CaService({ folder, directory, proposer, clock, renewed }) } },
     discovery,
   } satisfies { [name: string]: Part }
   if (left.length > 0) for (const [area, name] of areasOfOthers(config.services, part)) areas.set(area, name)
