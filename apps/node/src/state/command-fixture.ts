@@ -2,28 +2,34 @@
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
 import { auditPayloads } from './audit/command-fixture.ts'
+import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
 import type { ControlName } from './handlers.ts'
-import { idOf, owner } from './machine-fixture.ts'
-import { rotationEvents } from './rotation.ts'
+import { owner } from './machine-fixture.ts'
 import { tokenPayloads } from './token-command-fixture.ts'
+import {
+  authority,
+  byId,
+  channelId,
+  channels,
+  hash,
+  line,
+  nodeId,
+  pick,
+  retentionMs,
+} from './value-fixture.ts'
 
 const people = 6
-const channels = 4
 const groups = 3
-const retentionMs = 1_000_000
 
-const pick = (prefix: string, count: number) => fc.integer({ min: 1, max: count }).map((n) => idOf(prefix, n))
 const personId = pick('p', people)
-const channelId = pick('c', channels)
 const groupId = pick('g', groups)
 const deviceId = pick('d', 3)
 const sessionId = pick('s', 4)
 const factorId = pick('fa', 3)
 const fileId = pick('f', 3)
 const name = fc.constantFrom('olga', 'anna', 'ben', 'cara', 'dora', 'eva')
-const line = fc.constantFrom('', 'a', 'Ä', '😀', 'x'.repeat(200))
 const members = fc.uniqueArray(personId, { maxLength: 3 })
 const actor: fc.Arbitrary<Actor> = fc.oneof(
   { weight: 7, arbitrary: fc.constant(owner) },
@@ -31,7 +37,6 @@ const actor: fc.Arbitrary<Actor> = fc.oneof(
   { weight: 3, arbitrary: personId.map((id) => ({ id, name: id, remote: '10.0.0.1' })) },
 )
 const role = fc.constantFrom('owner', 'security', 'operator', 'helpdesk', 'auditor', 'member')
-const hash = fc.constantFrom('t1', 't2', 't3', 't4', 't5')
 
 const session = fc.record(
   {
@@ -53,77 +58,6 @@ const membership = {
   members,
   groups: fc.uniqueArray(groupId, { maxLength: 2 }),
   byRole: fc.boolean(),
-}
-const byId = (id: fc.Arbitrary<string>) => fc.record({ id })
-
-const nodeId = fc.constantFrom('n_1', 'n_2', 'n_3')
-const authority = fc.constantFrom('aa'.repeat(32), 'bb'.repeat(32))
-const clusterPayloads = {
-  'node.add': fc.record({
-    id: nodeId,
-    name: fc.constantFrom('node1', 'node2', 'node3'),
-    address: fc.constantFrom('10.0.0.2', '10.0.0.3'),
-    httpsPort: fc.constant(7443),
-    peerPort: fc.constant(7444),
-    raftPort: fc.constant(7446),
-    version: fc.constant('0.1.0'),
-    invitation: hash,
-  }),
-  'node.update': fc.record(
-    { id: nodeId, address: fc.constant('10.0.0.9'), memberId: hash, raftPort: fc.constantFrom(7446, 'x') },
-    { requiredKeys: ['id'] },
-  ),
-  'node.pinKey': fc.record({ id: nodeId, key: fc.constantFrom('aa'.repeat(32), 'bb'.repeat(32), 'x') }),
-  'node.remove': fc.record({ id: nodeId, reason: line }),
-  'interconnect.begin': fc.record({ id: authority, urgent: fc.boolean() }),
-  'interconnect.step': fc.record({
-    id: authority,
-    node: nodeId,
-    event: fc.constantFrom(...rotationEvents, 'toString' as 'miss'),
-  }),
-  'interconnect.hurry': fc.record({ id: authority }),
-  'interconnect.end': fc.record({ id: authority }),
-  'invitation.create': fc.record({ id: pick('iv', 4), hash, lifeMs: fc.constantFrom(-1, retentionMs, 'x') }),
-  'invitation.revoke': byId(pick('iv', 4)),
-  'cluster.created': fc.record({ generation: line, node: nodeId }),
-  'cluster.recovered': fc.record({ generation: line, node: nodeId, index: fc.nat(), knownLoss: fc.nat() }),
-  'cluster.noted': fc.record({
-    node: nodeId,
-    action: fc.constantFrom('diverged', 'else'),
-    detail: fc.constant({}),
-  }),
-  'cluster.leftOut': fc.record({
-    id: hash,
-    node: nodeId,
-    lost: fc.dictionary(channelId, fc.tuple(fc.integer({ min: 1, max: 50 }), fc.nat()), { maxKeys: 2 }),
-  }),
-}
-
-/** The nodes of the facility as they mostly are, so that a rollout now and then begins and goes on. */
-const rolloutId = fc.constantFrom('ro_1', 'ro_1', 'ro_1', 'ro_2')
-const rolloutPayloads = {
-  'rollout.begin': fc.record({
-    id: rolloutId,
-    bundle: hash,
-    bytes: fc.nat(),
-    version: fc.constant('0.2.0'),
-    source: nodeId,
-    by: line,
-    again: fc.boolean(),
-    allowPause: fc.boolean(),
-    nodes: fc.oneof(
-      { weight: 4, arbitrary: fc.constantFrom(['n_1', 'n_2'], ['n_1', 'n_2', 'n_3']) },
-      { weight: 1, arbitrary: fc.array(nodeId, { maxLength: 3 }) },
-    ),
-  }),
-  'rollout.step': fc.record({
-    id: rolloutId,
-    node: nodeId,
-    event: fc.constantFrom('ask', 'confirm', 'fail'),
-    reason: fc.option(line),
-  }),
-  'rollout.wait': fc.record({ id: rolloutId, waits: fc.option(line) }),
-  'rollout.stop': fc.record({ id: rolloutId, reason: line }),
 }
 
 /** The node that takes a restored state over is new, or one that is known, which is refused. */
@@ -303,7 +237,8 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     { requiredKeys: ['id'] },
   ),
   'factor.add': fc.record({
-    ...{ relyingParty: fc.constant(null), drift: fc.constant(0) },
+    relyingParty: fc.constant(null),
+    drift: fc.constant(0),
     id: factorId,
     kind: fc.constantFrom('code', 'passkey'),
     name: line,

@@ -1,7 +1,6 @@
 import fc from 'fast-check'
-import { idOf } from './machine-fixture.ts'
+import { pick } from './value-fixture.ts'
 
-const pick = (prefix: string, count: number) => fc.integer({ min: 1, max: count }).map((n) => idOf(prefix, n))
 const program = pick('p', 6)
 const id = pick('s', 4)
 const token = fc.record({
