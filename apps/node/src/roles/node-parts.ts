@@ -14,32 +14,17 @@ import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import { auditHead } from '../services/audit/audit-head.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
-import { SecurityEvents } from '../services/audit/security-events.ts'
-import { Attempts } from '../services/auth/attempts.ts'
-import { AuthService } from '../services/auth/auth.ts'
-import { ProofsHere } from '../services/auth/proofs-here.ts'
-import { SessionGuard } from '../services/auth/session-guard.ts'
-import { SessionUse } from '../services/auth/session-use.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { Backups } from '../services/backup/backups.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
-import { CaService } from '../services/ca/ca.ts'
 import { ChannelViews } from '../services/channels/channel-views.ts'
-import { ChannelsService } from '../services/channels/channels.ts'
 import { Copies } from '../services/copies/copies.ts'
-import { DevicesService } from '../services/devices/devices.ts'
-import { DeviceQueries } from '../services/devices/queries.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { Edges } from '../services/edges/edges.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
-import { FactorsService } from '../services/factors/factors.ts'
-import { passkeyNames } from '../services/factors/passkey-names.ts'
-import { Passkeys } from '../services/factors/passkeys.ts'
-import { Terminals } from '../services/factors/terminals.ts'
 import { Files } from '../services/files/files.ts'
-import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
 import { Conversations } from '../services/messages/conversations.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
@@ -47,28 +32,25 @@ import { MarkCollector } from '../services/messages/mark-collector.ts'
 import { MessagesService } from '../services/messages/messages.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { Searches } from '../services/messages/searches.ts'
-import { NoticesService } from '../services/notices/notices.ts'
 import { Overview } from '../services/overview/overview.ts'
-import { GroupsService, PeopleService } from '../services/people/people.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { Processes } from '../services/processes/processes.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
-import { SettingsService } from '../services/settings/settings.ts'
 import { Timekeeper } from '../services/time/timekeeper.ts'
 import { Outgoing } from '../services/tokens/outgoing.ts'
-import { TokensService } from '../services/tokens/tokens.ts'
 import { Topology } from '../services/topology/topology.ts'
 import { MachineUpdates } from '../services/updates/machine-updates.ts'
-import { beganAt, restoredFrom } from '../state/branches.ts'
+import { restoredFrom } from '../state/branches.ts'
 import { knownNames } from '../state/ca-change.ts'
 import { facilitySettings } from '../state/facility-settings.ts'
 import { CertificateRenewal } from '../trust/certificate-renewal.ts'
 import { validity } from '../trust/certificates.ts'
-import { DpopVerifier } from '../trust/dpop.ts'
-import { issuerOf, keptAuthorities } from '../trust/files.ts'
+import { keptAuthorities } from '../trust/files.ts'
 import { accessPart } from './access-part.ts'
+import { apiParts } from './api-parts.ts'
 import type { NodePartsOptions } from './node-parts-options.ts'
 import { areasOfOthers } from './service-parts.ts'
+import { signInServices } from './sign-in-services.ts'
 
 const siteName = 'main'
 
@@ -98,30 +80,11 @@ export function nodeParts(options: NodePartsOptions) {
       return folder.identity.nodeName
     },
   }
-  const dpop = new DpopVerifier(
-    machineClock,
-    (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
-  )
-  const security = new SecurityEvents({ proposer, logger, clock })
-  const use = new SessionUse({
-    directory,
-    proposer,
-    clock,
-    logger,
-    open: () => [...gateway.openSessions(), ...edges.openSessions()],
-  })
-  const proofs = new ProofsHere(clock)
-  const sessions = new SessionGuard({
-    use,
-    proofs,
-    directory,
-    dpop,
-    security,
-    clock,
-    catchUp: () => log.readIndex(),
+  const signIn = signInServices(core, {
     home: standing.home,
-    restoredAt: () => beganAt(db, folder.identity.nodeId),
+    openSessions: () => [...gateway.openSessions(), ...edges.openSessions()],
   })
+  const { dpop, security, use, sessions, factors, attempts, auth } = signIn
   const budgets = new Budgets({
     clock: machineClock,
     logger,
@@ -148,21 +111,27 @@ export function nodeParts(options: NodePartsOptions) {
     refusal: () => disk.refusal(),
   })
   const messages = new MessagesService({
-    ...{ directory, views, conversations, proposer, db, home: standing.home },
+    directory,
+    views,
+    conversations,
+    proposer,
+    db,
+    home: standing.home,
     searches: new Searches(reader, budgets),
   })
   const lost = new LostEntries({
     ...core,
     ...(standing.kind === 'member' && { readIndex: () => log.readIndex() }),
   })
-  const channels = new ChannelsService({ directory, proposer, views })
   const settings = new NodeSettingsFile(core.values, () =>
     processes.restart('the node is announced in another way', 'discovery'),
   )
   const formerIds = restoredFrom(db, node.id)
   const discovery = new Announced({
     view: core,
-    ...{ settings, siteName, formerIds },
+    settings,
+    siteName,
+    formerIds,
     beaconPort: config.beaconPort,
     httpsPort: () => config.publicPort || web.port,
     home: standing.home && (() => standing.home?.state.url ?? ''),
@@ -193,44 +162,6 @@ export function nodeParts(options: NodePartsOptions) {
       processes.restart('the node is set up')
       await certificates.look()
     },
-  })
-  const passkeys = new Passkeys({
-    clock,
-    names: () => passkeyNames(core),
-    facility: () => directory.setting('facility', ''),
-  })
-  const factors = new FactorsService({
-    directory,
-    db,
-    proposer,
-    clock,
-    authorities: () => keptAuthorities(folder.path),
-    passkeys,
-    newest: () => sessions.newest(),
-  })
-  const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
-  const auth = new AuthService({
-    directory,
-    db,
-    proposer,
-    attempts,
-    passwords,
-    dpop,
-    clock,
-    logger,
-    factors,
-    proofs,
-    newest: () => sessions.newest(),
-    home: standing.home,
-  })
-  const deviceQueries = new DeviceQueries(core.db, presence)
-  const devices = new DevicesService({
-    directory,
-    proposer,
-    queries: deviceQueries,
-    dpop,
-    authority: () => issuerOf(folder.trust.authority),
-    clock,
   })
   const overview = new Overview({
     node,
@@ -325,13 +256,33 @@ export function nodeParts(options: NodePartsOptions) {
   })
   const renewed = () => certificates.look()
   const topology = new Topology({
-    ...{ view: core, standing, edges: () => edges.list(), httpsPort: () => web.port },
+    view: core,
+    standing,
+    edges: () => edges.list(),
+    httpsPort: () => web.port,
     cluster: options.cluster ?? null,
   })
   const edges = new Edges({
-    ...{ folder, db, directory, log, proposer, dpop, sessions, conversations, budgets },
-    ...{ clock, logger, version, facility, alerts, presence, topology, typing: typingPeers },
-    ...{ config, loads: overview.loads, lost: standing.kind === 'single' ? lost : null },
+    folder,
+    db,
+    directory,
+    log,
+    proposer,
+    dpop,
+    sessions,
+    conversations,
+    budgets,
+    clock,
+    logger,
+    version,
+    facility,
+    alerts,
+    presence,
+    topology,
+    typing: typingPeers,
+    config,
+    loads: overview.loads,
+    lost: standing.kind === 'single' ? lost : null,
     readOnly: () => standing.unfit() ?? standing.readOnly(),
     renewed,
     serve: (connection, remote) => web.serve(connection, remote),
@@ -339,7 +290,14 @@ export function nodeParts(options: NodePartsOptions) {
   const ownsLog = standing.kind === 'single' && config.services.includes('log')
   const left = ownsLog ? services.filter((service) => !config.services.includes(service)) : []
   const processes = new Processes({
-    ...{ log, clock, presence, typing: typingPeers, alerts, logger, version, loads: overview.loads },
+    log,
+    clock,
+    presence,
+    typing: typingPeers,
+    alerts,
+    logger,
+    version,
+    loads: overview.loads,
     onCopy: (address, port) => copies.suspect(address, port),
     dataDir: folder.path,
     others: left,
@@ -410,50 +368,36 @@ export function nodeParts(options: NodePartsOptions) {
     },
     updates,
     access: accessPart({
-      ...{ core, gateway, directory, sessions, channelViews: views, clock: machineClock, standing },
-      ...{ attempts, security, setup, auth },
+      core,
+      gateway,
+      directory,
+      sessions,
+      channelViews: views,
+      clock: machineClock,
+      standing,
+      attempts,
+      security,
+      setup,
+      auth,
       courier: options.home?.courier ?? homeCourier(core, edges),
     }),
     auth: {
       name: 'sign-in',
-      api: { auth, factors, terminals: new Terminals({ clock, factors, host: () => passkeys.host() }) },
+      api: { auth, factors, terminals: signIn.terminals },
     },
     duties,
     use,
-    people: {
-      name: 'people',
-      api: {
-        people: new PeopleService({
-          directory,
-          attempts,
-          proposer,
-          passwords,
-          presence,
-          devices: deviceQueries,
-        }),
-        groups: new GroupsService(directory, proposer),
-      },
-    },
-    tokens: { name: 'tokens', api: { tokens: new TokensService({ directory, proposer, views }) } },
+    ...apiParts(core, { signIn, presence, views, settings, facility, renewed }),
     outgoing: new Outgoing({
-      ...{ directory, conversations, marks, views, clock, logger },
+      directory,
+      conversations,
+      marks,
+      views,
+      clock,
+      logger,
       leads: standing.leads,
       ca: () => folder.trust.authority.certificate,
     }),
-    grants: {
-      name: 'grants',
-      api: {
-        grants: new GrantsService({
-          db,
-          directory,
-          proposer,
-          newest: () => sessions.newest(),
-          facility,
-        }),
-      },
-    },
-    notices: { name: 'notices', api: { notices: new NoticesService({ db, proposer }) } },
-    channels: { name: 'channels', api: { channels } },
     intake: new Intake({ config, folder, directory, messages, budgets, use, logger, clock }),
     messages: {
       name: 'messages',
@@ -467,18 +411,6 @@ export function nodeParts(options: NodePartsOptions) {
     },
     lost,
     files,
-    devices: { name: 'devices', api: { devices } },
-    settings: {
-      name: 'settings',
-      api: {
-        settings: new SettingsService({
-          directory,
-          proposer,
-          nodeId: folder.identity.nodeId,
-          store: settings,
-        }),
-      },
-    },
     web,
     gateway,
     edges,
@@ -486,7 +418,6 @@ export function nodeParts(options: NodePartsOptions) {
     processes,
     copies,
     certificates,
-    ca: { name: 'ca', api: { ca: new CaService({ folder, directory, proposer, clock, renewed }) } },
     discovery,
   } satisfies { [name: string]: Part }
   if (left.length > 0) for (const [area, name] of areasOfOthers(config.services, part)) areas.set(area, name)

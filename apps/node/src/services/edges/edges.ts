@@ -9,7 +9,6 @@ import {
   type EdgeJoin,
   type EdgeLine as EdgeLineChange,
   type EdgeRemove,
-  type EdgeState,
   type EdgesApi,
   type EdgeView,
   type FormerEdgeView,
@@ -36,7 +35,6 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { throughEdge } from '../../platform/networks.ts'
 import { newId } from '../../platform/random.ts'
-import { trustedUntil } from '../../state/apply/lost-edges.ts'
 import { caChangeOf, caSetting } from '../../state/ca-change.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../state/directory.ts'
@@ -56,6 +54,7 @@ import { CopyWatch } from './copy-watch.ts'
 import { edgeCertificates } from './edge-certificate.ts'
 import { EdgeDoor, type KnownLine, notKnown, placeSchema, type Wire } from './edge-door.ts'
 import { EdgeLine, type EdgeSocket } from './edge-line.ts'
+import { edgeView } from './edge-view.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
 import { leaveReadOnly, watchLine } from './line-watch.ts'
@@ -253,7 +252,9 @@ export class Edges implements Part, EdgesApi {
       await proposer.propose('edge.join', { ...systemActor, remote }, { hash, key, version, names }),
     )
     return {
-      ...{ edgeId, ca, facility: directory.setting('facility', '') },
+      edgeId,
+      ca,
+      facility: directory.setting('facility', ''),
       // With a certificate a relay could open what it hands on.
       own: directory.edges.get(edgeId)?.isRelay
         ? null
@@ -414,7 +415,12 @@ export class Edges implements Part, EdgesApi {
   ): { line: EdgeLine; streams: LineStreams } {
     const { directory, log, clock, version, logger, serve } = this.#o
     const follower = new Follower({
-      ...{ edgeId: edge.id, feed: this.#feed, log, directory, clock, version },
+      edgeId: edge.id,
+      feed: this.#feed,
+      log,
+      directory,
+      clock,
+      version,
       isTextUsedUp: () => usage.isUsedUp('text'),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
@@ -432,9 +438,17 @@ export class Edges implements Part, EdgesApi {
       courierKey: this.#courierKey(edge.id),
     })
     const line = new EdgeLine({
-      ...{ socket, wire, streams, usage, clock },
+      socket,
+      wire,
+      streams,
+      usage,
+      clock,
       settings: () => this.#settings(edge.id),
-      ...{ follower, speakers, log, logger, certify },
+      follower,
+      speakers,
+      log,
+      logger,
+      certify,
     })
     return { line, streams }
   }
@@ -460,25 +474,14 @@ export class Edges implements Part, EdgesApi {
     return courierKey(issuerOf(this.#o.folder.trust.authority).key, edgeId).toString('base64url')
   }
 
-  #view(record: EdgeRecord): EdgeView {
-    const { channels, groups, key, node, metAt, no: _, awayAt: __, names: ___, ...edge } = record
+  #view(edge: EdgeRecord): EdgeView {
     const { directory, folder } = this.#o
     // A node that ended cannot say that its lines did.
     const isOpen =
-      node === folder.identity.nodeId
+      edge.node === folder.identity.nodeId
         ? this.#lines.has(edge.id) || this.#relays.has(edge.id)
-        : node !== null && directory.nodes.has(node)
-    const state: EdgeState = key === null ? 'invited' : isOpen ? 'connected' : 'cut'
-    return {
-      ...edge,
-      state,
-      sent: isOpen ? (this.#usage.get(edge.id)?.lastHour() ?? null) : null,
-      channels: channels && [...channels].map((id) => directory.channels.get(id)?.name ?? id),
-      groups: groups && [...groups].map((id) => directory.groups.get(id)?.name ?? id),
-      node: state === 'connected' ? (directory.nodes.get(node ?? '')?.name ?? null) : null,
-      since: metAt,
-      trustedAt: trustedUntil(record),
-    }
+        : edge.node !== null && directory.nodes.has(edge.node)
+    return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
   }
 }
 
