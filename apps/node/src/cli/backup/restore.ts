@@ -18,6 +18,7 @@ interface VerifyFlags extends RemoteFlags {
   keyFile?: string
   work?: string
   record: boolean
+  allowUnsigned?: boolean
 }
 
 interface RestoreFlags extends RemoteFlags {
@@ -34,6 +35,7 @@ export function verifyCommand(): Command {
     .option('--key-file <file>', 'file with the recovery key; - reads standard input')
     .option('--work <dir>', 'folder for the decrypted copy; default: the system’s folder for temporary files')
     .option('--no-record', 'do not record the successful test in the facility')
+    .option('--allow-unsigned', 'test a backup that is not signed, such as one of version 0.1')
     .addHelpText(
       'after',
       '\nWithout the key only damage is found: the file may be intact and still not restorable.\nThe decrypted copy is removed at the end. Needs one and a half times the size of the database there.',
@@ -66,7 +68,13 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
   const { proveBackup } = await import('../../roles/restore/prove.ts')
   const startedAt = performance.now()
   const proven = await readable(file, () =>
-    proveBackup({ file, key, workFolder: flags.work ?? tmpdir(), say: sayer(flags) }),
+    proveBackup({
+      file,
+      key,
+      workFolder: flags.work ?? tmpdir(),
+      allowUnsigned: flags.allowUnsigned ?? false,
+      say: sayer(flags),
+    }),
   )
   const tookMs = Math.round(performance.now() - startedAt)
   const recorded = flags.record && (await record(proven, { file, flags }))

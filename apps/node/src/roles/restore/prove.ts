@@ -15,6 +15,8 @@ export async function proveBackup(options: {
   file: string
   key: RecoveryKey
   workFolder: string
+  /** The person trusts the backup although it is not signed. */
+  allowUnsigned?: boolean
   say?: (step: string) => void
 }): Promise<PreparedNode> {
   const work = resolve(options.workFolder)
@@ -28,7 +30,7 @@ export async function proveBackup(options: {
   process.once('SIGINT', onSignal)
   process.once('SIGTERM', onSignal)
   try {
-    return await prepareNode({ ...options, folder, isTrial: true, allowUnsigned: true })
+    return await prepareNode({ ...options, folder, isTrial: true })
   } finally {
     remove()
     process.off('SIGINT', onSignal)

@@ -133,6 +133,12 @@ describe('regression: what somebody made who knows the public key alone', () => 
     expect(readdirSync(`${file}.data`)).not.toContain('cluster.db')
   })
 
+  test('passes no trial without a signature, unless the person allows it', async () => {
+    const trial = { file: await forged('tried', null), key: facility.key, workFolder: facility.path }
+    expect(await faultOf(proveBackup(trial))).toBe('unsigned')
+    expect(await faultOf(proveBackup({ ...trial, allowUnsigned: true }))).toBe('accepted')
+  })
+
   test('is restored without a signature only when the person allows it', async () => {
     const file = await forged('unsigned', null)
     expect(await restore(file, false)).toBe('unsigned')
