@@ -19,7 +19,7 @@ settings:
 publicNames: []
 
 metrics:
-  # Name of a Secret of yours whose key `metrics-token` opens /metrics to a remote Prometheus.
+  # Name of a Secret of yours whose key `metrics-token` opens /metrics to Prometheus.
   existingSecret: ""
   # Or the token itself, for which the chart makes a Secret.
   token: ""
