@@ -3,6 +3,7 @@ import { nextSteps } from './next-steps.ts'
 
 const settings = {
   recipient: null,
+  signed: false,
   schedule: { kind: 'off' },
   nodes: 'leader',
   keep: 7,
