@@ -1,8 +1,10 @@
 /** What the clients of an edge node are told of its line to the facility, and of what waits for it. */
+
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
 import { type Home, homeLine } from '../data/standing.ts'
 import type { LineState } from '../log/follow/follow-log.ts'
+import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'
 import type { Connection } from './connection.ts'
@@ -46,7 +48,7 @@ export function pendingText(
 export async function tellPending(connection: Connection, home: Home, directory: Directory): Promise<void> {
   if (!connection.listens) return
   for (const entry of await home.pending()) {
-    if (!directory.channelsByNo.get(entry.channelNo)?.members.has(connection.personNo)) continue
+    if (!mayRead(directory.channelsByNo.get(entry.channelNo), connection.personNo)) continue
     const isToSign = entry.personNo === connection.personNo && home.isOwn(connection.sessionId)
     connection.sendText(pendingText(directory, entry, isToSign ? { sign: true } : {}))
   }

@@ -18,15 +18,19 @@ const notAuthor: Refusal = ['forbidden', 'Only its author may edit a message.']
 const notManager: Refusal = ['forbidden', 'Only its author or a manager of the channel may delete a message.']
 const closed: Refusal = ['not-found', 'This message is older than what you may read in its channel.']
 
+/** The rule for `read`, where only the person's number is at hand. */
+export const mayRead = (channel: ChannelRecord | undefined, personNo: number): boolean =>
+  channel?.members.has(personNo) === true
+
 function refusal(action: ConversationAction, channel: ChannelRecord, person: PersonRecord): Refusal | null {
-  const membership = channel.members.get(person.no)
-  if (membership === undefined) return outside
+  if (!mayRead(channel, person.no)) return outside
   if (action === 'read') return null
   if (person.status !== 'active') return suspended
   if (channel.archivedAt !== null) return archived
   if (channel.kind !== 'announcement') return null
-  if (action === 'send' && membership.role === 'member') return listening
-  return action === 'pin' && membership.role !== 'manager' ? notPinning : null
+  const role = channel.members.get(person.no)?.role
+  if (action === 'send' && role === 'member') return listening
+  return action === 'pin' && role !== 'manager' ? notPinning : null
 }
 
 export const may = (action: ConversationAction, channel: ChannelRecord, person: PersonRecord): boolean =>

@@ -4,7 +4,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { searchText } from '@holdfast/api/contract/name-text'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../state/branches.ts'
-import { firstReadable, may } from '../../state/conversation.ts'
+import { firstReadable, may, mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
 
@@ -78,7 +78,7 @@ export class ChannelViews {
   one(channelId: string, personNo: number): ChannelState | null {
     const channel = this.directory.channels.get(channelId)
     const person = this.directory.peopleByNo.get(personNo)
-    if (!person || !channel?.members.has(personNo)) return null
+    if (!person || !channel || !mayRead(channel, personNo)) return null
     const scan = { left: unreadScan.channelEntries }
     return this.state(channel, person, { mark: this.mark(channel.no, personNo), scan })
   }

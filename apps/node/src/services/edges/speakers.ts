@@ -10,6 +10,7 @@ import type { Clock } from '../../platform/clock.ts'
 import type { LeftMessage } from '../../state/apply/set-aside.ts'
 import { asCommand } from '../../state/command-shape.ts'
 import { type Command, commandTypes } from '../../state/commands.ts'
+import { mayRead } from '../../state/conversation.ts'
 import type { DeviceRecord, Directory, SessionRecord } from '../../state/directory.ts'
 import type { MarkRow } from '../../state/effects.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
@@ -157,7 +158,7 @@ export class Speakers {
     for (const [channelNo, personNo, delivered, read] of marks) {
       const speaker = this.#speakers.get(personNo)
       const channel = directory.channelsByNo.get(channelNo)
-      if (speaker && channel?.members.has(personNo) && has(channelNo))
+      if (speaker && channel && mayRead(channel, personNo) && has(channelNo))
         conversations.mark(speaker.participant, { channel: channel.id, delivered, read })
     }
   }

@@ -7,7 +7,7 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Metrics } from '../../platform/metrics.ts'
 import type { Reader } from '../../reader/reader.ts'
 import type { Stored } from '../../state/apply/entries.ts'
-import { admit, type ConversationAction, firstReadable } from '../../state/conversation.ts'
+import { admit, type ConversationAction, firstReadable, mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
 import { channelNoOf, seqOf } from '../../state/keys.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
@@ -202,7 +202,7 @@ export class Conversations {
     const { channels } = this.options.directory
     for (const [channelId, after] of Object.entries(since)) {
       const channel = channels.get(channelId)
-      if (!channel?.members.has(personNo) || channel.head <= after) continue
+      if (!channel || !mayRead(channel, personNo) || channel.head <= after) continue
       try {
         yield await this.page(personNo, channelId, { after, limit: limits.pageEntries })
       } catch (error) {

@@ -6,6 +6,7 @@ import type { Logger } from '../../platform/logger.ts'
 import { randomToken } from '../../platform/random.ts'
 import { type LostEntries as Lost, wentBackAction } from '../../state/apply/went-back.ts'
 import { systemActor } from '../../state/commands.ts'
+import { mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
 
 /** What clients report in so much time is one event: at first, when they all come back at once, and for those who come later. */
@@ -167,7 +168,7 @@ export class LostEntries {
 
   private note(personNo: number, id: string, [from, to]: [number, number]): boolean {
     const channel = this.o.directory.channels.get(id)
-    if (!channel?.members.has(personNo) || to < from) return false
+    if (!channel || !mayRead(channel, personNo) || to < from) return false
     this.lost[id] = joined(this.lost[id], [from, to])
     this.reporters.add(personNo)
     return true

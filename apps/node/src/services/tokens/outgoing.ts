@@ -3,6 +3,7 @@
  * after the other, signed · 3. its `delivered` mark moves on when the other server has taken one. So nothing is queued: what
  * waits stands in the channel, and another leader goes on where this one was.
  */
+
 import { createHmac } from 'node:crypto'
 import { request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
@@ -12,6 +13,7 @@ import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations } from '../messages/conversations.ts'
@@ -138,14 +140,14 @@ export class Outgoing implements Part {
       for (;;) {
         const program = this.#active(id)
         const channel = directory.channels.get(channelId)
-        if (program === null || !channel?.members.has(program.no)) break
+        if (program === null || !channel || !mayRead(channel, program.no)) break
         const after = Math.max(line.sent.get(no) ?? 0, views.mark(no, program.no)?.delivered ?? 0)
         if (channel.head <= after) break
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         const entries = JSON.parse(`[${text}]`) as Entry[]
         for (const entry of entries) {
           // It may have lost the right to it while the other server took the one before.
-          if (this.#active(id) === null || !directory.channels.get(channelId)?.members.has(program.no)) break
+          if (this.#active(id) === null || !mayRead(directory.channels.get(channelId), program.no)) break
           if (entry.kind === 'text' && !entry.deleted) await this.#sendOne(program, { channel, entry, line })
           line.sent.set(no, entry.seq)
           marks.mark(no, program.no, entry.seq, 0)

@@ -5,7 +5,14 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { admit, admitChange, admitRewrite, firstReadable, type Participant } from '../conversation.ts'
+import {
+  admit,
+  admitChange,
+  admitRewrite,
+  firstReadable,
+  mayRead,
+  type Participant,
+} from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
@@ -48,7 +55,7 @@ export function isReadable(
 ): boolean {
   const reads = (key: number) => {
     const channel = channelsByNo.get(channelNoOf(key))
-    return channel?.members.has(no) === true && seqOf(key) >= firstReadable(channel, no)
+    return channel !== undefined && mayRead(channel, no) && seqOf(key) >= firstReadable(channel, no)
   }
   return uses.length === 0 ? uploader === no : uses.some(reads)
 }

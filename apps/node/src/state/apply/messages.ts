@@ -12,6 +12,7 @@ import {
   admitChange,
   admitRewrite,
   type ConversationAction,
+  mayRead,
   type Participant,
 } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
@@ -155,7 +156,7 @@ export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
   const authors = new AuthorsBetween(applying)
   for (const [channelNo, personNo, delivered, read] of marks) {
     const channel = applying.directory.channelsByNo.get(channelNo)
-    if (!channel?.members.has(personNo)) continue
+    if (!channel || !mayRead(channel, personNo)) continue
     const row = applying.get<{ delivered: number; read: number }>(
       'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
       channelNo,
