@@ -1,5 +1,61 @@
-import { expect, test } from 'vitest'
-import { assertOwnPlace } from './members.ts'
+import type { ClusterAdmit } from '@holdfast/api/contract/cluster'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Authority } from '../data/authority.ts'
+import { EtcdError } from '../log/etcd/errors.ts'
+import type { ClusterNode } from './cluster-node.ts'
+import { assertOwnPlace, Members } from './members.ts'
+
+/** The leader n_1 of three voters, whose etcd adds no member until it has restarted. */
+function leader(away: string[]) {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const ids = ['n_1', 'n_2', 'n_3']
+  const nodes = ids.map((id, i) => ({ id, name: `node${i + 1}`, address: `10.0.0.${i + 1}`, raftPort: 7446 }))
+  const etcdMembers = ids.map((id) => ({ id, name: id, learner: false, peerUrls: [] }))
+  const isThere = (id: string) => !away.includes(id)
+  const restartEtcd = vi.fn(async () => {})
+  const propose = vi.fn(async (_command: string) => {})
+  const addLearner = async (url: string) => {
+    if (restartEtcd.mock.calls.length === 0) throw new EtcdError(14, 'etcdserver: unhealthy cluster')
+    return [{ id: 'new', name: '', learner: true, peerUrls: [url] }]
+  }
+  const log = {
+    restartEtcd,
+    client: { members: async () => etcdMembers, addLearner },
+    reports: { alive: isThere },
+    chains: { disagreements: () => new Map() },
+  }
+  const cluster = { nodeId: 'n_1', commonVersion: '0.0.1', etcdMembers, attendance: { isThere }, log }
+  const directory = { nodes: new Map(nodes.map((node) => [node.id, node])) }
+  const core = { directory, proposer: { propose }, folder: { interconnect: null } }
+  const members = new Members(core as unknown as Authority, cluster as unknown as ClusterNode)
+  const candidate: ClusterAdmit = {
+    ...{ secret: 'secret', nodeId: 'n_4', nodeName: 'node4', version: '0.0.1' },
+    ...{ address: '10.0.0.4', httpsPort: 7443, peerPort: 7444, raftPort: 7446 },
+  }
+  return {
+    restartEtcd,
+    /** What was written into the log, and how it ended; this leader has no keys to give. */
+    admit: async () => {
+      const ended = members.admit(candidate, '10.0.0.4').catch((error: unknown) => error)
+      await vi.runAllTimersAsync()
+      return { end: await ended, commands: propose.mock.calls.map(([command]) => command) }
+    },
+  }
+}
+
+test('regression: while a voter is away a new node is told to wait, and keeps its invitation', async () => {
+  expect(await leader(['n_3']).admit()).toMatchObject({
+    end: { code: 'busy', message: expect.stringContaining('node3 is not available') },
+    commands: [],
+  })
+})
+
+test('regression: a new node is added after the restart of an etcd that took voters for away', async () => {
+  const { admit, restartEtcd } = leader([])
+  expect((await admit()).commands).toEqual(['node.add', 'node.update'])
+  expect(restartEtcd).toHaveBeenCalledOnce()
+})
 
 test('a member is not moved to where another one is; ports of their own tell two on one machine apart', () => {
   const nodes = [

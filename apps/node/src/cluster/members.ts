@@ -69,6 +69,7 @@ export class Members {
     this.admitting = true
     try {
       await this.assertNobodyElseLearns(value)
+      this.assertVotersThere(value)
       return await this.takeIn(value, remote)
     } finally {
       this.admitting = false
@@ -217,6 +218,22 @@ export class Members {
     throw joins(node.name, `; if it never does, remove it: holdfast cluster remove ${node.name}`)
   }
 
+  /** etcd adds no member while a voter is away. The new node waits, as for one that restarts, and its invitation stays good. */
+  private assertVotersThere({ nodeId, nodeName }: ClusterAdmit): void {
+    const { etcdMembers, attendance } = this.cluster
+    const nodes = [...this.core.directory.nodes.values()]
+    // One that asks again is a learner already; for one that is in its own way, waiting does not help.
+    if (nodes.some(({ id, name }) => id === nodeId || name === nodeName)) return
+    const votes = (id: string) => etcdMembers.some(({ name, learner }) => name === id && !learner)
+    const away = nodes.find(({ id }) => votes(id) && !attendance.isThere(id))
+    if (away === undefined) return
+    throw new HoldfastError(
+      'busy',
+      `${away.name} is not available, and no node can join without it; bring it back, or remove it: holdfast cluster remove ${away.name}.`,
+      { retryAfterMs: 1000 },
+    )
+  }
+
   private nodeOf(nodeId: string): NodeRecord {
     const node = this.core.directory.nodes.get(nodeId)
     if (node === undefined) throw new HoldfastError('not-found', 'This node is not a member of the cluster.')
@@ -244,49 +261,55 @@ export class Members {
     return { there: voters.filter(({ name }) => attendance.isThere(name)).length, voters: voters.length }
   }
 
-  /** etcd refuses to remove a member while another one has been connected for less than five seconds. */
   private async removeVoter(memberId: string): Promise<void> {
-    for (let tries = 1; ; tries += 1) {
+    await this.changeMembers(async () => {
       try {
         await this.cluster.log.client.removeMember(memberId)
-        return
       } catch (error) {
         // The duties of the leader may have done it by now.
-        if (error instanceof EtcdError && error.notFound) return
-        if (tries === memberTries) throw await this.afterRefusal(error)
+        if (!(error instanceof EtcdError && error.notFound)) throw error
       }
-      await sleep(memberAgainMs)
-    }
+    })
   }
 
-  private async addLearner(url: string): Promise<string> {
+  private addLearner(url: string): Promise<string> {
     const { client } = this.cluster.log
     const at = (members: EtcdMember[]) =>
       members.find(({ peerUrls, learner }) => learner && peerUrls.includes(url))
+    return this.changeMembers(async () => {
+      // The member may have been added already, and only the answer was lost.
+      const member = at(await client.members()) ?? at(await client.addLearner(url))
+      if (member === undefined) throw new Error('etcd does not list the new member')
+      return member.id
+    })
+  }
+
+  /**
+   * etcd changes no members while another one has been connected for less than five seconds. It also counts a member as away
+   * from the moment when one of its connections to it fails, while others carry everything, until it connects again. When all
+   * voters take part nevertheless, it has to restart to see that; then it is asked as often again.
+   */
+  private async changeMembers<T>(change: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries += 1) {
       try {
-        // The member may have been added already, and only the answer was lost.
-        const member = at(await client.members()) ?? at(await client.addLearner(url))
-        if (member !== undefined) return member.id
+        return await change()
       } catch (error) {
-        if (tries === memberTries) throw await this.afterRefusal(error)
+        if (tries === 2 * memberTries) throw error
+        if (tries === memberTries) {
+          if (!(await this.isMistaken(error))) throw error
+          await this.cluster.log.restartEtcd()
+        }
       }
       await sleep(memberAgainMs)
     }
   }
 
-  /**
-   * etcd counts a member as away from the moment when one of its connections to it fails, also while others carry everything,
-   * until it connects again. When all voters take part nevertheless, it has to restart to see that.
-   * @returns the error, for who asked: the next try finds another leader
-   */
-  private async afterRefusal(error: unknown): Promise<unknown> {
+  /** Whether etcd has refused because it takes voters for away, although all take part. */
+  private async isMistaken(error: unknown): Promise<boolean> {
     const { log, nodeId } = this.cluster
-    if (!(error instanceof EtcdError && error.unhealthy)) return error
+    if (!(error instanceof EtcdError && error.unhealthy)) return false
     const members = await log.client.members(false)
-    const takesPart = (name: string) => name === nodeId || log.reports.alive(name)
-    if (members.every(({ learner, name }) => learner || takesPart(name))) await log.restartEtcd()
-    return error
+    return members.every(({ learner, name }) => learner || name === nodeId || log.reports.alive(name))
   }
 
   /** Whether every member understands that nodes have keys of their own. */
