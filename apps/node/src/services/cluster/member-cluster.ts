@@ -244,6 +244,8 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
 
   private async newInvitation(minutes: number, actor: Actor) {
     const { result, by } = await this.atLeader('cluster.invite', { minutes, actor })
+    // The new node asks here first, and is refused if this node does not know the code yet. The invitation is made in any case.
+    if (by.forwarded) await this.o.cluster.log.readIndex().catch(() => {})
     const { id, secret, expiresAt } = result as { id: string; secret: string; expiresAt: number }
     return { id, secret, expiresAt, by }
   }
