@@ -33,6 +33,11 @@ export const portFlags = (ports: Ports): string[] => [
   address,
 ]
 
+const isLed = ({ writable, leader }: ClusterView): boolean => writable && leader !== null
+
+const memberAt = ({ members }: ClusterView, { port }: TestNode) =>
+  members.find(({ url }) => url?.endsWith(`:${port}`))
+
 export class TestNodes implements AsyncDisposable {
   readonly nodes: TestNode[]
   /** The token of the owner: good at every node, also when the one that made it has left. */
@@ -89,6 +94,44 @@ export class TestNodes implements AsyncDisposable {
     })
   }
 
+  /** Waits until each of these nodes says so: one knows what another does only a moment later. */
+  async allSay(
+    what: string,
+    isSo: (view: ClusterView) => boolean,
+    nodes: readonly TestNode[] = this.nodes,
+  ): Promise<void> {
+    await eventually(what, async () => {
+      const views = await Promise.all(nodes.map((node) => this.view(node).catch(() => null)))
+      return views.every((view) => view !== null && isSo(view))
+    })
+  }
+
+  /** After a removal, with three voters or more: until then one etcd after the other restarts, and the leader changes. */
+  async keysReplaced(): Promise<void> {
+    await this.settled()
+    await this.allSay('the keys are replaced', (view) => view.acceptFormerKeys.length === 0 && isLed(view))
+  }
+
+  /** Waits until the others write without a node that has ended; it may have led them. */
+  async writesWithout(gone: TestNode): Promise<void> {
+    const isSo = (view: ClusterView) => isLed(view) && memberAt(view, gone)?.leader === false
+    await this.allSay('the others write', isSo, this.others(gone))
+  }
+
+  /** Waits until all others write, and miss a node that has ended. @returns its id */
+  async missed(gone: TestNode): Promise<string> {
+    const others = this.others(gone)
+    const isMissed = (view: ClusterView) =>
+      memberAt(view, gone)?.state === 'unreachable' && view.reachableVoters === others.length
+    await this.allSay('the loss is noticed', isMissed, others)
+    await this.writesWithout(gone)
+    return memberAt(await this.view(others[0] as TestNode), gone)?.nodeId ?? ''
+  }
+
+  private others(node: TestNode): TestNode[] {
+    return this.nodes.filter((each) => each !== node)
+  }
+
   /** Adds a node that was never set up, by an invitation. */
   async join(name: string): Promise<TestNode> {
     const dataDir = join(this.folder, name)
@@ -111,6 +154,7 @@ export class TestNodes implements AsyncDisposable {
   }
 
   private async admit(name: string, dataDir: string, ports: Ports): Promise<void> {
+    await this.allSay('there is a leader', isLed, [this.first])
     const { code } = await this.api(this.first).cluster.invite.mutate({})
     const codeFile = join(this.folder, `${name}-code`)
     writeFileSync(codeFile, code, { mode: 0o600 })

@@ -54,8 +54,8 @@ export interface Person {
 export const ownerName = 'olga'
 export const testPassword = 'correct-horse-battery'
 const nodeName = 'node1'
-/** A hang guard. */
-const eventuallyGuardMs = 60_000
+/** A hang guard, also for the update of a whole cluster on a machine that has other things to do. */
+const eventuallyGuardMs = 120_000
 /** Between two looks at a condition: a tenth of the time that it has taken already, within these bounds. */
 const pauseMs = { least: 10, most: 200 }
 const facility = 'Testbed'

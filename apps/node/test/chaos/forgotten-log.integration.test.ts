@@ -1,7 +1,10 @@
 /** Members that lost their Raft log, or a part of it: they must not help to elect a leader that lacks acknowledged messages. */
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { RaftPlaces } from '../../src/cluster/raft-places.ts'
+import { systemClock } from '../../src/platform/clock.ts'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
 import { eventually, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
@@ -9,8 +12,6 @@ import { holdfast } from '../node-process.ts'
 const minutes = (n: number) => n * 60_000
 /** Longer than an election takes. */
 const electionMs = 6000
-/** The members tell each other once a second how far their logs go. */
-const reportsMs = 2500
 
 let cluster: TestNodes
 let channel = ''
@@ -59,15 +60,28 @@ async function roles(): Promise<[TestNode, TestNode, TestNode]> {
   return [0, 1, 2].map((n) => cluster.nodes[(at + n) % 3]) as [TestNode, TestNode, TestNode]
 }
 
+/** Waits until `witness` has written down how far the log of `member` goes now: it does so once a second. */
+async function remembers(witness: TestNode, member: TestNode): Promise<void> {
+  const { nodeId, members } = await cluster.view(member)
+  const index = members.find(({ self }) => self)?.index ?? 0
+  await eventually('it is written down', async () => {
+    const db = openDatabase(join(witness.dataDir, 'node.db'), { role: 'reader' })
+    const place = new RaftPlaces(db, systemClock).of(nodeId)
+    db.close()
+    return place !== null && place.entry >= index
+  })
+}
+
 async function allThere(): Promise<void> {
   await cluster.settled()
-  // One that came back with a history of its own shows that until it has heard of the others'.
+  // One that came back with a history of its own shows that until it has heard of the others'. Then it restarts.
   const wanted = acknowledged.toSorted().join()
   for (const node of cluster.nodes)
     await eventually(
       'it has what the others have',
-      async () => (await bodies(node)).toSorted().join() === wanted,
+      async () => (await bodies(node).catch(() => null))?.toSorted().join() === wanted,
     )
+  await cluster.settled()
 }
 
 test(
@@ -116,6 +130,7 @@ for (const [what, { keep, lose }] of Object.entries(losses))
       await cluster.settled()
       await say(leader, 20)
       await cluster.settled()
+      await remembers(behind, follower)
       await behind.kill('SIGKILL')
       await say(leader, 200)
       await leader.kill('SIGKILL')
@@ -150,7 +165,8 @@ test(
     before.terminate()
     // Each is an entry of its own: more than the two have written when the leader is back.
     for (let i = 0; i < 100; i += 1) await say(leader, 1)
-    await new Promise((resolve) => setTimeout(resolve, reportsMs))
+    await remembers(leader, leader)
+    await remembers(leader, follower)
     const leftOut = acknowledged.splice(shared)
     await leader.kill('SIGKILL')
     await follower.kill('SIGKILL')

@@ -123,17 +123,17 @@ test(
       const { channels } = await (await node.raw()).authenticate(token)
       expect(channels).toContainEqual(expect.objectContaining({ id: channel, pins: [1] }))
     }
-    // The leader hands over while the keys of the node that was removed before are replaced.
-    await eventually('they are', async () => (await cluster.view(third)).acceptFormerKeys.length === 0)
+    await cluster.keysReplaced()
     // Membership goes through the leader, and the answer says so.
-    const leader = await eventually('a leader', async () => (await cluster.view(third)).leader)
-    const follower = cluster.nodes[0] as TestNode
-    const { by } = await cluster.api(third).cluster.invite.mutate({})
-    expect(by.nodeId).toBe(leader)
-    expect(by.forwarded).toBe(leader !== (await cluster.view(third)).nodeId)
+    const { leader, nodeId, by } = await eventually('an invitation within one term', async () => {
+      const { leader, nodeId, term } = await cluster.view(third)
+      const { by } = await cluster.api(third).cluster.invite.mutate({})
+      return leader !== null && (await cluster.view(third)).term === term && { leader, nodeId, by }
+    })
+    expect(by).toMatchObject({ nodeId: leader, forwarded: leader !== nodeId })
     // A session that is ended on one node ends on all of them.
     const before = await second.api(token).auth.me.query()
-    await follower.owner.api.auth.endSession.mutate({ id: before.sessionId })
+    await cluster.first.owner.api.auth.endSession.mutate({ id: before.sessionId })
     await eventually('the session has ended everywhere', async () => {
       const ended = await Promise.all(
         cluster.nodes.map((node) =>
@@ -286,7 +286,7 @@ test(
   'regression: when messages are slow the status names the nodes that confirm slowly',
   async () => {
     const channel = await newChannel()
-    const { leader } = await cluster.view(cluster.first)
+    const leader = await eventually('a leader', async () => (await cluster.view(cluster.first)).leader)
     const views = await Promise.all(cluster.nodes.map((node) => cluster.view(node)))
     const followers = cluster.nodes.filter((_, i) => views[i]?.nodeId !== leader)
     const pids = followers.map(({ dataDir }) => Number(readFileSync(join(dataDir, 'etcd/etcd.pid'), 'utf8')))
@@ -327,15 +327,11 @@ test(
   async () => {
     const channel = await newChannel()
     const third = cluster.nodes[2] as TestNode
-    const missing = () =>
-      eventually('the loss is noticed', async () =>
-        (await cluster.view(cluster.first)).members.find((member) => member.state === 'unreachable'),
-      )
     for (const isFirst of [true, false]) {
       await third.kill('SIGKILL')
-      await cluster.first.owner.api.cluster.remove.mutate({ nodeId: (await missing()).nodeId })
+      await cluster.first.owner.api.cluster.remove.mutate({ nodeId: await cluster.missed(third) })
       // It joins again with what it has, before anybody could tell it that it is out.
-      if (isFirst) await cluster.joinAgain(third).then(() => cluster.settled())
+      if (isFirst) await cluster.joinAgain(third).then(() => cluster.keysReplaced())
     }
     await say(cluster.first, channel, ['two of two'])
     cluster.nodes.pop()
@@ -344,11 +340,11 @@ test(
     await servesNobody(third, /removed from the cluster/)
     await third[Symbol.asyncDispose]()
     const fourth = await cluster.join('node4')
-    await cluster.settled()
+    await cluster.keysReplaced()
     expect(await bodies(fourth, channel)).toEqual(['two of two'])
     // One more loss would be too much while another is away.
     await fourth.kill('SIGKILL')
-    await missing()
+    await cluster.missed(fourth)
     const other = (await cluster.view(cluster.first)).members.find(({ name }) => name === 'node2')
     await expect(
       cluster.first.owner.api.cluster.remove.mutate({ nodeId: other?.nodeId ?? '' }),
@@ -363,10 +359,8 @@ test(
   'regression: a removed node gets nothing more with all that is in its folder, while people go on talking',
   async () => {
     const channel = await newChannel()
-    const noFormerKeys = async () => (await cluster.view(cluster.first)).acceptFormerKeys.length === 0
     const lost = await cluster.join('lost')
-    await cluster.settled()
-    await eventually('the keys of the node removed before are of no use', noFormerKeys)
+    await cluster.keysReplaced()
     const authority = join(lost.dataDir, 'secrets/interconnect-ca.pem')
     await eventually('it has all keys of a voter', async () =>
       readFileSync(authority, 'utf8').includes('PRIVATE KEY'),
@@ -388,6 +382,7 @@ test(
     let isWritable = true
     await cluster.first.owner.api.cluster.remove.mutate({ nodeId: thief.nodeId, stolen: true })
     cluster.nodes.pop()
+    await cluster.allSay('it is out', ({ members }) => members.length === others.length)
     expect(await thief.opensPeerLink(some, thief.nodeId)).toBe(false)
     await eventually('no node accepts the keys any more', async () => {
       const { writable, acceptFormerKeys } = await cluster.view(cluster.first)
@@ -412,12 +407,12 @@ test(
     const third = cluster.nodes[2] as TestNode
     const accepting = async () => (await cluster.view(cluster.first)).acceptFormerKeys
     await third.stop()
-    await eventually('it is missed', async () => (await cluster.view(cluster.first)).reachableVoters === 2)
+    await cluster.missed(third)
     await cluster.first.owner.api.cluster.renewKeys.mutate()
     await eventually('the others have new keys', async () => (await accepting()).join() === 'node4')
     await third.startAgain()
     await cluster.settled()
-    await eventually('it has them too', async () => (await accepting()).length === 0)
+    await cluster.keysReplaced()
   },
   minutes(3),
 )

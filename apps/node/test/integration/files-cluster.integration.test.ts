@@ -56,11 +56,17 @@ test(
     await eventually('every node has it', async () => cluster.nodes.every((node) => isAt(node, id)))
     for (const node of cluster.nodes)
       expect((await ask(node, owner, `/files/${id}`))?.body.equals(content)).toBe(true)
-    const { copies, fetched } = await owner.api.storedFiles.get.query({ id })
-    expect(copies.map(({ isHere }) => isHere)).toEqual([true, true, true])
-    expect(fetched).toMatchObject([{ personId: owner.id }])
-    for (const { state } of await owner.api.storedFiles.nodes.query())
-      expect(state).toMatchObject({ missing: 0 })
+    // The other nodes are asked, and a late answer is none; who fetched a file is written down a second later.
+    const { storedFiles } = owner.api
+    await expect
+      .poll(() => storedFiles.get.query({ id }), { timeout: minutes(1) })
+      .toMatchObject({
+        copies: cluster.nodes.map(() => ({ isHere: true })),
+        fetched: [{ personId: owner.id }],
+      })
+    await expect
+      .poll(() => storedFiles.nodes.query(), { timeout: minutes(1) })
+      .toMatchObject(cluster.nodes.map(() => ({ state: { missing: 0 } })))
     await client.remove(channel, seq)
     await eventually('no node has it', async () => !cluster.nodes.some((node) => isAt(node, id)))
   },
@@ -105,6 +111,7 @@ test(
     const channel = await newChannel()
     const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode]
     await third.kill('SIGKILL')
+    await cluster.writesWithout(third)
     const id = await upload(first, owner, content, photo)
     const client = await first.connect(owner)
     const sent = client.say(channel, 'the pump', { files: [id] })
@@ -125,6 +132,7 @@ test(
     const third = cluster.nodes[2] as TestNode
     const large = randomBytes(60_000_000)
     await third.kill('SIGKILL')
+    await cluster.writesWithout(third)
     const id = await upload(cluster.first, owner, large, photo)
     await third.startAgain()
     const part = join(third.dataDir, 'uploads', `${id}.part`)

@@ -209,10 +209,11 @@ test(
       await eventually('the first node is asked', async () =>
         (await rollout())?.nodes.some(({ state }) => state !== 'waiting'),
       )
-      const { leader } = await cluster.view(cluster.first)
-      const views = await Promise.all(cluster.nodes.map((node) => cluster.view(node).catch(() => null)))
-      const killed = machines.find((_, n) => views[n]?.nodeId === leader)
-      if (killed === undefined) throw new Error('nobody knows the leader')
+      // Any of the others may be restarting by now.
+      const killed = await eventually('a leader', async () => {
+        const views = await Promise.all(cluster.nodes.map((node) => cluster.view(node).catch(() => null)))
+        return machines[views.findIndex((view) => view !== null && view.leader === view.nodeId)]
+      })
       await killed.node.kill('SIGKILL')
       await killed.node.startAgain()
       const end = ended('0.2.0')
@@ -269,10 +270,7 @@ test(
     const { updates } = cluster.api(first)
     const before = await rollout()
     await third.stop()
-    await eventually('the others notice', async () => {
-      const { members } = await cluster.view(first)
-      return members.some(({ name, state }) => name === 'node3' && state === 'unreachable')
-    })
+    const nodeId = await cluster.missed(third)
     const dead = await check(first, '0.4.0')
     expect(dead.stops).toContainEqual({
       ...{ check: 'members', level: 'stop', found: 'node3 is not available.' },
@@ -283,8 +281,6 @@ test(
     )
     expect(await rollout()).toEqual(before)
 
-    const { members } = await cluster.view(first)
-    const nodeId = members.find(({ name }) => name === 'node3')?.nodeId ?? ''
     await cluster.api(first).cluster.remove.mutate({ nodeId })
     await machines.pop()?.stop()
     cluster.nodes.pop()

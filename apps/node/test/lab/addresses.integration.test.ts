@@ -24,7 +24,7 @@ test('a cluster whose machines all have new addresses says so, and moves to them
     })
 
   for (const host of lab.nodes) await ip(host, 'add', addressesOf(host).old)
-  await cluster.settled()
+  await cluster.agreed()
   const [first = ''] = lab.nodes
   const nobodys = lab.address(first).replace(/\d+$/, '77')
   await expect(
@@ -32,8 +32,13 @@ test('a cluster whose machines all have new addresses says so, and moves to them
   ).rejects.toThrow(`${first} is not reached at ${nobodys}`)
   for (const { host } of cluster.nodes) {
     const { old, next } = addressesOf(host)
+    const askedAt = Date.now()
     await cluster.command('cluster', 'address', next, '--url', `https://${old}:7443`)
-    await cluster.settled()
+    // It answers first, and restarts a moment later.
+    await cluster.until(`${host} has restarted`, ({ members }) =>
+      members.some(({ name, startedAt }) => name === host && (startedAt ?? 0) > askedAt),
+    )
+    await cluster.agreed()
   }
   for (const host of lab.nodes) await ip(host, 'del', addressesOf(host).old)
   const { members } = await cluster.until('it writes without the old addresses', (view) => view.writable)

@@ -104,6 +104,18 @@ export class LabCluster implements Field {
     )
   }
 
+  /** Waits until every node answers, writes and knows the same leader; `settled` goes by the one that knows the most. */
+  async agreed(): Promise<void> {
+    await this.until(
+      'all nodes say the same',
+      (view) =>
+        view.writable &&
+        view.reachableVoters === this.nodes.length &&
+        'differing' in view &&
+        String(view.differing) === '',
+    )
+  }
+
   /** How the cluster is, as a node that answers sees it, as soon as it is so. */
   async until(what: string, isSo: (view: ClusterView) => boolean): Promise<ClusterView> {
     const deadline = AbortSignal.timeout(stateGuardMs)

@@ -21,9 +21,25 @@ const guardMs = 240_000
 let folder: string
 let cluster: TestNodes
 
+/** These ask for the password again five minutes after the login, and this file may take longer. */
+const proven = new Set(['create', 'invite', 'add', 'remove', 'leave', 'recover'])
+
 /** The command, with the owner's login. */
-const run = (...args: string[]): Promise<Finished> =>
-  holdfast(args, { env: { XDG_CONFIG_HOME: join(folder, 'home') } })
+function run(...args: string[]): Promise<Finished> {
+  const proof = proven.has(args[1] ?? '') ? ['--password-file', join(folder, 'password')] : []
+  return holdfast([...args, ...proof], { env: { XDG_CONFIG_HOME: join(folder, 'home') } })
+}
+
+/** `holdfast cluster status`, as soon as it says so: it shows the last five seconds, and a leader may change at any time. */
+async function statusSays(expected: RegExp, ...args: string[]): Promise<Finished> {
+  let said: Finished | undefined
+  const look = async () => {
+    said = await run('cluster', 'status', ...args)
+    return said.stdout
+  }
+  await expect.poll(look, { timeout: 60_000, interval: 200 }).toMatch(expected)
+  return said as Finished
+}
 
 async function done(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await run(...args)
@@ -43,6 +59,8 @@ const refused = (message: RegExp | string) => ({
 const status = (node: TestNode = cluster.first): Promise<ClusterView> => cluster.view(node)
 
 async function openInvitations(): Promise<ClusterView['invitations']> {
+  // The command may have made or revoked one at another node.
+  await cluster.settled()
   const { invitations } = await status()
   return invitations.filter((each) => each.usedAt === null && each.expiresAt > Date.now())
 }
@@ -144,13 +162,11 @@ test(
     await cluster.settled()
     const used = (await status()).invitations.find((each) => each.usedBy === 'node2')
     expect(await done('cluster', 'invitations')).toMatch(new RegExp(`${used?.id}\\s+used by node2 at`))
-    for (const node of cluster.nodes)
-      expect(await done('cluster', 'status', '--url', node.url)).toMatch(
-        /^Writing: 3 of 3 voters there, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/,
-      )
+    const whole = /^Writing: 3 of 3 voters there, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/
+    for (const node of cluster.nodes) expect((await statusSays(whole, '--url', node.url)).code).toBe(0)
     const other = cluster.nodes[1] as TestNode
     const { name } = await memberOf(other)
-    const lines = await done('cluster', 'status', '--url', other.url)
+    const { stdout: lines } = await statusSays(/agrees[\s\S]*agrees/, '--url', other.url)
     expect(lines).toMatch(new RegExp(`^${name} \\*`, 'm'))
     expect(lines.match(/agrees/g)).toHaveLength(2)
   },
@@ -195,9 +211,10 @@ test('a node that ended in the middle of joining joins again with the same code,
   db.close()
   expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was used already/))
   expect(await again()).toMatchObject({ code: 0 })
-  expect((await status()).members.map((member) => member.name)).toContain('late')
+  await cluster.allSay('it is a member', ({ members }) => members.some(({ name }) => name === 'late'))
   expect(await done('cluster', 'remove', 'late', '--yes')).toContain('late is not a member any more')
   expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was used already/))
+  await cluster.keysReplaced()
 })
 
 test('the state is shown again every second, across a restart of the node that is asked, until Ctrl-C', async () => {
@@ -220,14 +237,19 @@ test('the state is shown again every second, across a restart of the node that i
   await eventually('it goes on', async () => shown() > before)
   child.kill('SIGINT')
   expect(await ended).toBe(0)
+  await cluster.settled()
 })
 
 test('a node tells the others its new address', async () => {
   const node = cluster.nodes[1] as TestNode
   expect(await run('cluster', 'address', 'https://no', '--url', node.url)).toMatchObject({ code: 2 })
-  const { name } = await memberOf(node)
+  const { name, startedAt } = await memberOf(node)
   expect(await done('cluster', 'address', '127.0.0.2', '--url', node.url)).toMatch(
     new RegExp(`^${name} is now reached at 127.0.0.2 \\(done by node\\d \\(leader\\)`),
+  )
+  // It answers first, and restarts a moment later.
+  await cluster.allSay('it has restarted', ({ members }) =>
+    members.some((member) => member.name === name && (member.startedAt ?? 0) > (startedAt ?? 0)),
   )
   await cluster.settled()
   for (const each of cluster.nodes) {
@@ -245,14 +267,16 @@ test(
     expect(await run('cluster', 'remove', 'node9', '--yes')).toMatchObject(refused(/no member called node9/))
     expect(await run('cluster', 'remove', names.lost)).toMatchObject(refused(/Give --yes/))
     // The command may have signed in at the node that is lost; it goes on at one that it has seen in the list.
-    await done('cluster', 'status')
+    await statusSays(/^Writing: 3 of 3/)
     await lost.kill('SIGKILL')
-    await eventually('the loss is noticed', async () => (await status(leader)).reachableVoters === 2)
-    expect(await done('cluster', 'status')).toMatch(
+    // The command asks all, and shows the view of the node that still hears the most.
+    await cluster.missed(lost)
+    const said = await statusSays(
       new RegExp(
         `2 of 3 voters there.*the next failure makes it read-only[\\s\\S]*${names.lost}: last heard`,
       ),
     )
+    expect(said.code).toBe(0)
     expect(await run('cluster', 'remove', names.kept, '--yes')).toMatchObject(
       refused(new RegExp(`Without ${names.kept} only 1 of 2 voting nodes would be available`)),
     )
@@ -290,9 +314,10 @@ test(
   'a follower leaves, and then the leader; the rest go on',
   async () => {
     await Promise.all([cluster.join('node4'), cluster.join('node5')])
-    await cluster.settled()
+    await cluster.keysReplaced()
     const leader = await leaderNode()
     await leaves(cluster.nodes.find((node) => node !== leader && node !== cluster.first) as TestNode)
+    await cluster.keysReplaced()
     await leaves(await leaderNode())
   },
   guardMs,
@@ -312,11 +337,7 @@ test(
       const { writable, reachableVoters } = await status(survivor)
       return !writable && reachableVoters === 1
     })
-    const said = await run('cluster', 'status', ...at)
-    expect(said).toMatchObject({
-      code: 1,
-      stdout: expect.stringMatching(/^READ-ONLY: 1 of 2 voters there, 2 needed/),
-    })
+    expect((await statusSays(/^READ-ONLY: 1 of 2 voters there, 2 needed/, ...at)).code).toBe(1)
     await expect(makeChannel(survivor, 'none')).rejects.toMatchObject({ code: 'no-quorum' })
     expect(await json<RecoveryPlan>('cluster', 'recover', '--plan', ...at)).toMatchObject({
       possible: true,
@@ -357,9 +378,13 @@ test(
       const view = await status(survivor).catch(() => null)
       return view?.writable === true && view.voters === 1
     })
-    expect(await done('cluster', 'status', ...at)).toMatch(/^Writing: 1 of 1 voter there/)
-    const { rows } = await cluster.api(survivor).audit.search.query({ action: 'cluster.recovered' })
-    expect(rows[0]).toMatchObject({ actorName: `root on ${name}` })
+    expect((await statusSays(/^Writing: 1 of 1 voter there/, ...at)).code).toBe(0)
+    // It is written as soon as the log takes changes again.
+    const recovered = await eventually('the recovery is audited', async () => {
+      const { rows } = await cluster.api(survivor).audit.search.query({ action: 'cluster.recovered' })
+      return rows[0]
+    })
+    expect(recovered).toMatchObject({ actorName: `root on ${name}` })
     await makeChannel(survivor, `alone-${name}`)
     await forget(lost)
     await cluster.join('node6')

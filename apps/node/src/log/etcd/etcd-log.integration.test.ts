@@ -74,18 +74,27 @@ test('a node that was away catches up by the log, and by another node when the l
   await cluster.populate()
   const [one, two, three] = cluster.nodes
   if (one === undefined || two === undefined || three === undefined) throw new Error('three nodes')
-  await three.log.stop()
+  const stopThree = async () => {
+    const memberId = three.log.status?.memberId
+    await three.log.stop()
+    // It may have led them.
+    await until('the others write', () =>
+      [one, two].every(({ log }) => log.writable && log.status?.leader !== memberId),
+    )
+  }
+  await stopThree()
   // More entries than a node takes from etcd before it has applied some.
   const alone = async (node: TestEtcdNode, name: string) => {
     for (let i = 0; i < 300; i += 1) await node.send(`${name}${i}`)
   }
   await Promise.all([alone(one, 'away'), alone(two, 'too')])
   await three.restart()
-  await until('it has caught up', () => three.log.index === one.log.index)
+  await cluster.settled()
+  await until('it takes part', () => three.log.writable)
   expect(three.messages()).toEqual(one.messages())
   expect(three.restores).toEqual([])
 
-  await three.log.stop()
+  await stopThree()
   await Promise.all(Array.from({ length: 50 }, (_, i) => one.send(`cut${i}`)))
   await one.log.client.compact(one.log.revision)
   await three.restart()
