@@ -295,13 +295,16 @@ test('a schedule makes up what was missed, and its failure is an alert', async (
     Date.now() - 5 * 3600_000,
   )
   await node.startAgain()
-  const { files } = await eventually('the missed backup', async () => {
-    const list = await api.backups.list.query()
-    return list.files.length > 0 ? list : null
-  })
-  expect(files).toHaveLength(1)
-  const scheduled = await api.audit.search.query({ action: 'backup.created' })
-  expect(scheduled.rows).toMatchObject([{ actorName: 'system', detail: { scheduled: true } }])
+  // Its file and an alert are there before the log has their events.
+  const audited = (action: string) =>
+    eventually(action, async () => {
+      const { rows } = await api.audit.search.query({ action })
+      return rows.length > 0 && rows
+    })
+  const scheduled = await audited('backup.created')
+  await eventually('it is over', async () => (await api.backups.status.query()).running === null)
+  expect((await api.backups.list.query()).files).toHaveLength(1)
+  expect(scheduled).toMatchObject([{ actorName: 'system', detail: { scheduled: true } }])
   expect((await api.backups.status.query()).nextAt).toBeGreaterThan(Date.now())
 
   // A folder that cannot be: a file is in its place.
@@ -315,7 +318,7 @@ test('a schedule makes up what was missed, and its failure is an alert', async (
       ({ code, message }) => code === 'backup' && message.includes('backups'),
     ),
   )
-  expect((await api.audit.search.query({ action: 'backup.failed' })).total).toBe(1)
+  expect(await audited('backup.failed')).toHaveLength(1)
 })
 
 test('the backup of a cluster’s member becomes a single node, which grows to a cluster again', async () => {

@@ -78,14 +78,19 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
     (await node.status()).alerts.find(({ code }) => code === 'state-went-back'),
   )
   expect(alert.message).toContain('4 to 8')
-  const { rows } = await node.owner.api.audit.search.query({ action: 'state.went-back' })
-  expect(rows).toMatchObject([{ detail: { channels: [{ id: channel, from: 4, to: 8 }] } }])
+  // The alert and the clients do not wait for the event.
+  const audited = (events: number) =>
+    eventually('it is audited', async () => {
+      const { rows } = await node.owner.api.audit.search.query({ action: 'state.went-back' })
+      return rows.length >= events && rows
+    })
+  expect(await audited(1)).toMatchObject([{ detail: { channels: [{ id: channel, from: 4, to: 8 }] } }])
 
   // As when its machine says that it was set back with its memory.
   expect(await node.kill('SIGUSR2')).toBe(75)
   await node.startAgain()
   await eventually('the reader has gone back', async () => told.length === 2)
-  expect((await node.owner.api.audit.search.query({ action: 'state.went-back' })).rows[1]).toBeDefined()
+  await audited(2)
 })
 
 test('a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows', async () => {

@@ -1,5 +1,5 @@
 /** What becomes of an edge node when more than its line fails. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
@@ -136,9 +136,10 @@ test('a copy of an edge node doubles nothing, and is found', async () => {
   await eventually('the copy is found', async () =>
     (await home.status()).alerts.some(({ code }) => code === 'edge-copy'),
   )
-  expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
   await other.stop()
+  await eventually('all are at home', async () => (await allAt(home, anna, channel)).length >= 3)
   await expectMerged(home, edge, channel)
+  expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
 })
 
 test('an edge node whose clock is ninety days ahead changes no time at home, and goes on', async () => {
@@ -237,7 +238,12 @@ test('regression: a home that is restored from a backup gives back what a site w
     'in a later channel',
     'waiting',
   ])
-  const unreturned = readFileSync(join(edge.node.dataDir, 'unreturned.jsonl'), 'utf8').trim().split('\n')
+  // The site writes these by itself, after home has answered.
+  const unreturned = await eventually('what has no sender any more', async () => {
+    const path = join(edge.node.dataDir, 'unreturned.jsonl')
+    const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : []
+    return lines.length >= 2 && lines
+  })
   expect(unreturned.map((line) => JSON.parse(line))).toMatchObject([
     { from: 'ben', text: 'waiting too' },
     { from: 'ben', text: 'of a later person' },

@@ -420,11 +420,12 @@ test('regression: a line that has not shown whose it is gets little: few of an a
   await using home = await startNode()
   const dial = () => new WebSocket(`wss://localhost:${home.port}${edgePath}`, { ca: home.ca })
   const closed = (line: WebSocket) => once(line, 'close').then(([code]) => code)
-  const greeted = async () => {
-    const line = dial()
-    await once(line, 'message')
-    return line
-  }
+  // A line is closed without a word until home has seen the end of another one.
+  const greeted = () =>
+    eventually('room', () => {
+      const line = dial()
+      return Promise.race([once(line, 'message').then(() => line), closed(line).then(() => null)])
+    })
   const lines: WebSocket[] = []
   for (let i = 0; i < shares.edgeLines.atOnce; i++) lines.push(await greeted())
   expect(await closed(dial())).toBe(closeCodes.tooMany)
@@ -436,7 +437,7 @@ test('regression: a line that has not shown whose it is gets little: few of an a
   others.push(await greeted())
   for (const line of others) line.terminate()
   // They have room again when home knows that these have gone, and its log says so once.
-  await eventually('room', async () => (await greeted()).readyState === WebSocket.OPEN)
+  await greeted()
   await home.stop()
   expect(home.log.match(/cannot follow/g)).toHaveLength(1)
 })

@@ -99,8 +99,7 @@ test('a small file can come with its announcement; what breaks off then leaves n
   ).toBe(460)
   expect(await begin(content.length, content, { cutAfter: 300_000 })).toBeNull()
   expect(await begin(5000, content.subarray(0, 5000), { cutAfter: 3000 })).toBeNull()
-  await eventually('nothing is left', async () => uploads().length === before[0]?.length)
-  expect([uploads(), stored(node.dataDir)]).toEqual(before)
+  await expect.poll(() => [uploads(), stored(node.dataDir)], { timeout: 60_000 }).toEqual(before)
 })
 
 test('who asks for it is told the digest of the whole content', async () => {

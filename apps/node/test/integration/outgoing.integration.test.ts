@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { Readable } from 'node:stream'
 import { hookAddress } from '@holdfast/api/contract/tokens'
 import { expect, onTestFinished, test } from 'vitest'
+import { freePort } from '../free-ports.ts'
 import { eventually, sharedNode } from '../harness.ts'
 
 const shared = sharedNode()
@@ -33,8 +34,9 @@ class Pager {
       await this.meanwhile()
       response.end()
     })
+    // One that stays its own while it is closed.
+    this.#port ||= await freePort()
     await new Promise<void>((done) => server.listen(this.#port, '127.0.0.1', done))
-    this.#port = (server.address() as AddressInfo).port
     this.#server = server
     onTestFinished(() => this.close())
     return `http://127.0.0.1:${this.#port}/alarms`

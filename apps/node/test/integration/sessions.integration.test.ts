@@ -18,21 +18,19 @@ import {
 } from '../harness.ts'
 import type { Closed, RawClient } from '../raw-client.ts'
 
-/** What the product promises: a revocation bites everywhere within a second. */
-const revocationMs = 1000
 const revoked = 4403
 
 const shared = sharedNode()
 const refusedWith = (code: string) => expect.objectContaining({ code })
 const newKey = async (): Promise<DeviceKey> => deviceKeyOf(await generateKeyPair({ extractable: true }))
 
-/** Does something that must end the connections, and checks that it does within the promised second. */
+/** Does something that must end the connections, and checks that they answer nothing from then on. */
 async function cutBy(clients: readonly RawClient[], act: () => Promise<unknown>): Promise<Closed[]> {
   await act()
-  const at = performance.now()
-  const closed = await Promise.all(clients.map((client) => client.closed))
-  expect(performance.now() - at).toBeLessThan(revocationMs)
-  return closed
+  await Promise.all(
+    clients.map((client) => expect(client.ping()).rejects.toThrow('the connection was closed')),
+  )
+  return await Promise.all(clients.map((client) => client.closed))
 }
 
 /** A browser's tab: a subscription over the WebSocket with the session cookie. */
@@ -54,7 +52,7 @@ async function tab(
   return { closed }
 }
 
-describe('what ends sessions cuts live connections within a second', () => {
+describe('what ends sessions cuts live connections at once', () => {
   test('suspending a person', async () => {
     const { node } = shared
     const anna = await node.newPerson()

@@ -111,8 +111,12 @@ test('a token is good from its networks alone, and where only approved devices t
   const channel = await node.newChannel([])
   const far = await program(['post'], [channel], { networks: ['10.0.1.0/24', 'fd00::/8'] })
   await expect(node.api(far.token).auth.me.query()).rejects.toMatchObject({ code: 'forbidden' })
-  const { rows } = await node.owner.api.audit.search.query({ action: 'access.refused' })
-  expect(rows[0]).toMatchObject({ actor: far.program.id, detail: { tried: 'token' } })
+  // The refusal does not wait for its event.
+  const refusal = await eventually('the event', async () => {
+    const { rows } = await node.owner.api.audit.search.query({ action: 'access.refused' })
+    return rows.find(({ actor }) => actor === far.program.id)
+  })
+  expect(refusal).toMatchObject({ actor: far.program.id, detail: { tried: 'token' } })
 
   const here = await program(['read', 'post'], [channel])
   const set = async (deviceRequired: boolean) => {

@@ -60,8 +60,8 @@ class Probe {
   }
 
   /** How many of so many datagrams came back. */
-  async echoes(echo: string, count: number): Promise<number> {
-    return (await this.#ask({ echo, count, timeoutMs: answerMs })).echoes ?? 0
+  async echoes(echo: string, count: number, timeoutMs: number): Promise<number> {
+    return (await this.#ask({ echo, count, timeoutMs })).echoes ?? 0
   }
 
   #ask(question: object): Promise<Answer> {
@@ -144,12 +144,16 @@ describe('links', () => {
     await hangs('hf1', 'hf2')
     await all.heal()
     const some = await lab.lose('hf1', 0.3, ['hf2'])
-    const ping = (count: number) => probes.get('hf1')!.echoes(lab.address('hf2'), count)
-    const got = await ping(200)
-    expect(got).toBeGreaterThan(0)
+    const ping = (count: number, timeoutMs: number) =>
+      probes.get('hf1')!.echoes(lab.address('hf2'), count, timeoutMs)
+    let got = 0
+    await until('some come back', async () => {
+      got = await ping(200, answerMs)
+      return got > 0
+    })
     expect(got).toBeLessThan(200)
     await some.heal()
-    expect(await ping(20)).toBe(20)
+    expect(await ping(20, guardMs)).toBe(20)
   })
 
   it('can be narrow', async () => {

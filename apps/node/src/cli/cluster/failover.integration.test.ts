@@ -18,13 +18,18 @@ class Relay implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   #isSilent = false
+  /** While it is, whoever connects is turned away. */
+  isShut = false
 
   private constructor(server: Server) {
     this.#server = server
   }
 
   static async to(port: number): Promise<Relay> {
-    const server = createServer((near) => relay.#join(near, dial(port, '127.0.0.1')))
+    const server = createServer((near) => {
+      if (relay.isShut) near.destroy()
+      else relay.#join(near, dial(port, '127.0.0.1'))
+    })
     const relay = new Relay(server)
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     return relay
@@ -80,6 +85,13 @@ async function holdfast(...args: string[]): Promise<{ code: number | null; out: 
   return { code, ...child.seen }
 }
 
+/** Another address of the node, shut at first: who tries two at once may get through to either. */
+async function spareRelay(): Promise<Relay> {
+  const spare = await Relay.to(node.port)
+  spare.isShut = true
+  return spare
+}
+
 function login(profile: string, ...urls: string[]): ReturnType<typeof holdfast> {
   const flags = ['--user', ownerName, '--password-file', join(home, 'password'), '--ca', join(home, 'ca.pem')]
   return holdfast('login', ...urls.flatMap((url) => ['--url', url]), ...flags, '--profile', profile)
@@ -115,11 +127,13 @@ test('a login is told several nodes, and puts the one that answered first', asyn
 
 test('every command goes on at the next node when the first is dead or silent, and the next begins there', async () => {
   await using relay = await Relay.to(node.port)
-  expect(await login('two', relay.url, node.url)).toMatchObject({ code: 0 })
-  expect(urlsOf('two')).toEqual([relay.url, node.url])
+  await using spare = await spareRelay()
+  expect(await login('two', relay.url, spare.url)).toMatchObject({ code: 0 })
+  expect(urlsOf('two')).toEqual([relay.url, spare.url])
+  spare.isShut = false
   relay.silence()
   expect(await holdfast('send', 'ops', 'hello', '--profile', 'two')).toMatchObject({ code: 0, err: '' })
-  expect(urlsOf('two')).toEqual([node.url, relay.url])
+  expect(urlsOf('two')).toEqual([spare.url, relay.url])
   expect(await login('three', relay.url, node.url)).toMatchObject({ code: 0 })
   expect(await holdfast('status', '--profile', 'three')).toMatchObject({ code: 0, err: '' })
   expect(await holdfast('person', 'add', 'sigrid', '--role', 'member', '--profile', 'three')).toMatchObject({
@@ -129,7 +143,8 @@ test('every command goes on at the next node when the first is dead or silent, a
 
 test.each(['silent', 'closed'])('tail goes on when its node is %s, and says so in one line', async (how) => {
   const relay = await Relay.to(node.port)
-  expect(await login(how, relay.url, node.url)).toMatchObject({ code: 0 })
+  await using spare = await spareRelay()
+  expect(await login(how, relay.url, spare.url)).toMatchObject({ code: 0 })
   const tail = start(['tail', 'ops', '--lines', '0', '--json', '--profile', how])
   try {
     const send = (text: string) => holdfast('send', 'ops', text, '--profile', 'setup')
@@ -137,6 +152,7 @@ test.each(['silent', 'closed'])('tail goes on when its node is %s, and says so i
       await send('before')
       return tail.seen.out.includes('before')
     })
+    spare.isShut = false
     if (how === 'silent') relay.silence()
     else await relay[Symbol.asyncDispose]()
     await eventually('the switch is told', async () => tail.seen.err.includes('switched'))
