@@ -1,5 +1,6 @@
 /** What people see when a node was set back, and when two copies of it run. */
 import { cpSync, rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
@@ -25,11 +26,14 @@ test('a node that was set back says which messages are gone; a copy of it leaves
   rmSync(node.dataDir, { recursive: true })
   cpSync(before, node.dataDir, { recursive: true })
   await node.start()
+  const startedAtMs = performance.now()
   await expect(ana.page.getByText('Some messages are gone')).toBeVisible({ timeout: 60_000 })
   await expect(message(ana.page, 'The gate is open.')).toBeVisible()
   await expect(message(ana.page, 'The gate is shut.')).toHaveCount(0)
   await expectAccessible(ana.page)
 
+  // The later one gives way, but between two that started within a second the lot decides.
+  await sleep(Math.max(0, startedAtMs + 3000 - performance.now()))
   await using copy = await startNode({ dataDir: before })
   await signIn(context, copy)
   await page.goto(copy.url)

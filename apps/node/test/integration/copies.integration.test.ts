@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { passes } from '@holdfast/api/client/errors'
 import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { Entry } from '@holdfast/api/contract/frames'
@@ -10,13 +11,22 @@ import { services } from '../../src/config/config.ts'
 import { discover } from '../../src/services/discovery/discover.ts'
 import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
 import { freePorts } from '../free-ports.ts'
-import { eventually, startNode, type TestNode } from '../harness.ts'
+import { eventually, type NodeOptions, startNode, type TestNode } from '../harness.ts'
 import { Daemon, holdfast } from '../node-process.ts'
 
 function folder(): string {
   const path = mkdtempSync(join(tmpdir(), 'holdfast-copies-'))
   onTestFinished(() => rmSync(path, { recursive: true, force: true }))
   return path
+}
+
+/**
+ * Starts a copy beside a node that runs. The later one gives way, but between two that started within a second the lot decides
+ * (services/copies/order.ts), and a slow answer makes the difference look smaller.
+ */
+async function startLater(options: NodeOptions): Promise<TestNode> {
+  await sleep(3000)
+  return await startNode({ setUp: false, ...options })
 }
 
 /** A copy of a member restarts when it gives way. */
@@ -123,7 +133,7 @@ test('two running copies: one takes no changes until a person decides, and can b
   const dataDir = join(folder(), 'copy')
   cpSync(node.dataDir, dataDir, { recursive: true })
   await node.startAgain()
-  await using copy = await startNode({ setUp: false, dataDir })
+  await using copy = await startLater({ dataDir })
   const at = (each: TestNode) => each.api(node.owner.token)
   const alertOf = async (each: TestNode) =>
     (await at(each).overview.status.query()).alerts.find(({ code }) => code === 'copy')?.message ?? ''
@@ -180,7 +190,7 @@ test('a second running copy of a member leaves the cluster to the first, and has
   const isWritable = async (node: TestNode) => (await cluster.view(node).catch(() => null))?.writable
   await eventually('the member writes', async () => (await isWritable(first)) === true)
   const ports = await newPorts()
-  await using copy = await startNode({ setUp: false, dataDir, port: ports.https, flags: portFlags(ports) })
+  await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
   const asks = { ask: 'x'.repeat(20), port: copy.port }
   await first.http().call(`/trpc/copies.facts?input=${encodeURIComponent(JSON.stringify(asks))}`)
   const found = () => cluster.api(copy).copies.get.query()
@@ -216,7 +226,7 @@ test('regression: a copy of a member that is started beside it does not take its
   await cluster.first.newChannel([])
   await cluster.settled()
   const ports = await newPorts()
-  await using copy = await startNode({ setUp: false, dataDir, port: ports.https, flags: portFlags(ports) })
+  await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
   // No beacon tells it: it looks where the others reach the member.
   await eventually('the copy gives way', async () => {
     const view = await cluster
@@ -260,7 +270,7 @@ test('where discovery is a process of its own, copies are noticed too, and the o
   await node.startAgain()
   const first = await announcer(node)
   await eventually('it is announced', async () => (await found()).includes(node.port))
-  await using copy = await startNode({ setUp: false, dataDir, env, discovery })
+  await using copy = await startLater({ dataDir, env, discovery })
   const api = copy.api(node.owner.token)
   await announcer(copy)
   await eventually('the copy gives way', async () => (await api.copies.get.query())?.held === true)
