@@ -18,7 +18,7 @@ class Relay implements AsyncDisposable {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
   #isSilent = false
-  /** While it is, whoever connects is turned away. */
+  /** While it is, every connection is closed at once. */
   isShut = false
 
   private constructor(server: Server) {
