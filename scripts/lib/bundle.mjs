@@ -47,27 +47,25 @@ const noCommonKey = {
 
 mkdirSync(bundle, { recursive: true })
 cpSync(join(root, 'apps/node/src/trust/common-passwords.bin'), join(bundle, 'common-passwords.bin'))
+/** Each is one file: shared with the command, its code would lie in dozens of chunks, and most of theirs is not its own. */
+const threads = {
+  'writer-thread': 'apps/node/src/log/writer-thread.ts',
+  'reader-thread': 'apps/node/src/reader/reader-thread.ts',
+  'follow-thread': 'apps/node/src/log/follow/follow-thread.ts',
+  'hash-thread': 'apps/node/src/trust/hash-thread.ts',
+  'audit-thread': 'apps/node/src/services/audit/audit-thread.ts',
+  'store-thread': 'apps/node/src/services/files/store-thread.ts',
+  'snapshot-thread': 'apps/node/src/peer/snapshot-thread.ts',
+  'backup-thread': 'apps/node/src/services/backup/backup-thread.ts',
+  'restore-thread': 'apps/node/src/roles/restore/restore-thread.ts',
+}
 const options = {
   absWorkingDir: root,
-  entryPoints: {
-    main: 'apps/node/src/main.ts',
-    // Worker threads load a file of their own.
-    'writer-thread': 'apps/node/src/log/writer-thread.ts',
-    'reader-thread': 'apps/node/src/reader/reader-thread.ts',
-    'follow-thread': 'apps/node/src/log/follow/follow-thread.ts',
-    'hash-thread': 'apps/node/src/trust/hash-thread.ts',
-    'audit-thread': 'apps/node/src/services/audit/audit-thread.ts',
-    'store-thread': 'apps/node/src/services/files/store-thread.ts',
-    'snapshot-thread': 'apps/node/src/peer/snapshot-thread.ts',
-    'backup-thread': 'apps/node/src/services/backup/backup-thread.ts',
-    'restore-thread': 'apps/node/src/roles/restore/restore-thread.ts',
-  },
   // One level below dist, so that paths relative to a module hold for sources and bundle alike.
   outdir: bundle,
   outExtension: { '.js': '.mjs' },
   chunkNames: 'chunk-[hash]',
   bundle: true,
-  splitting: true,
   format: 'esm',
   platform: 'node',
   target: 'node24',
@@ -85,7 +83,8 @@ const options = {
   },
 }
 try {
-  await build(options)
+  await build({ ...options, entryPoints: threads })
+  await build({ ...options, entryPoints: { main: 'apps/node/src/main.ts' }, splitting: true })
   if (other.version === undefined) await buildSdk(root, dist)
 } catch (error) {
   if (!('errors' in error)) console.error(error.message)
