@@ -85,6 +85,8 @@ export class Vm implements AsyncDisposable {
     // A test that is killed takes its machine along.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
+      // Its own share of the processors, as for nodes (apps/node/test/spawn-apart.ts).
+      detached: true,
     })
     const take = (chunk: Buffer) => {
       this.#serial += chunk.toString('latin1')

@@ -1,10 +1,11 @@
 /** A real node for the specs: a process of bin/holdfast on a free port with a data folder of its own. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { type ChildProcess, execFile } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { freePort, freePorts } from '../../node/test/free-ports.ts'
+import { spawnApart } from '../../node/test/spawn-apart.ts'
 
 const root = resolve(import.meta.dirname, '../../..')
 export const holdfast = join(root, 'bin/holdfast')
@@ -145,13 +146,10 @@ export async function startNode({
   let child: ChildProcess | null = null
   const port = await freePort()
   const start = async () => {
-    child = spawn(holdfast, ['serve', '--data', dataDir, '--port', String(port), ...flags], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: {
-        ...process.env,
-        ...env,
-        ...(machineRoot !== undefined && { HOLDFAST_MACHINE_ROOT: machineRoot }),
-      },
+    child = spawnApart([holdfast, 'serve', '--data', dataDir, '--port', String(port), ...flags], {
+      ...process.env,
+      ...env,
+      ...(machineRoot !== undefined && { HOLDFAST_MACHINE_ROOT: machineRoot }),
     })
     return readBanner(child)
   }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import { clusterMigrations, migrate, nodeMigrations, openDatabase } from '@holdfast/db'
 import { repoRoot } from './source-files.ts'
+import { spawnApart } from './spawn-apart.ts'
 
 export const command = join(repoRoot, 'bin', 'holdfast')
 /** The Node that the packages bring, for programs of the tests' own. */
@@ -52,10 +53,12 @@ function spawnHoldfast(args: readonly string[], options: RunOptions = {}): Child
   const before = options.unprivileged && process.getuid?.() === 0 ? withoutRights : []
   const own = options.program ?? [command]
   const [program = command, ...rest] = [...(options.within ?? []), ...before, ...own, ...args]
-  const child = spawn(program, rest, {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, NODE_ENV: 'production', ...options.env },
-  })
+  const env = { ...process.env, NODE_ENV: 'production', ...options.env }
+  // A benchmark starts its nodes like the servers that it compares them with.
+  const child =
+    args[0] === 'serve' && process.env.VITEST !== undefined
+      ? spawnApart([program, ...rest], env)
+      : spawn(program, rest, { stdio: ['ignore', 'pipe', 'pipe'], env })
   running.add(child)
   child.once('exit', () => running.delete(child))
   return child
