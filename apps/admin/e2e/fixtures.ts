@@ -1,6 +1,8 @@
 /** What every spec stands on: a node that is set up, and a guard that watches the browser for what must never happen. */
-import { AxeBuilder } from '@axe-core/playwright'
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { type BrowserContext, test as base, expect, type Page } from '@playwright/test'
+import type * as Axe from 'axe-core'
 import { startNode, type TestNode } from './node.ts'
 
 export { expect }
@@ -58,6 +60,10 @@ export async function watch(context: BrowserContext): Promise<string[]> {
   return faults
 }
 
+const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+/** In the page. */
+declare const axe: typeof Axe
+
 /** Fails when axe finds anything serious or critical (WCAG 2.2, levels A and AA) on the page, whose themes differ in colours only. */
 export async function expectAccessible(page: Page): Promise<void> {
   await inBothThemes(page, async (theme) => {
@@ -70,12 +76,12 @@ export async function expectAccessible(page: Page): Promise<void> {
           .map((transition) => transition.finished),
       ),
     )
-    const runOnly = theme === 'dark' ? { runOnly: ['color-contrast'] } : {}
-    const { violations } = await new AxeBuilder({ page })
-      // Otherwise each call opens another page, for frames of other origins, and takes twice as long; there are none.
-      .setLegacyMode(true)
-      .options({ resultTypes: ['violations'], ...runOnly })
-      .analyze()
+    // Once for each document: loading it takes as long as a check.
+    if (await page.evaluate(() => typeof axe === 'undefined')) await page.evaluate(`${axeSource};undefined`)
+    const violations = await page.evaluate(
+      async (options) => (await axe.run({ ...options, resultTypes: ['violations'] })).violations,
+      theme === 'dark' ? { runOnly: ['color-contrast'] } : {},
+    )
     const grave = violations
       .filter((violation) => violation.impact === 'serious' || violation.impact === 'critical')
       .map(
@@ -86,12 +92,13 @@ export async function expectAccessible(page: Page): Promise<void> {
   })
 }
 
-/** Runs `check` in the light and in the dark theme. */
+/** Runs `check` in the light and in the dark theme; first in the one that is shown, since a change styles the whole page again. */
 export async function inBothThemes(
   page: Page,
   check: (theme: 'light' | 'dark') => Promise<void>,
 ): Promise<void> {
-  for (const colorScheme of ['light', 'dark'] as const) {
+  const isDark = await page.evaluate(() => matchMedia('(prefers-color-scheme: dark)').matches)
+  for (const colorScheme of isDark ? (['dark', 'light'] as const) : (['light', 'dark'] as const)) {
     await page.emulateMedia({ colorScheme })
     await expect(page.locator('html')).toHaveClass(
       colorScheme === 'dark' ? /pf-v6-theme-dark/ : /^(?!.*theme-dark)/,
