@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto'
+import { globalAgent } from 'node:https'
+import { download } from '@holdfast/api/client/node-files'
 import { expect, test } from 'vitest'
 import { announce, ask, patch, upload } from '../file-client.ts'
 import { sharedNode } from '../harness.ts'
@@ -58,4 +60,14 @@ test('an upload that is not whole is shown with what is stored of it', async () 
   expect(here?.state?.uploads).toContainEqual(
     expect.objectContaining({ personName: anna.name, size: content.length, done: 70_000 }),
   )
+})
+
+test('regression: a download from behind the end of a file leaves no connection that keeps a command from ending', async () => {
+  const { node } = shared
+  const id = await upload(node, node.owner, content, { name: 'plan.pdf' })
+  await (await node.connect(node.owner)).say(await node.newChannel([]), 'the plan', { files: [id] })
+  const access = { urls: [node.url], ca: node.ca, token: node.owner.token }
+  await expect(download({ ...access, id, from: content.length + 1 }).next()).rejects.toThrow(RangeError)
+  const inUse = Object.values(globalAgent.sockets).flatMap((sockets) => sockets ?? [])
+  expect(inUse.filter(({ destroyed }) => !destroyed)).toHaveLength(0)
 })

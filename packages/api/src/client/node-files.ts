@@ -44,7 +44,11 @@ export async function* download(options: DownloadOptions): AsyncGenerator<Buffer
     try {
       const answer = await ask(node, at, options)
       const place = placeOf(answer)
-      if (place.start !== at) throw new RangeError(`The file has ${place.size} bytes, and not ${at} or more.`)
+      if (place.start !== at) {
+        // An answer that nobody reads would keep its connection, and with it the process, until it counts as stalled.
+        answer.destroy()
+        throw new RangeError(`The file has ${place.size} bytes, and not ${at} or more.`)
+      }
       size = place.size
       if (answer.statusCode === rangeRefused) return void answer.resume()
       for await (const chunk of answer) {
