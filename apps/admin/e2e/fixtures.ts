@@ -68,14 +68,12 @@ declare const axe: typeof Axe
 export async function expectAccessible(page: Page): Promise<void> {
   await inBothThemes(page, async (theme) => {
     // A colour half-way through its transition is nobody's choice: what is judged is what stays.
-    await page.evaluate(() =>
-      Promise.allSettled(
-        document
-          .getAnimations()
-          .filter((animation) => animation instanceof CSSTransition)
-          .map((transition) => transition.finished),
-      ),
-    )
+    await page.evaluate(() => {
+      const transitions = () => document.getAnimations().filter((each) => each instanceof CSSTransition)
+      // The end of one can begin another, of a colour that is inherited.
+      for (let left = transitions(); left.length > 0; left = transitions())
+        for (const each of left) each.finish()
+    })
     // Once for each document: loading it takes as long as a check.
     if (await page.evaluate(() => typeof axe === 'undefined')) await page.evaluate(`${axeSource};undefined`)
     const violations = await page.evaluate(
