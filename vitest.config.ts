@@ -6,8 +6,11 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 const unitTimeoutMs = 60_000
 const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
-/** The same for all projects, which share them. A browser and a virtual machine run beside them. */
-const workers = 2
+/**
+ * Files at once, on two cores. Tests of nodes wait for two thirds of their time, for elections, reports and restarts; unit tests
+ * compute. A browser and a virtual machine run beside them.
+ */
+const workers = { integration: 4, unit: 2 }
 
 /**
  * Threads strip the types of what they load by WebAssembly, and V8 may free a wrapper of it that another thread is about to
@@ -30,12 +33,17 @@ const packages = ['packages.test.ts']
 const machines = ['vm.test.ts', 'release.test.ts']
 
 /**
- * The longest begin first, so that none is left to run alone at the end: clusters, other nodes, then what is tried with
- * thousands of cases.
+ * The longest begin first, so that none is left to run alone at the end: clusters, what else waits long, other nodes, then
+ * what is tried with thousands of cases.
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const ranks = [/cluster\S*\.integration/, /\.integration/, /simulation|property/]
+    const ranks = [
+      /cluster\S*\.integration/,
+      /\/test\/(lab|chaos|integration\/(edge|backup|copies|relay|topology|version-skew))\S*\.integration/,
+      /\.integration/,
+      /simulation|property/,
+    ]
     const rank = ({ moduleId }: TestSpecification) => {
       const found = ranks.findIndex((each) => each.test(moduleId))
       return found === -1 ? ranks.length : found
@@ -55,8 +63,7 @@ export default defineConfig({
           exclude: ignored,
           pool: 'forks',
           execArgv,
-          // Each file starts whole nodes, which mostly wait: two at a time fill the two cores, more starve each other.
-          maxWorkers: workers,
+          maxWorkers: workers.integration,
           testTimeout: integrationTimeoutMs,
           hookTimeout: integrationTimeoutMs,
         },
@@ -73,7 +80,8 @@ export default defineConfig({
           unstubEnvs: true,
           restoreMocks: true,
           execArgv: [...execArgv, tlsFirst],
-          maxWorkers: workers,
+          maxWorkers: workers.unit,
+          sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,
           hookTimeout: unitTimeoutMs,
         },
@@ -88,7 +96,7 @@ export default defineConfig({
           fileParallelism: false,
           testTimeout: packagesTimeoutMs,
           hookTimeout: packagesTimeoutMs,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
     ],
