@@ -29,8 +29,11 @@ export const missingHoldfast = (): string | undefined =>
 
 export const holdfastVersion = (): string => execFileSync(command, ['--version'], { encoding: 'utf8' }).trim()
 
-/** What bin/holdfast gives to Node. */
-export const nodeFlags = (): string[] => readFileSync(command, 'utf8').split('\nexec ')[1]!.match(/--\S+/g)!
+/** What bin/holdfast gives to Node for `serve`. */
+export const nodeFlags = (): string[] =>
+  readFileSync(command, 'utf8')
+    .split('serve | demo)')[1]!
+    .match(/--[\w=-]+/g)!
 
 /** `holdfast init` into a directory below `workspace`. */
 export function initHoldfast(workspace: string): HoldfastData {
