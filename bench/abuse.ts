@@ -53,7 +53,7 @@ interface Prepared {
   channel: string
 }
 
-/** How others are served while nobody attacks: measured once with budgets, and once without. */
+/** How others are served while nobody attacks: measured in each round once with budgets, and once without. */
 interface Calm {
   load: LoadResult
   peakBytes: number
@@ -84,6 +84,7 @@ interface Run {
 const options = parseArgs({
   options: {
     seconds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '3' },
     attacks: { type: 'string', default: Object.keys(attacks).join() },
     'without-budgets': { type: 'string', default: 'messages,bodies' },
   },
@@ -118,6 +119,7 @@ async function prepare(directory: string): Promise<Prepared> {
   return { data, rooms, audience: hall, channel, token: await client.login('mallory', password) }
 }
 
+let served = 0
 const calmBy = new Map<boolean, Calm>()
 const otherBy = new Map<AttackName, LoadResult | null>()
 
@@ -127,7 +129,8 @@ async function serve(
   name: string,
   { budgets, within = [] }: { budgets: boolean; within?: readonly string[] },
 ) {
-  const directory = workspace.directory(name)
+  served += 1
+  const directory = workspace.directory(`${served}-${name}`)
   cpSync(prepared.data.directory, directory, { recursive: true })
   const [program = process.execPath, ...args] = [...within, process.execPath]
   return serveHoldfast(
@@ -231,19 +234,41 @@ process.stderr.write('making people and channels … ')
 const prepared = await prepare(workspace.directory('prepared'))
 const other = await prepare(workspace.directory('other'))
 process.stderr.write('done\n')
-const runs: Run[] = []
-for (const attack of names)
-  for (const budgets of compared.includes(attack) ? [true, false] : [true]) {
-    process.stderr.write(`measuring ${attack} ${budgets ? 'with' : 'without'} budgets … `)
-    runs.push(await measure(prepared, attack, budgets))
-    process.stderr.write('done\n')
-  }
+const all: Run[] = []
+for (let round = 1; round <= Number(options.rounds); round++) {
+  calmBy.clear()
+  otherBy.clear()
+  for (const attack of names)
+    for (const budgets of round === 1 && compared.includes(attack) ? [true, false] : [true]) {
+      process.stderr.write(`round ${round}: measuring ${attack} ${budgets ? 'with' : 'without'} budgets … `)
+      all.push(await measure(prepared, attack, budgets))
+      process.stderr.write('done\n')
+    }
+}
+/** The rounds of one attack, the mildest first. One stall of the machine decides the p99 of a round. */
+const roundsOf = ({ attack, budgets }: Pick<Run, 'attack' | 'budgets'>) =>
+  all
+    .filter((run) => run.attack === attack && run.budgets === budgets)
+    .toSorted((a, b) => slower(a, a.calm) - slower(b, b.calm))
+const runs = names.flatMap((attack) =>
+  [true, false].flatMap((budgets) => {
+    const rounds = roundsOf({ attack, budgets })
+    return rounds[Math.floor(rounds.length / 2)] ?? []
+  }),
+)
 const ms = (value: number | undefined) => (value === undefined ? 'not served' : value.toFixed(1))
 printTable(`What ${roomSizes.length * 5} others notice of one who`, runs, [
   { title: 'attack', value: (run) => run.attack },
   { title: 'by', value: (run) => attacks[run.attack].by },
   { title: 'budgets', value: (run) => (run.budgets ? 'yes' : 'no') },
   { title: 'p99 is', value: (run) => (run.attacked === null ? '–' : times(slower(run, run.calm))) },
+  {
+    title: 'all rounds',
+    value: (run) =>
+      roundsOf(run)
+        .map((each) => slower(each, each.calm).toFixed(1))
+        .join(' '),
+  },
   {
     title: 'by the node',
     value: (run) => (run.attacked === null ? '–' : times(slower(run, run.otherAttacked))),
@@ -262,4 +287,4 @@ for (const { attack, failure } of runs) if (failure !== null) console.log(`${att
 console.log(
   `\nWith budgets, p99 at most ${goals.p99}× and memory at most +${megabytes(goals.memoryBytes)} MB: ${missed((run) => run.calm)}; compared with the same attack on another node: ${missed((run) => run.otherAttacked)}`,
 )
-writeReport('abuse', { machine, roomSizes, load, measureMs, goals, runs })
+writeReport('abuse', { machine, roomSizes, load, measureMs, goals, runs, all })
