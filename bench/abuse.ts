@@ -1,5 +1,6 @@
 // `npm run bench -- abuse`: what others notice when one member, or one machine that has not signed in, does at full speed
 // what costs the node most; beside the same on a node without budgets, by default of the costliest of a member and of a stranger.
+import { execFileSync } from 'node:child_process'
 import { cpSync } from 'node:fs'
 import { constants } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -132,6 +133,8 @@ async function serve(
   served += 1
   const directory = workspace.directory(`${served}-${name}`)
   cpSync(prepared.data.directory, directory, { recursive: true })
+  // The copy has the node's ballast. Written back during a measurement, it would hold up the flush of messages.
+  execFileSync('sync')
   const [program = process.execPath, ...args] = [...within, process.execPath]
   return serveHoldfast(
     { ...prepared.data, directory },
