@@ -3,6 +3,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { WebSocket } from 'ws'
 import { takeUpTo } from '../platform/socket-payload.ts'
+import type { WriteOrder } from './write-order.ts'
 
 export interface SocketMeta {
   remote: string
@@ -55,6 +56,8 @@ export class Connection {
   /** Too much data waits in the socket; entries are left out until it drains, then the client resyncs. */
   lagging = false
   inflight = 0
+  /** Of a client that has asked that no write overtakes a refused one. */
+  order: WriteOrder | null = null
   /** How far the person has read, by number of the channels that this connection writes to. */
   readonly ownRead = new Map<number, number>()
   /** Reads under way or waiting, and the end of the last one. */

@@ -49,24 +49,29 @@ export class ConversationFrames {
     work: (settled: Settled) => void,
   ): void {
     const { id, channel } = frame
-    if (connection.inflight >= limits.inflightSends)
-      throw new HoldfastError(
-        'busy',
-        `At most ${limits.inflightSends} messages may wait for their acknowledgement.`,
-      )
-    work((error, stored, at) => {
-      connection.inflight -= 1
-      if (connection.closed) return
-      if (error) this.o.gateway.fail(connection, error, id)
-      else {
-        const signs = this.o.gateway.home?.isOwn(connection.sessionId)
+    const { gateway } = this.o
+    const refuse = (error: HoldfastError) => {
+      connection.order?.refused(id, error)
+      gateway.fail(connection, error, id)
+    }
+    try {
+      connection.order?.admit(id)
+      if (connection.inflight >= limits.inflightSends) throw tooManyWrites()
+      work((error, stored, at) => {
+        connection.inflight -= 1
+        if (connection.closed) return
+        if (error) return refuse(error)
+        const signs = gateway.home?.isOwn(connection.sessionId)
         const text = stored.pending
           ? pendingText(frame, connection, { at, ...(signs && { sign: true }) })
           : ackText(id, channel, stored, at)
-        if (connection.push(text)) this.o.gateway.due(connection)
-      }
-    })
-    connection.inflight += 1
+        if (connection.push(text)) gateway.due(connection)
+      })
+      connection.inflight += 1
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
+      refuse(error)
+    }
   }
 
   /** Reads of one connection run one after the other, each when the client has taken what came before. */
@@ -117,6 +122,9 @@ export class ConversationFrames {
     }
   }
 }
+
+const tooManyWrites = () =>
+  new HoldfastError('busy', `At most ${limits.inflightSends} messages may wait for their acknowledgement.`)
 
 function ackText(id: string, channelId: string, { seq, duplicate }: Stored, at: number): string {
   return `{"t":"ack","id":${JSON.stringify(id)},"channel":"${channelId}","seq":${seq},"at":${at}${duplicate ? ',"duplicate":true' : ''}}`

@@ -8,6 +8,7 @@ import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
+import { WriteOrder } from './write-order.ts'
 
 export interface SessionFramesOptions {
   gateway: Gateway
@@ -62,6 +63,7 @@ export class SessionFrames {
       connection.sessionId = caller.sessionId
       connection.deviceId = caller.deviceId
       connection.client = frame.client ?? connection.meta.userAgent
+      if (frame.ordered) connection.order = new WriteOrder()
       connection.role = person.role
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)

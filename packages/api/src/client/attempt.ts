@@ -156,7 +156,7 @@ export class Attempt {
 
   async #authFrame(hello: HelloFrame): Promise<ClientFrame> {
     const { token: source, deviceKey, program } = this.#o.credentials
-    const frame: Extract<ClientFrame, { t: 'auth' }> = { t: 'auth' }
+    const frame: Extract<ClientFrame, { t: 'auth' }> = { t: 'auth', ordered: true }
     const token = typeof source === 'function' ? await source(this.#o.url) : source
     if (token !== undefined) frame.token = token
     if (program !== undefined) frame.client = program

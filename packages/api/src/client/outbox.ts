@@ -152,10 +152,14 @@ export class Outbox {
     return this.#pending.get(id)?.frame
   }
 
-  /** The next message to write, now counted as in flight; undefined when there is none or the window is full. */
+  /** The next message to write, now counted as in flight; undefined when there is none, or it has to wait for answers. */
   next(): Submission | undefined {
     if (this.#inFlight >= this.#maxInFlight) return undefined
-    if (this.#unordered) this.#restoreOrder()
+    if (this.#unordered) {
+      // What was on its way behind a refused message may be refused too, and has to go again before anything newer.
+      if (this.#inFlight > this.#copying) return undefined
+      this.#restoreOrder()
+    }
     for (;;) {
       const pending = this.#unsent.shift()
       if (!pending) return undefined

@@ -16,6 +16,7 @@ const meanings: {
     proof: 'Proof of the device key over the nonce of `hello`; demanded of sessions bound to a device.',
     client: 'Name and version of the program.',
     branch: 'The branch of the places that the client has, as `ready` named it; see Branches.',
+    ordered: 'Nothing that the client writes overtakes what was refused for now: [order](#order).',
   },
   sync: {
     id: 'Comes back in the `synced` or `error`.',

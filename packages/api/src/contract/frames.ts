@@ -45,6 +45,8 @@ export const clientFrames = {
     client: lineSchema(limits.displayNameLength).optional(),
     /** Branch of the places that the client has. */
     branch: z.string().max(limits.branchLength).optional(),
+    /** No write is to be stored before an earlier one that was refused for now. */
+    ordered: z.boolean().optional(),
   }),
   sync: z.object({
     t: z.literal('sync'),
