@@ -16,9 +16,10 @@ export async function askFacility<T>(
   { connectMs }: { connectMs?: number } = {},
 ): Promise<T> {
   let failure: unknown = null
-  for (const { address, httpsPort } of members) {
+  for (const [index, { address, httpsPort }] of members.entries()) {
     const origin = httpsUrl(address, httpsPort)
-    const ca = await fetchUntrustedCa(origin, connectMs).catch((error: unknown) => {
+    const hasNext = index < members.length - 1
+    const ca = await fetchUntrustedCa(origin, { connectMs, hasNext }).catch((error: unknown) => {
       failure ??= error
       return null
     })

@@ -11,7 +11,8 @@ import { NodeList } from './node-list.ts'
 import { withinBudget } from './patience.ts'
 import { trpcPath } from './urls.ts'
 
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>
+/** `hasNext`: another node is tried when this one cannot be reached, so it is not worth a long wait. */
+export type Fetch = (url: string, init: RequestInit & { hasNext?: boolean }) => Promise<Response>
 export type Api = TRPCClient<AppRouter>
 
 export interface ApiOptions {

@@ -1,6 +1,6 @@
 /** Calls over HTTP when nodes are away, silent or cut off. */
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { createApi, type Fetch } from './api.ts'
 import { UnreachableError } from './errors.ts'
 import { createFailover } from './failover.ts'
@@ -162,6 +162,7 @@ describe('the fetch of Node knows whether a request can have arrived', () => {
   const servers: Server[] = []
   const sockets = new Set<Socket>()
   afterEach(async () => {
+    vi.useRealTimers()
     for (const socket of sockets) socket.destroy()
     await Promise.all(servers.splice(0).map((server) => new Promise((resolve) => server.close(resolve))))
   })
@@ -183,8 +184,20 @@ describe('the fetch of Node knows whether a request can have arrived', () => {
     ['the other side hangs up at once', () => listen((socket) => socket.destroy())],
     ['the other side never speaks TLS', () => listen(() => {})],
   ])('%s: it did not', async (_, start) => {
-    using fetch = createNodeFetch({})
+    using fetch = createNodeFetch({ connectMs: 200 })
     const failure = await fetch(`${await start()}/x`, { method: 'POST', body: '{}' }).catch((e: unknown) => e)
     expect(failure).toMatchObject({ name: 'UnreachableError', mayHaveArrived: false })
   })
+
+  test.each(['GET', 'POST'])(
+    'regression: %s moves on after 2 s, and gives the last node longer',
+    async (method) => {
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+      const silent = (ms: number) => listen((socket) => socket.once('data', () => vi.advanceTimersByTime(ms)))
+      const nodes = new NodeList([await silent(2_000), await silent(10_000)])
+      using send = createNodeFetch({})
+      const call = createFailover({ nodes, send, hedgeMs: 2_000, repeatable: false })
+      await expect(call('/x', { method }, () => {})).rejects.toThrow(/^None of 2 .* no connection in 10 s$/)
+    },
+  )
 })

@@ -70,7 +70,7 @@ async function oneByOne(
   for (const url of order) {
     onNode(url)
     try {
-      const answer = await send(`${url}${path}`, init)
+      const answer = await send(`${url}${path}`, { ...init, hasNext: url !== order.at(-1) })
       nodes.answered(url)
       return answer
     } catch (error) {

@@ -14,8 +14,10 @@ import type { OpenSocket, SocketLike } from './socket.ts'
 /** Largest answer that is read; the audit's export, 5000 lines, is the largest there is. */
 const maxAnswerBytes = 64 * 1024 * 1024
 const requestTimeoutMs = 30_000
-/** TLS set up with a node; a partitioned one says nothing, and the next one waits. */
-const connectTimeoutMs = 2_000
+/** TLS set up with a node that may be busy; as long as a node waits for it by default. */
+const connectTimeoutMs = 10_000
+/** The same while another address waits for its turn: a partitioned node says nothing. */
+const moveOnMs = 2_000
 /** Largest message taken from a node: a page of 200 of the largest texts with every character escaped. */
 const maxMessageBytes = 64 * 1024 * 1024
 
@@ -26,7 +28,7 @@ export interface NodeTrust {
   ca?: string
   /** Decides, instead of its name, whether a node of the facility will do. Only together with `ca`. */
   checkNode?: (host: string, certificate: PeerCertificate) => Error | undefined
-  /** Time for setting up TLS, ms; by default what is plenty on a LAN. */
+  /** Time for setting up TLS, ms; by default 10 s, or 2 s while another address waits for its turn. */
   connectMs?: number
   /** Told of the node's certificate, with those that came behind it, whenever one was checked. */
   onCertificate?: (certificate: X509Certificate) => void
@@ -127,7 +129,7 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
           })
         },
       )
-      onceConnected(request, trust.connectMs ?? connectTimeoutMs, (socket) => {
+      onceConnected(request, trust.connectMs ?? connectLimitMs(init.hasNext), (socket) => {
         isConnected = true
         tellCertificate(trust, socket)
       })
@@ -143,6 +145,8 @@ function tellCertificate({ onCertificate }: NodeTrust, socket: Socket | undefine
   const certificate = socket.getPeerX509Certificate()
   if (certificate) onCertificate(certificate)
 }
+
+const connectLimitMs = (hasNext = false): number => (hasNext ? moveOnMs : connectTimeoutMs)
 
 /** Bounds the time for setting up TLS, and calls `connected` when it is done, with its socket, or was for a request before. */
 function onceConnected(
@@ -181,9 +185,13 @@ const hintOf = ({ code = '' }: NodeJS.ErrnoException): string => hints[code] ?? 
 /**
  * Fetches the CA that a node offers, over a connection that trusts nobody yet. Nothing secret goes over it. Before
  * the CA is used, a person must compare its fingerprint with the one on the node's console.
+ * @param hasNext whether another address is tried when this one cannot be reached
  * @returns the first certificate alone: its fingerprint says nothing of others that stand behind it
  */
-export function fetchUntrustedCa(origin: string, connectMs = connectTimeoutMs): Promise<string> {
+export function fetchUntrustedCa(
+  origin: string,
+  { connectMs, hasNext }: { connectMs?: number | undefined; hasNext?: boolean } = {},
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const fail = (message: string, cause?: unknown): void =>
       reject(new UnreachableError(`${origin} cannot be reached: ${message}`, { cause }))
@@ -212,7 +220,7 @@ export function fetchUntrustedCa(origin: string, connectMs = connectTimeoutMs): 
         })
       },
     )
-    onceConnected(request, connectMs, () => {})
+    onceConnected(request, connectMs ?? connectLimitMs(hasNext), () => {})
     request.on('timeout', () => request.destroy(new Error(`no answer in ${requestTimeoutMs / 1000} s`)))
     request.on('error', (error) => fail(error.message, error))
     request.end()

@@ -283,7 +283,7 @@ async function offeredCa(origins: readonly string[]): Promise<{ origin: string; 
   let failure = new Error('No address of a node was given.')
   for (const origin of origins)
     try {
-      return { origin, offered: await fetchUntrustedCa(origin) }
+      return { origin, offered: await fetchUntrustedCa(origin, { hasNext: origin !== origins.at(-1) }) }
     } catch (error) {
       failure = error as Error
     }
