@@ -65,7 +65,7 @@ export class Downloads {
     { caller, file }: { caller: Caller; file: string },
   ): Promise<void> {
     const { backups } = this.#dependencies
-    const backup = await backups.find(file)
+    using backup = await backups.find(file)
     // The first part is the backup itself, the others are files of messages.
     const isAlone = new URLSearchParams(request.url?.split('?')[1]).get('files') === 'no'
     const parts = isAlone ? backup.parts.slice(0, 1) : backup.parts

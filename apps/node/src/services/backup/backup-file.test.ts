@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
@@ -9,13 +10,16 @@ import { Volume } from '../../../test/volume.ts'
 import { openDataFolder } from '../../data/data-folder.ts'
 import { outgoingFolder } from '../../peer/snapshot-maker.ts'
 import { systemClock } from '../../platform/clock.ts'
+import { createLogger } from '../../platform/logger.ts'
 import { proveBackup } from '../../roles/restore/prove.ts'
 import { restoreBackup } from '../../roles/restore/restore.ts'
+import { readParts } from './backup-files.ts'
 import { TestFacility } from './backup-fixture.ts'
 import { listBackups, retain, sweepTemporary } from './backup-folder.ts'
 import { writeInThread } from './create-backup.ts'
 import { BackupError } from './errors.ts'
 import { trailer, trailerBytes } from './format.ts'
+import { KeptBackups } from './kept-backups.ts'
 import { checkOuter, readHead } from './read-backup.ts'
 import { newRecoveryKey, parseRecoveryKey } from './recovery-key.ts'
 import { unpack } from './unpack-backup.ts'
@@ -240,6 +244,26 @@ describe('the folder', () => {
     for (const day of [1, 2]) await facility.create({ folder, createdAt: Date.UTC(2036, 2, day), keep: 2 })
     const { file } = await facility.create({ folder, createdAt: Date.UTC(2026, 2, 3), keep: 2 })
     expect(readdirSync(folder).toSorted()).toEqual([file, 'mill-mill-1-20360302T000000Z.hfbackup'])
+  })
+
+  test('regression: a backup that is being downloaded stays until the next one after that', async () => {
+    const folder = facility.folder('downloaded')
+    const logger = createLogger({ level: 'silent' })
+    const kept = new KeptBackups({ folder, nodeId: facility.nodeId, proposer: {} as never, logger })
+    const create = (day: number) =>
+      facility.create({
+        folder,
+        createdAt: Date.UTC(2026, 2, day),
+        keep: 1,
+        isInUse: (name) => kept.isInUse(name),
+      })
+    const { file, bytes } = await create(1)
+    const [slow, quick] = [await kept.find(file), await kept.find(file)]
+    quick[Symbol.dispose]()
+    expect((await create(2)).removed).toEqual([])
+    expect(await buffer(readParts(slow.parts))).toHaveLength(bytes)
+    slow[Symbol.dispose]()
+    expect((await create(3)).removed).toContain(file)
   })
 
   test('two backups of one second have two names', async () => {

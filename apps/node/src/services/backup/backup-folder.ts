@@ -69,13 +69,20 @@ async function describe(folder: string, file: string, proofs: Proofs): Promise<B
   }
 }
 
-/**
- * Removes the oldest backups that this node made of this facility, but for the newest `keep`.
- * @param made name of the one that was just made. It is the newest, whatever the others say: the state may have gone back
- */
+interface Retention {
+  nodeId: string
+  facility: string
+  keep: number
+  /** Name of the one that was just made. It is the newest, whatever the others say: the state may have gone back. */
+  made?: string
+  /** Whether somebody downloads it; then it stays until the next time. */
+  isInUse?: ((name: string) => boolean) | undefined
+}
+
+/** Removes the oldest backups that this node made of this facility, but for the newest `keep`. */
 export async function retain(
   folder: string,
-  { nodeId, facility, keep, made }: { nodeId: string; facility: string; keep: number; made?: string },
+  { nodeId, facility, keep, made, isInUse }: Retention,
 ): Promise<string[]> {
   const own: { name: string; about: About }[] = []
   for (const name of await namesIn(folder)) {
@@ -87,8 +94,13 @@ export async function retain(
   const over = own
     .toSorted((a, b) => Number(b.name === made) - Number(a.name === made) || laterFirst(a.about, b.about))
     .slice(keep)
-  for (const { name } of over) await discard(folder, name, nodeId)
-  return over.map(({ name }) => name)
+  const removed: string[] = []
+  for (const { name } of over) {
+    if (isInUse?.(name)) continue
+    await discard(folder, name, nodeId)
+    removed.push(name)
+  }
+  return removed
 }
 
 /** Deletes a backup and the files beside it. What is cut off in the middle must not have the name of a whole one. */

@@ -228,6 +228,7 @@ export class Backups implements BackupsApi {
         signingKey: this.signingKey(),
         filesFolder: this.settings().files ? join(folder.path, 'files') : null,
         keep: this.settings().keep,
+        isInUse: (name) => this.kept.isInUse(name),
         snapshots: this.o.snapshots,
         readIndex: () => this.o.log.readIndex(),
         revision: () => this.o.log.revision,

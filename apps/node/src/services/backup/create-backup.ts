@@ -32,6 +32,8 @@ export interface CreateRequest {
   /** Where the node keeps the files of messages; null: the backup is made without them. */
   filesFolder: string | null
   keep: number
+  /** Whether an older backup is being downloaded, and has to stay. */
+  isInUse?: (name: string) => boolean
   snapshots: Pick<SnapshotSource, 'take'>
   /** Resolves when all that was acknowledged before is applied here; rejects without a quorum. */
   readIndex: () => Promise<void>
@@ -54,7 +56,7 @@ const writeMs = 12 * 3600_000
 
 /** @throws HoldfastError `disk-full`, `conflict`, `shutting-down`, `internal`, in one line for the operator */
 export async function createBackup(request: CreateRequest): Promise<CreatedBackup> {
-  const { folder, about, snapshots, onProgress, keep } = request
+  const { folder, about, snapshots, onProgress, keep, isInUse } = request
   try {
     await ensureDir(folder)
     await sweepTemporary(folder, about.node.id)
@@ -103,7 +105,7 @@ export async function createBackup(request: CreateRequest): Promise<CreatedBacku
   try {
     await publish(folder, temporary, name)
     const { node, facility } = about
-    const removed = await retain(folder, { nodeId: node.id, facility, keep, made: name })
+    const removed = await retain(folder, { nodeId: node.id, facility, keep, made: name, isInUse })
     return { ...written, file: name, caughtUp, removed }
   } catch (error) {
     throw asRefusal(error, folder)

@@ -12,7 +12,8 @@ import { discard } from './backup-folder.ts'
 import { BackupError } from './errors.ts'
 import { type BackupHead, readHead } from './read-backup.ts'
 
-export interface KeptBackup extends BackupHead {
+/** Until it is disposed of, it is not removed for its age. */
+export interface KeptBackup extends BackupHead, Disposable {
   file: string
   path: string
   /** What it is as one file, with the files of messages that it has. */
@@ -21,6 +22,7 @@ export interface KeptBackup extends BackupHead {
 
 export class KeptBackups {
   readonly #o: { folder: string; nodeId: string; proposer: Proposer; logger: Logger }
+  readonly #inUse = new Set<{ file: string }>()
 
   constructor(options: { folder: string; nodeId: string; proposer: Proposer; logger: Logger }) {
     this.#o = options
@@ -29,13 +31,21 @@ export class KeptBackups {
   /** @throws HoldfastError `not-found`, `conflict` when it is no whole backup */
   async find(file: string): Promise<KeptBackup> {
     const path = await this.#pathOf(file)
+    const use = { file }
+    const release = () => void this.#inUse.delete(use)
+    this.#inUse.add(use)
     try {
       const head = await readHead(path)
-      return { file, path, ...head, parts: await wholeBackup(path, head) }
+      return { file, path, ...head, parts: await wholeBackup(path, head), [Symbol.dispose]: release }
     } catch (error) {
+      release()
       if (error instanceof BackupError) throw new HoldfastError('conflict', error.message, { cause: error })
       throw error
     }
+  }
+
+  isInUse(file: string): boolean {
+    return [...this.#inUse].some((use) => use.file === file)
   }
 
   /** Deletes a file, whole or not, once the audit log has it. @throws HoldfastError `not-found` */
