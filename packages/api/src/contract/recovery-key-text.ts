@@ -12,3 +12,13 @@ export function recoveryKeyText(
     '',
   ].join('\n')
 }
+
+/** Of a whole key: AGE-SECRET-KEY-1 and 58 more. */
+export const recoveryKeyCharacters = 74
+
+/** The keys in a key file, or in what somebody typed from paper: spaces, line breaks and case do not count. Checksums are not checked. */
+export function recoveryKeysIn(text: string): string[] {
+  const joined = text.replaceAll(/^#.*/gm, '').replaceAll(/\s/g, '').toUpperCase()
+  // The length tells where a key ends and other text begins.
+  return joined.match(/AGE-SECRET-KEY-1[0-9A-Z]{1,58}/g) ?? []
+}

@@ -198,6 +198,15 @@ test('a key file is read with its comments, and a mistyped key is told from none
   await expect(parseRecoveryKey(key.secret.slice(0, -1) + last)).rejects.toThrow('checksum does not match')
 })
 
+test('regression: a key is read with the spaces and line breaks of a copy from paper', async () => {
+  const { key } = facility
+  const groups = key.secret.match(/.{1,5}/g) ?? []
+  for (const gap of [' ', '\n', '\r\n', '\t', '\u00a0'])
+    expect(await parseRecoveryKey(groups.join(gap))).toEqual(key)
+  expect(await parseRecoveryKey(`Our key:\n${key.secret}\nKeep it in the safe`)).toEqual(key)
+  await expect(parseRecoveryKey(`${key.secret}\n${facility.fileKey.secret}`)).rejects.toThrow('several keys')
+})
+
 describe('the folder', () => {
   test('unfinished files are not listed, and only this node’s are swept', async () => {
     const folder = facility.folder('shared')

@@ -1,6 +1,7 @@
 /** What root does with backups and sticks: for the daemon, for a stick that was plugged in, and for a person at the screen. */
 import { open, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
 import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import type { LocalNode } from '../../machine/local-node.ts'
 import type { AppliancePaths } from '../../machine/paths.ts'
@@ -18,7 +19,6 @@ import { laterFirst } from './format.ts'
 import { checkCopy, copyToStick, type FoundBackup, StickError, wholeBackups } from './stick-copy.ts'
 
 const uploadPatienceMs = 120_000
-const keyPattern = /AGE-SECRET-KEY-1[0-9A-Z]+/
 const keyFileBytes = 4096
 
 export interface MachineSticksOptions {
@@ -126,7 +126,7 @@ export class MachineSticks {
         for (const name of (await readdir(folder)).filter((each) => /\.(key|txt)$/i.test(each))) {
           const file = join(folder, name)
           if ((await stat(file)).size > keyFileBytes) continue
-          const [key] = keyPattern.exec(await readFile(file, 'utf8')) ?? []
+          const [key] = recoveryKeysIn(await readFile(file, 'utf8'))
           if (key !== undefined) keys.add(key)
         }
       }).catch(() => {})

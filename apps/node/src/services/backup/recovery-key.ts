@@ -1,9 +1,9 @@
 /** The recovery key: an X25519 identity of age (age-encryption.org/v1). The node never has its secret half. */
 import { backupSigningKey } from '@holdfast/api/contract/backup-signing-key'
+import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { RestoreRefusedError } from './errors.ts'
 
-const secretPattern = /AGE-SECRET-KEY-1[0-9A-Z]+/g
 /** A key file with its comments. */
 export const keyFileBytes = 4096
 
@@ -24,17 +24,12 @@ export async function newRecoveryKey(): Promise<RecoveryKey> {
   return await keyOf(await generateX25519Identity())
 }
 
-/** The key in the text of a key file, as age and `holdfast backup key create` write it. @throws RestoreRefusedError */
+/** The key in the text of a key file, as age and `holdfast backup key create` write it, or as it was typed. @throws RestoreRefusedError */
 export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
-  const found = text
-    .split('\n')
-    .filter((line) => !line.startsWith('#'))
-    .join('\n')
-    .toUpperCase()
-    .match(secretPattern)
-  if (found?.length !== 1)
+  const found = recoveryKeysIn(text)
+  if (found.length !== 1)
     throw new RestoreRefusedError(
-      `The key file holds ${found === null ? 'no recovery key' : 'several keys'}: it has to hold one line that begins with AGE-SECRET-KEY-1.`,
+      `The key file holds ${found.length === 0 ? 'no recovery key' : 'several keys'}: it has to hold one key, which begins with AGE-SECRET-KEY-1.`,
     )
   const [secret = ''] = found
   try {

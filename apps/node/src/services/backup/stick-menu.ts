@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
+import { recoveryKeyCharacters } from '@holdfast/api/contract/recovery-key-text'
 import type { BackupFacts, RestoreProgress } from '@holdfast/api/contract/restore'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import type { ConsoleAction, Dialogue } from '../../machine/console-screen.ts'
@@ -53,7 +54,8 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
   const backup = await choose(found, ask, describe)
   if (backup === null) return
   const onStick = await sticks.key()
-  const typed = await ask(
+  const typed = await askKey(
+    ask,
     onStick === null
       ? 'Recovery key (AGE-SECRET-KEY-1…), or Enter to go back'
       : 'Recovery key, or Enter for the one on the stick',
@@ -79,6 +81,19 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
     said = now?.step ?? said
   }
   await tell('The backup is restored. Open the address in a browser and sign in.')
+}
+
+/** On paper a key may take several lines: asks until it is whole, or until Enter alone. */
+async function askKey(ask: Dialogue['ask'], question: string): Promise<string> {
+  const lines: string[] = []
+  let line = await ask(question)
+  while (line !== '') {
+    lines.push(line)
+    const missing = recoveryKeyCharacters - lines.join('').replaceAll(/\s/g, '').length
+    if (missing <= 0) break
+    line = await ask(`Rest of the key (${missing} more), or Enter if that was all`)
+  }
+  return lines.join('\n')
 }
 
 /** `set-up`: the node is back with what was restored; null: it does not answer while it restarts. */

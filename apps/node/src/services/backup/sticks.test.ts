@@ -160,7 +160,7 @@ test('a new node gets a backup from a stick, and its key', async () => {
   facility.grow(2_000_000)
   const { file, bytes } = await facility.create({ createdAt: Date.UTC(2026, 3, 1) })
   execFileSync('cp', [join(facility.backups, file), stick.path])
-  writeFileSync(join(stick.path, 'recovery.key'), `# Mill\n${facility.key.secret}\n`)
+  writeFileSync(join(stick.path, 'recovery.key'), `# Mill\n${facility.key.secret.replace(/.{20}/g, '$& ')}\n`)
   await requestStick(paths, { do: 'list', id: 'one' })
   await sticks().serve()
   const found = { device: '/dev/sdb1', label, file, facility: 'Mill', nodeName: 'mill-1', bytes }
