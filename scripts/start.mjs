@@ -5,13 +5,10 @@ import { constants } from 'node:os'
 import { join } from 'node:path'
 import { prepare, root } from './lib/prepare.mjs'
 import { StepError } from './lib/run.mjs'
+import { startArguments } from './lib/start-arguments.mjs'
 
 const command = join(root, 'bin/holdfast')
-const [first, ...rest] = process.argv.slice(2)
-const args =
-  first === '--demo'
-    ? ['demo', ...rest]
-    : ['serve', '--data', join(root, '.holdfast'), '--port', '7443', ...process.argv.slice(2)]
+const args = startArguments(process.argv.slice(2), { root, variables: process.env })
 
 try {
   await prepare()
