@@ -1,4 +1,5 @@
 /** Restoring on the appliance's screen; the sticks and the node are made up. */
+import { unsignedBackupText } from '@holdfast/api/contract/backups'
 import { expect, test, vi } from 'vitest'
 import { LocalNode, LocalNodeError } from '../../machine/local-node.ts'
 import { appliancePaths } from '../../machine/paths.ts'
@@ -39,4 +40,18 @@ test('regression: a key may be typed in several lines, and Enter ends one that i
   expect(asked).toHaveLength(3)
   expect((await restore(['AGE', ''])).begun).toMatchObject([{ key: 'AGE' }])
   expect(await restore([''])).toMatchObject({ asked: [expect.any(String)], begun: [] })
+})
+
+test('a signed backup is restored without a question', async () => {
+  const { asked, begun } = await restore([key])
+  expect(asked).toHaveLength(1)
+  expect(begun).toEqual([{ code, key, allowUnsigned: false }])
+})
+
+test('a backup that is not signed is restored only after a warning and the answer yes', async () => {
+  for (const answer of ['', 'no', 'y'])
+    expect((await restore([key, answer], { signed: false })).begun).toEqual([])
+  const { asked, begun } = await restore([key, 'yes'], { signed: false })
+  expect(asked.at(-1)).toContain(`This backup is not signed.\n${unsignedBackupText}`)
+  expect(begun).toEqual([{ code, key, allowUnsigned: true }])
 })
