@@ -30,6 +30,8 @@ test('first boot: from the code on the console to the overview', async ({ page }
   await page.goto(node.url)
   await expect(page).toHaveURL(/\/setup$/)
   await expect(page.getByRole('heading', { name: 'Set up this node' })).toBeVisible()
+  // Regression: the lower edge of the window cut the button off.
+  await expect(page.getByRole('button', { name: 'Continue' })).toBeInViewport({ ratio: 1 })
   await expectAccessible(page)
 
   await enterCode(page, node.setupCode ?? '')
