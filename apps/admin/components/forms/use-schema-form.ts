@@ -83,6 +83,8 @@ export function useSchemaForm<Values extends FieldValues, Checked>({
   }
   const sending = useMutation({
     mutationFn: send,
+    // What was sent may be a password or a key: it goes with the form.
+    gcTime: 0,
     onSuccess: (shown) => shown && show(shown),
     onError: (error) => {
       const place = placeOf(error)

@@ -1,22 +1,16 @@
 'use client'
 
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
-import type { BackupFacts } from '@holdfast/api/contract/restore'
-import {
-  Alert,
-  Button,
-  Checkbox,
-  FileUpload,
-  FormGroup,
-  Progress,
-  Stack,
-  StackItem,
-} from '@patternfly/react-core'
+import { type BackupFacts, restoreBegin } from '@holdfast/api/contract/restore'
+import { Alert, Button, FileUpload, FormGroup, Progress, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
-import { BusyButton } from '../../components/busy-button.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { CheckboxField } from '../../components/forms/choice-field.tsx'
+import { CustomField } from '../../components/forms/custom-field.tsx'
+import { SchemaForm } from '../../components/forms/schema-form.tsx'
+import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { formatBytes, formatDateTime, formatNumber } from '../../lib/format.ts'
 import { uploadFile } from '../../lib/upload.ts'
@@ -104,13 +98,16 @@ interface RestoreItProps {
 
 /** What the backup is, and the key that opens it; the key is kept nowhere. */
 function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
-  const [key, setKey] = useState('')
-  const [allowUnsigned, setAllowUnsigned] = useState(false)
-  const begin = useMutation({
-    mutationFn: () => api.restore.begin.mutate({ code, key, allowUnsigned }),
-    onSuccess: onBegun,
-    gcTime: 0,
+  const form = useSchemaForm({
+    schema: restoreBegin.omit({ code: true }).required(),
+    values: { key: '', allowUnsigned: false },
+    refusals: { 'wrong-key': 'key' },
+    send: async (typed) => {
+      await api.restore.begin.mutate({ code, ...typed })
+      onBegun()
+    },
   })
+  const { key, allowUnsigned } = form.watch()
   return (
     <>
       <StackItem>
@@ -127,54 +124,46 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
         />
       </StackItem>
       <StackItem>
-        <FormGroup label="Recovery key" fieldId="recovery-key" isRequired>
-          <FileUpload
-            id="recovery-key"
-            type="text"
-            value={key}
-            filenamePlaceholder="Type the key, or choose its file"
-            browseButtonText="Choose…"
-            allowEditingUploadedText
-            onTextChange={(_event, text) => setKey(text)}
-            onDataChange={(_event, text) => setKey(text)}
-            onClearClick={() => setKey('')}
-            aria-label="Recovery key"
-            spellCheck={false}
-          />
-        </FormGroup>
-      </StackItem>
-      <StackItem>
-        <Alert
-          variant="warning"
-          isInline
-          title={`Everything after ${formatDateTime(backup.createdAt)} is lost`}
+        <SchemaForm
+          form={form}
+          submit="Restore"
+          isReady={key.trim() !== '' && (backup.signed || allowUnsigned)}
         >
-          The machine that this node replaces must never run again. Everybody signs in again.
-        </Alert>
-      </StackItem>
-      {!backup.signed && (
-        <StackItem>
-          <Alert variant="danger" isInline title="This backup is not signed">
-            <p>{unsignedBackupText}</p>
-            <Checkbox
-              id="allow-unsigned"
-              className="hf-gap-above"
-              label="I know where it was kept, and trust it"
-              isChecked={allowUnsigned}
-              onChange={(_event, checked) => setAllowUnsigned(checked)}
-            />
+          <CustomField field={form.field('key')} label="Recovery key" isRequired>
+            {({ control, value, onChange }) => (
+              <FileUpload
+                id={control.id}
+                validated={control.validated}
+                type="text"
+                value={value}
+                filenamePlaceholder="Type the key, or choose its file"
+                browseButtonText="Choose…"
+                allowEditingUploadedText
+                onTextChange={(_event, text) => onChange(text)}
+                onDataChange={(_event, text) => onChange(text)}
+                onClearClick={() => onChange('')}
+                aria-label="Recovery key"
+                spellCheck={false}
+              />
+            )}
+          </CustomField>
+          <Alert
+            variant="warning"
+            isInline
+            title={`Everything after ${formatDateTime(backup.createdAt)} is lost`}
+          >
+            The machine that this node replaces must never run again. Everybody signs in again.
           </Alert>
-        </StackItem>
-      )}
-      <FailureAlert error={begin.error} />
-      <StackItem>
-        <BusyButton
-          onClick={() => begin.mutate()}
-          isDisabled={key.trim() === '' || !(backup.signed || allowUnsigned)}
-          isBusy={begin.isPending}
-        >
-          Restore
-        </BusyButton>
+          {!backup.signed && (
+            <Alert variant="danger" isInline title="This backup is not signed">
+              <p className="hf-gap-below">{unsignedBackupText}</p>
+              <CheckboxField
+                field={form.field('allowUnsigned')}
+                label="I know where it was kept, and trust it"
+              />
+            </Alert>
+          )}
+        </SchemaForm>
       </StackItem>
     </>
   )
