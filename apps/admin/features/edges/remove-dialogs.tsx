@@ -1,9 +1,13 @@
 'use client'
 
-import type { EdgeView, FormerEdgeView } from '@holdfast/api/contract/edges'
-import { Checkbox, Content, FormGroup, HelperText, HelperTextItem, TextInput } from '@patternfly/react-core'
-import { useState } from 'react'
+import { type EdgeView, edgeRemove, type FormerEdgeView } from '@holdfast/api/contract/edges'
+import { Content, TextInput } from '@patternfly/react-core'
+import * as z from 'zod'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
+import { CheckboxField } from '../../components/forms/choice-field.tsx'
+import { CustomField } from '../../components/forms/custom-field.tsx'
+import { FormDialog } from '../../components/forms/form-dialog.tsx'
+import { type FormField, useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { count, formatDateTime } from '../../lib/format.ts'
@@ -18,29 +22,29 @@ function localTime(at: number): string {
 }
 
 /** A moment that can be left as it was proposed, to the millisecond. */
-function useMoment(proposed: number) {
-  const first = localTime(proposed)
-  const [text, setText] = useState(first)
-  const at = text === first ? proposed : new Date(text).getTime()
-  return { text, setText, at, isGood: !Number.isNaN(at) }
-}
+const moment = (proposed: number) =>
+  z
+    .string()
+    .transform((text) => (text === localTime(proposed) ? proposed : new Date(text).getTime()))
+    .pipe(z.number({ error: 'must be a date and a time' }))
+    .pipe(edgeRemove.shape.since.unwrap().unwrap())
 
-function SinceField({ text, onChange }: { text: string; onChange: (text: string) => void }) {
+function SinceField({ field }: { field: FormField<string> }) {
   return (
-    <FormGroup label="In good hands until" fieldId="edge-since">
-      <TextInput
-        id="edge-since"
-        type="datetime-local"
-        value={text}
-        onChange={(_event, value) => onChange(value)}
-      />
-      <HelperText>
-        <HelperTextItem>
-          Messages that came through it later say that it is not certain who wrote them. Proposed is its last
-          contact before it was away.
-        </HelperTextItem>
-      </HelperText>
-    </FormGroup>
+    <CustomField
+      field={field}
+      label="In good hands until"
+      help="Messages that came through it later say that it is not certain who wrote them. Proposed is its last contact before it was away."
+    >
+      {({ control, value, onChange }) => (
+        <TextInput
+          {...control}
+          type="datetime-local"
+          value={value}
+          onChange={(_event, text) => onChange(text)}
+        />
+      )}
+    </CustomField>
   )
 }
 
@@ -49,21 +53,29 @@ const markedText = (marked: number) => `${count(marked, 'message')} marked.`
 export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () => void }) {
   const { id, name, state, isRelay, trustedAt } = edge
   const toasts = useToasts()
-  const [isLost, setIsLost] = useState(false)
-  const since = useMoment(trustedAt ?? edge.createdAt)
-  const marks = isLost && !isRelay
+  const proposed = trustedAt ?? edge.createdAt
+  const form = useSchemaForm({
+    // The moment counts only while its field is shown.
+    schema: z
+      .object({ isLost: z.boolean(), since: z.string() })
+      .transform(({ isLost, since }) => ({ isLost, ...(isLost && !isRelay && { since }) }))
+      .pipe(z.object({ isLost: edgeRemove.shape.isLost.unwrap(), since: moment(proposed).exactOptional() })),
+    values: { isLost: false, since: localTime(proposed) },
+    send: async (loss) => {
+      const { marked } = await api.edges.remove.mutate({ id, ...loss })
+      const more = loss.since === undefined ? '' : ` ${markedText(marked)}`
+      toasts.success(`${name} is removed`, `Its key is worth nothing any more.${more}`)
+      await refreshEdges()
+      onClose()
+    },
+  })
   return (
-    <ConfirmDialog
+    <FormDialog
+      form={form}
       isDanger
+      isQuestion
       title={`Remove “${name}”?`}
       confirm="Remove"
-      isReady={!marks || since.isGood}
-      run={async () => {
-        const { marked } = await api.edges.remove.mutate({ id, isLost, ...(marks && { since: since.at }) })
-        const more = marks ? ` ${markedText(marked)}` : ''
-        toasts.success(`${name} is removed`, `Its key is worth nothing any more.${more}`)
-        await refreshEdges()
-      }}
       onClose={onClose}
     >
       <Content component="p">
@@ -72,15 +84,13 @@ export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () =>
           : 'It gets nothing from then on. What was written there and has not come here stays there.'}
       </Content>
       {state !== 'invited' && (
-        <Checkbox
-          id="edge-lost"
+        <CheckboxField
+          field={form.field('isLost')}
           label="Somebody else may have it: end the sessions that were used through it"
-          isChecked={isLost}
-          onChange={(_event, checked) => setIsLost(checked)}
         />
       )}
-      {marks && <SinceField text={since.text} onChange={since.setText} />}
-    </ConfirmDialog>
+      {form.watch('isLost') && !isRelay && <SinceField field={form.field('since')} />}
+    </FormDialog>
   )
 }
 
@@ -88,21 +98,21 @@ export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () =>
 export function LostDialog({ edge, onClose }: { edge: FormerEdgeView; onClose: () => void }) {
   const { id, name, lostAt, trustedAt } = edge
   const toasts = useToasts()
-  const since = useMoment(lostAt ?? trustedAt)
+  const proposed = lostAt ?? trustedAt
+  const form = useSchemaForm({
+    schema: z.object({ since: moment(proposed) }),
+    values: { since: localTime(proposed) },
+    send: async ({ since }) => {
+      const { marked } = await api.edges.remove.mutate({ id, isLost: true, since })
+      toasts.success(`${name} was lost on ${formatDateTime(since)}`, markedText(marked))
+      await refreshEdges()
+      onClose()
+    },
+  })
   return (
-    <ConfirmDialog
-      title={`Was “${name}” lost?`}
-      confirm="Mark"
-      isReady={since.isGood}
-      run={async () => {
-        const { marked } = await api.edges.remove.mutate({ id, isLost: true, since: since.at })
-        toasts.success(`${name} was lost on ${formatDateTime(since.at)}`, markedText(marked))
-        await refreshEdges()
-      }}
-      onClose={onClose}
-    >
-      <SinceField text={since.text} onChange={since.setText} />
-    </ConfirmDialog>
+    <FormDialog form={form} isQuestion title={`Was “${name}” lost?`} confirm="Mark" onClose={onClose}>
+      <SinceField field={form.field('since')} />
+    </FormDialog>
   )
 }
 
