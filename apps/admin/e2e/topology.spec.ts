@@ -8,6 +8,12 @@ const plan =
 test('an operator puts the nodes into place on a plan, by the keyboard alone', async ({ page, context }) => {
   await using node = await startNode()
   await signIn(context, node)
+  // A node on loopback is in no network that could get a name.
+  await page.route('**/trpc/topology.get*', async (route) => {
+    const response = await route.fetch()
+    const body = (await response.text()).replace('"networks":[]', '"networks":["10.2.0.0/24"]')
+    await route.fulfill({ response, body })
+  })
   await page.goto(`${node.url}/topology`)
   const card = page.getByRole('button', { name: new RegExp(`^${nodeName}`) }).first()
   await card.press('Enter')
@@ -23,12 +29,20 @@ test('an operator puts the nodes into place on a plan, by the keyboard alone', a
   await expect(page.locator('image')).toHaveAttribute('href', /^data:image\/jpeg/)
   const before = await card.boundingBox()
   for (let i = 0; i < 5; i++) await card.press('Shift+ArrowRight')
+  const networkName = page.getByLabel('Name of 10.2.0.0/24')
+  await networkName.fill(' Pier ')
   await page.getByRole('button', { name: 'Save' }).press('Enter')
   await expect(page.getByRole('button', { name: 'Save' })).toHaveCount(0)
   await page.reload()
   await expect(page.locator('image')).toBeVisible()
   expect((await card.boundingBox())?.x).toBeGreaterThan((before?.x ?? 0) + 50)
   await expectAccessible(page)
+  await page.getByRole('button', { name: 'Arrange' }).press('Enter')
+  await expect(networkName).toHaveValue('Pier')
+  const sent = page.waitForRequest('**/trpc/topology.arrange*')
+  await page.getByRole('button', { name: 'Let it arrange itself' }).press('Enter')
+  expect((await sent).postData()).toContain('"places":{}')
+  await expect(networkName).toHaveCount(0)
   // As at a site whose line is cut: what was true before is not shown as if it still were.
   const error = { message: 'Cut off.', code: -32603, data: { holdfast: 'busy', httpStatus: 503 } }
   await page.route('**/trpc/topology.get*', (route) => route.fulfill({ status: 503, json: { error } }))

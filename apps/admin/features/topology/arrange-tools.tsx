@@ -1,10 +1,13 @@
 'use client'
 
-import type { DrawingView, TopologyView } from '@holdfast/api/contract/topology'
+import { type DrawingView, type TopologyView, topologyArrange } from '@holdfast/api/contract/topology'
 import { Button, Content, Flex, FormGroup, TextInput } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
-import { useId, useRef } from 'react'
+import { type FormEvent, useRef } from 'react'
+import * as z from 'zod'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { useField } from '../../components/forms/custom-field.tsx'
+import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { networkOf } from './layout.ts'
 import { planPicture } from './plan-picture.ts'
@@ -20,15 +23,28 @@ interface ArrangeToolsProps {
 
 /** Above the drawing while it is changed: the picture behind it, the names of the networks, and the end of it. */
 export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps) {
-  const id = useId()
   const field = useRef<HTMLInputElement>(null)
-  const save = useMutation({
-    mutationFn: async ({ version, places, networks }: DrawingView) => {
-      await api.topology.arrange.mutate({ version, places, networks: named(networks) })
+  const form = useSchemaForm({
+    schema,
+    values: { version: draft.version, places: draft.places, networks: draft.networks },
+    send: async (drawing) => {
+      await api.topology.arrange.mutate(drawing)
       await refreshTopology()
+      onEnd()
     },
-    onSuccess: onEnd,
   })
+  // One field for all names: the form would take the dots of an address for a path.
+  const { input, message } = useField(form.field('networks'))
+  const { id } = input.control
+  const rename = (network: string, name: string) => {
+    const networks = { ...input.value, [network]: name }
+    input.onChange(networks)
+    onChange({ ...draft, networks })
+  }
+  const save = (event: FormEvent, places: DrawingView['places']) => {
+    form.setValue('places', places)
+    form.submit(event)
+  }
   const paint = useMutation({
     mutationFn: async (file: File | null) => {
       await api.topology.setPicture.mutate({ picture: file && (await planPicture(file)) })
@@ -36,7 +52,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
     },
   })
   const networks = [...new Set(view.nodes.map((node) => networkOf(node, view.nodes)))].filter(Boolean)
-  const isBusy = save.isPending || paint.isPending
+  const isBusy = form.isPending || paint.isPending
   return (
     <div className={css.tools}>
       <Content component="p">
@@ -44,7 +60,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
         behind them.
       </Content>
       <Flex gap={{ default: 'gapSm' }}>
-        <Button isLoading={save.isPending} isDisabled={isBusy} onClick={() => save.mutate(draft)}>
+        <Button isLoading={form.isPending} isDisabled={isBusy} onClick={(event) => save(event, draft.places)}>
           Save
         </Button>
         <Button
@@ -60,7 +76,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
             Remove the picture
           </Button>
         )}
-        <Button variant="secondary" isDisabled={isBusy} onClick={() => save.mutate({ ...draft, places: {} })}>
+        <Button variant="secondary" isDisabled={isBusy} onClick={(event) => save(event, {})}>
           Let it arrange itself
         </Button>
         <Button variant="link" isDisabled={isBusy} onClick={onEnd}>
@@ -80,22 +96,22 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
           event.target.value = ''
         }}
       />
-      <FailureAlert error={save.error ?? paint.error} />
+      <FailureAlert error={form.error ?? paint.error} />
       <div className={css.networks}>
         {networks.map((network) => (
           <FormGroup key={network} label={`Name of ${network}`} fieldId={`${id}-${network}`}>
             <TextInput
               id={`${id}-${network}`}
-              value={draft.networks[network] ?? ''}
+              value={input.value[network] ?? ''}
+              aria-describedby={input.control['aria-describedby']}
               maxLength={60}
               placeholder="Pier, VLAN 20"
-              onChange={(_event, name) =>
-                onChange({ ...draft, networks: { ...draft.networks, [network]: name } })
-              }
+              onChange={(_event, name) => rename(network, name)}
             />
           </FormGroup>
         ))}
       </div>
+      {message}
     </div>
   )
 }
@@ -107,3 +123,7 @@ const named = (networks: DrawingView['networks']): DrawingView['networks'] =>
       .map(([network, name]) => [network, name.trim()])
       .filter(([, name]) => name !== ''),
   )
+
+const schema = topologyArrange.extend({
+  networks: z.record(z.string(), z.string()).transform(named).pipe(topologyArrange.shape.networks),
+})
