@@ -45,6 +45,25 @@ export function admitFile(rules: FileRules, { name, size, personNo }: NewFile, s
     refuse('too-many', `The files of the facility would take more than ${facilityFilesGb} GB together.`)
 }
 
+/** What a file takes besides its content: a block, a row, and an inode, of which ext4 has one for every 16 KB. */
+const overheadBytes = 16 * 1024
+const ownRoomSql = `SELECT coalesce(sum(bytes + files * ${overheadBytes}), 0) FROM file_sum WHERE personNo = ?`
+
+/**
+ * `admitFile`, and the overhead of the files that the person has. The state machine does not ask this: nodes of an older version would decide
+ * otherwise about the same command.
+ * @throws HoldfastError when this person may not begin to upload such a file
+ */
+export function admitUpload(rules: FileRules, file: NewFile, sum: Sum): void {
+  admitFile(rules, file, sum)
+  const { personFilesGb } = rules
+  if (personFilesGb > 0 && sum(ownRoomSql, file.personNo) + file.size > personFilesGb * gb)
+    throw new HoldfastError(
+      'too-many',
+      `Your files would take more than ${personFilesGb} GB together, with ${overheadBytes / 1024} KB for keeping each; delete some that are not needed any more.`,
+    )
+}
+
 /**
  * Uploads that are not finished take room too. With them a person may have twice their quota, so that one which broke off hinders no second try.
  * @throws HoldfastError `too-many`

@@ -14,7 +14,7 @@ import { Turns } from '../../platform/turns.ts'
 import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor } from '../../state/commands.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
-import { admitComing, admitFile, type Sum } from '../../state/file-rules.ts'
+import { admitComing, admitUpload, type Sum } from '../../state/file-rules.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import type { FileKeys } from './file-keys.ts'
 import type { FileStore } from './file-store.ts'
@@ -83,7 +83,7 @@ export class FileUploads {
     const { size } = wanted
     const name = plainFileName(wanted.name)
     const personNo = core.directory.people.get(caller.personId)?.no ?? 0
-    admitFile(facilitySettings(core.directory), { name, size, personNo }, this.#sum)
+    admitUpload(facilitySettings(core.directory), { name, size, personNo }, this.#sum)
     const upload: Upload = {
       id: newId('f'),
       personId: caller.personId,
