@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Credentials } from './calls.ts'
+import { keepLog } from './node-logs.ts'
 
 const holdfast = resolve(import.meta.dirname, '../../../bin/holdfast')
 
@@ -18,6 +19,7 @@ export async function startDemo(): Promise<DemoNode> {
   const child = spawn(holdfast, ['demo', '--json', '--port', '0', '--data', join(folder, 'data')], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
+  keepLog('demo', child)
   const ended = new Promise<void>((done) => child.once('exit', () => done()))
   let complaints = ''
   child.stderr.on('data', (chunk: Buffer) => {

@@ -4,10 +4,13 @@ import { createRequire } from 'node:module'
 import { type BrowserContext, test as base, expect, type Page } from '@playwright/test'
 import type * as Axe from 'axe-core'
 import { startNode, type TestNode } from './node.ts'
+import { forgetEnded, nodeLogs } from './node-logs.ts'
 
 export { expect }
 
 interface TestFixtures {
+  /** When the test fails, prints how each of its nodes ended, and the end of its log. */
+  logs: undefined
   /** Fails the test on a request to another host, a violated content security policy or an uncaught error. */
   guard: undefined
 }
@@ -25,6 +28,16 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
       await use(node)
     },
     { scope: 'worker' },
+  ],
+  // Before the guard, so that it ends after it and knows of its failure too.
+  logs: [
+    // biome-ignore lint/correctness/noEmptyPattern: as above
+    async ({}, use, info) => {
+      await use(undefined)
+      if (info.status !== info.expectedStatus) console.error(`Nodes of "${info.title}":\n${nodeLogs()}`)
+      forgetEnded()
+    },
+    { auto: true },
   ],
   guard: [
     async ({ browser, context }, use) => {

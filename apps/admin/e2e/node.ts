@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { freePort, freePorts } from '../../node/test/free-ports.ts'
 import { spawnApart } from '../../node/test/spawn-apart.ts'
+import { keepLog } from './node-logs.ts'
 
 const root = resolve(import.meta.dirname, '../../..')
 export const holdfast = join(root, 'bin/holdfast')
@@ -151,6 +152,7 @@ export async function startNode({
       ...env,
       ...(machineRoot !== undefined && { HOLDFAST_MACHINE_ROOT: machineRoot }),
     })
+    keepLog(`node at port ${port}`, child)
     return readBanner(child)
   }
   const stop = async () => {
