@@ -20,6 +20,8 @@ export class Holds {
   readonly #values: NodeValues
   readonly #alerts: Alerts
   readonly #reasons: Map<string, string>
+  /** Codes that the next start will not find. */
+  readonly #ending = new Set<string>()
   #listener: (reason: string | null) => void = () => {}
 
   constructor(values: NodeValues, alerts: Alerts) {
@@ -32,6 +34,11 @@ export class Holds {
   /** The oldest reason, in one line; null: changes are taken. */
   get reason(): string | null {
     return this.#reasons.values().next().value ?? null
+  }
+
+  /** The oldest reason but that of `code`; null: there is no other. */
+  reasonBesides(code: string): string | null {
+    return [...this.#reasons].find(([each]) => each !== code)?.[1] ?? null
   }
 
   has(code: string): boolean {
@@ -55,13 +62,24 @@ export class Holds {
     this.#changed()
   }
 
+  /** It lasts until the node restarts, and no longer. @throws SQLite's error, and nothing has changed */
+  releaseAtRestart(code: string): void {
+    const { [code]: _, ...others } = this.#kept
+    this.#values.write(key, others)
+    this.#ending.add(code)
+  }
+
   /** Registers the one listener for changes. */
   onChange(listener: (reason: string | null) => void): void {
     this.#listener = listener
   }
 
+  get #kept(): Record<string, string> {
+    return Object.fromEntries([...this.#reasons].filter(([code]) => !this.#ending.has(code)))
+  }
+
   #changed(): void {
-    this.#values.note(key, Object.fromEntries(this.#reasons))
+    this.#values.note(key, this.#kept)
     this.#listener(this.reason)
   }
 }

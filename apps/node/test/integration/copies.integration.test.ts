@@ -165,6 +165,12 @@ test('two running copies: one takes no changes until a person decides, and can b
 
   const before = (await at(node).overview.status.query()).nodeId
   await at(node).copies.renew.mutate()
+  // Regression: when the two met once more before the restart, one of them gave way for good.
+  const meets = JSON.stringify({ ...asks, claim: 99 })
+  await node
+    .http()
+    .call(`/trpc/copies.facts?input=${encodeURIComponent(meets)}`)
+    .catch(() => null)
   const owner = await eventually('it is another node', async () => {
     const person = await node.signIn(node.owner.name).catch(() => null)
     // It may stop between the two questions.

@@ -7,7 +7,7 @@ import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Authority } from '../../data/authority.ts'
-import { Holds } from '../../data/holds.ts'
+import { copyHold, Holds, keptHolds } from '../../data/holds.ts'
 import { NodeValues } from '../../data/node-values.ts'
 import { Alerts } from '../../platform/alerts.ts'
 import { createLogger } from '../../platform/logger.ts'
@@ -83,7 +83,7 @@ class Lan {
     const holds = new Holds(values, alerts)
     const noted: string[] = []
     const core = {
-      folder: { identity: { nodeId: id }, trust: { authority: { certificate: '' } } },
+      folder: { nodeDb: db, identity: { nodeId: id }, trust: { authority: { certificate: '' } } },
       proposer: {
         propose: async (_: string, __: unknown, { action }: { action: string }) => void noted.push(action),
       },
@@ -116,7 +116,7 @@ class Lan {
     const wait = (ms: number): void => {
       runningMs += ms
     }
-    return { copies, holds, alerts, noted, announced, wait }
+    return { copies, values, holds, alerts, noted, announced, wait }
   }
 }
 
@@ -138,6 +138,56 @@ test('one hint is enough for both to know, and a decision reaches both', async (
   await vi.waitFor(() => expect(original.copies.get()?.held).toBe(true))
   expect(copy.holds.reason).toBeNull()
   expect(copy.announced).toEqual([false, true])
+})
+
+/** Two copies that know of each other, of which `renewed` has given way. */
+async function decided(isOlder: boolean) {
+  const lan = new Lan()
+  const [older, later] = [lan.node(1, { upMs: 60_000 }), lan.node(2)]
+  older.copies.suspect('10.0.0.9', 2)
+  await vi.waitFor(() => expect(older.noted).toEqual(['found']))
+  await vi.waitFor(() => expect(later.holds.reason).not.toBeNull())
+  if (!isOlder) return { real: older, renewed: later, port: 2 }
+  await later.copies.keep(caller)
+  await vi.waitFor(() => expect(older.holds.reason).not.toBeNull())
+  return { real: later, renewed: older, port: 1 }
+}
+
+test.each([false, true])(
+  'regression: copies that meet between the decision for a new identity and the restart change nothing (the older one is renewed: %s)',
+  async (isOlder) => {
+    const { real, renewed, port } = await decided(isOlder)
+    for (const { wait } of [real, renewed]) wait(10_000)
+    await renewed.copies.renew(caller)
+    // It answers, and takes the question as a hint.
+    real.copies.suspect('10.0.0.9', port)
+    await real.copies.stop()
+    await renewed.copies.stop()
+    expect(real.holds.reason).toBeNull()
+    expect(keptHolds(renewed.values)).toEqual({})
+    expect(renewed.values.read(copyHold)).toBeNull()
+    // Clients of the real one must not leave their messages here.
+    expect(renewed.holds.reason).toContain('Another copy of this node')
+    await expect(renewed.copies.keep(caller)).rejects.toThrow('restarts')
+  },
+)
+
+test('regression: an answer that was on its way at the decision for a new identity changes nothing', async () => {
+  const { renewed } = await decided(false)
+  renewed.wait(10_000)
+  renewed.copies.suspect('10.0.0.9', 1)
+  await renewed.copies.renew(caller)
+  await renewed.copies.stop()
+  expect(keptHolds(renewed.values)).toEqual({})
+  expect(renewed.values.read(copyHold)).toBeNull()
+})
+
+test('regression: a copy that is refused a new identity goes on giving way', async () => {
+  const { renewed } = await decided(false)
+  renewed.holds.set('generation', 'The cluster was recovered without this node.')
+  await expect(renewed.copies.renew(caller)).rejects.toThrow('was recovered')
+  expect(keptHolds(renewed.values)).toHaveProperty(copyHold)
+  expect(renewed.values.read(copyHold)).not.toBeNull()
 })
 
 test('a node that meets itself, another node, or nobody suspects nothing', async () => {

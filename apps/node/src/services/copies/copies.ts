@@ -64,6 +64,8 @@ export class Copies implements CopiesApi, Part {
   #timer: NodeJS.Timeout | null = null
   #checking: Promise<void> | null = null
   #hintMs = Number.NEGATIVE_INFINITY
+  /** From the decision for a new identity to the restart: what it finds out under its old id would be held against the new one. */
+  #isRenewed = false
 
   constructor(options: CopiesOptions) {
     this.#o = options
@@ -122,15 +124,20 @@ export class Copies implements CopiesApi, Part {
     this.#look()
   }
 
-  renew(caller: Caller): Promise<void> {
+  /** Until it restarts it stays what it was, for clients and for the other copy: one that gave way still takes no changes. */
+  async renew(caller: Caller): Promise<void> {
     const { core, renew } = this.#o
     const { address } = this.#copy()
+    const otherReason = core.holds.reasonBesides(code)
+    if (otherReason !== null) throw new HoldfastError('read-only', otherReason)
     core.logger.warn({ by: caller.name, address }, 'this copy of the node gets an identity of its own')
-    core.values.forget(code)
-    core.holds.release(code)
-    if (core.holds.reason !== null) return Promise.reject(new HoldfastError('read-only', core.holds.reason))
-    renew(caller.name)
-    return Promise.resolve()
+    // Together, or a crash would leave a copy that has forgotten to give way.
+    core.folder.nodeDb.transaction(() => {
+      renew(caller.name)
+      core.values.remove(code)
+      core.holds.releaseAtRestart(code)
+    })()
+    this.#isRenewed = true
   }
 
   get #held(): boolean {
@@ -172,6 +179,8 @@ export class Copies implements CopiesApi, Part {
   }
 
   #copy(): Known {
+    if (this.#isRenewed)
+      throw new HoldfastError('conflict', 'This copy has been given a new identity, and restarts.')
     if (this.#known === null)
       throw new HoldfastError('conflict', 'No other copy of this node is known; there is nothing to decide.')
     return this.#known
@@ -204,6 +213,7 @@ export class Copies implements CopiesApi, Part {
     const { nodeId } = core.folder.identity
     const input = { ask: question, port: httpsPort(), claim: this.#facts.claim, nodeId }
     const other = await ask({ address, port, ca }, input).finally(() => this.#asked.delete(question))
+    if (this.#isRenewed) return
     const isCopy =
       other !== null &&
       !other.isAsker &&
