@@ -149,7 +149,7 @@ export class ClusterNode {
         this.ownAddress.confirm()
         void this.announce()
         // Not earlier: after an interrupted start this must be done again.
-        if (folder.membership.read()?.forceNew) folder.membership.update({ forceNew: false })
+        folder.membership.tookPart(membership.generation)
       },
     })
     this.roster = new Roster({

@@ -36,7 +36,8 @@ export class OwnRow {
     if (row === undefined || memberId === undefined) return
     const { certificate } = core.folder.trust.node
     const wanted = {
-      address: membership.address,
+      // A new one is in the row and in the folder before this node restarts with it.
+      address: (core.folder.membership.read() ?? membership).address,
       httpsPort,
       peerPort: config.peerPort,
       raftPort: config.raftPort,

@@ -139,6 +139,8 @@ export async function finishRecovery(core: Authority, cluster: ClusterNode): Pro
   if (stored === null) return true
   const parsed = pendingSchema.safeParse(stored.value)
   if (!cluster.log.writable) return false
+  // The others came back between the decision and the restart: it is for the next run to write.
+  if (core.folder.membership.read()?.generation !== cluster.generation) return false
   if (parsed.success && parsed.data.generation === cluster.generation) {
     const { actor, generation, index, knownLoss } = parsed.data
     await core.proposer.propose('cluster.recovered', actor, {

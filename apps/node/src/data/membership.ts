@@ -84,6 +84,15 @@ export class MembershipFile {
       .run({ ...m, forceNew: m.forceNew ? 1 : 0, peers: JSON.stringify(m.peers) })
   }
 
+  /**
+   * A run of this generation has become writable, so etcd needs no forced start again. A recovery that was decided since is of a later
+   * generation, and still does.
+   */
+  tookPart(generation: string): void {
+    const current = this.read()
+    if (current?.forceNew && current.generation === generation) this.write({ ...current, forceNew: false })
+  }
+
   update(change: Partial<Membership>): void {
     const current = this.read()
     if (current !== null) this.write({ ...current, ...change })
