@@ -124,7 +124,7 @@ export async function playwright(args, { isBeside = false } = {}) {
           const results = tests.flatMap((each) => each.results)
           const errors = results.flatMap((result) => result.errors)
           const why = failure(suite.file, title, errors.map(({ message }) => message).join('\n'))
-          return [why, ...results.flatMap(pageOf)].join('\n')
+          return [why, ...results.flatMap(pageOf), ...results.flatMap(printedBy)].join('\n')
         }),
     ),
   }))
@@ -138,6 +138,10 @@ function pageOf({ attachments }) {
   const lines = (page ?? '').split('\n').filter((each) => each.trim() !== '' && !each.includes('/url:'))
   return lines.slice(0, shownPageLines).map((each) => `    | ${each.replace(/ \[(ref|cursor)=\w+\]/g, '')}`)
 }
+
+/** What the test wrote to standard error, which has the logs of its nodes (apps/admin/e2e/node-logs.ts). */
+const printedBy = ({ stderr }) =>
+  stderr.flatMap(({ text }) => text?.trimEnd().replaceAll(/^/gm, '    ') ?? [])
 
 const sum = (numbers) => numbers.reduce((all, each) => all + each, 0)
 /** Of all tests in a suite of Playwright's report, ms. */
