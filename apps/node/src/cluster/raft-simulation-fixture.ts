@@ -91,7 +91,7 @@ export class RaftSimulation {
     const kind = this.random(100)
     if (kind < 40) this.write()
     else if (kind < 55) this.report()
-    else if (kind < 65) this.elect()
+    else if (kind < 65) this.elect(1)
     else if (kind < 72) this.stop(member)
     else if (kind < 76) member.saved = structuredClone(member.disk)
     else if (kind < 82) this.damage(member)
@@ -127,8 +127,9 @@ export class RaftSimulation {
     this.decide(witness)
   }
 
+  /** Raft repeats an election until one wins, so here it does not depend on luck who stands. */
   private writeAsOne(): void {
-    this.elect()
+    this.elect(this.members.length)
     this.write()
     this.report()
   }
@@ -158,14 +159,20 @@ export class RaftSimulation {
     return this.leader !== null && this.isMajority(this.running) && !this.isMajority(others)
   }
 
-  private elect(): void {
+  /** Up to `tries` members stand, one after the other, until one wins. */
+  private elect(tries: number): void {
     if (this.leader !== null && this.isMajority(this.running)) return
     this.leader = null
     const candidates = this.running.filter(({ votes }) => votes)
-    const candidate = candidates[this.random(candidates.length)]
-    if (candidate === undefined) return
+    const first = this.random(candidates.length)
+    const inTurn = [...candidates.slice(first), ...candidates.slice(0, first)]
+    for (const candidate of inTurn.slice(0, tries))
+      if (this.leader === null) this.stand(candidate, candidates)
+  }
+
+  private stand(candidate: Member, voters: readonly Member[]): void {
     const [index, term] = endOf(candidate)
-    const granted = candidates.filter((voter) => {
+    const granted = voters.filter((voter) => {
       const [i, t] = endOf(voter)
       return t < term || (t === term && i <= index)
     })

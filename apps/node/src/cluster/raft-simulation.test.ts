@@ -47,6 +47,18 @@ test('members that lose their log folders, even all of them, never elect a leade
   expect(found).toBeGreaterThan(seeds / 10)
 })
 
+test('regression: of a bare majority the only member that can win is elected, whoever stands first', () => {
+  for (const seed of [27_656, 41_028]) {
+    const simulation = new RaftSimulation(seed, 5, ['folder'])
+    for (let i = 0; i < steps; i += 1) simulation.step()
+    const gone = simulation.members.filter(({ disk }) => disk.log === null)
+    expect(gone, `seed ${seed}`).toHaveLength(2)
+    simulation.settle()
+    expect(simulation.missing(), `seed ${seed}`).toEqual([])
+    for (const { runs } of simulation.members) expect(runs, `seed ${seed}`).toBe(true)
+  }
+})
+
 test('regression: a member that was set back stays for as long as the others need it', () => {
   let found = 0
   for (let seed = 1; seed <= seeds; seed += 1) {
