@@ -57,6 +57,38 @@ test('regression: a new node is added after the restart of an etcd that took vot
   expect(restartEtcd).toHaveBeenCalledOnce()
 })
 
+test('regression: of two members that join again, the first is not told of the one that etcd has removed', async () => {
+  const url = (n: number) => `https://10.0.0.${n}:7446`
+  const nodes = [1, 2, 3, 4, 5].map((n) => ({
+    id: `n_${n}`,
+    address: `10.0.0.${n}`,
+    raftPort: 7446,
+    peerPort: 7444,
+  }))
+  const etcdMembers = [1, 2, 3].map((n) => ({
+    id: `${n}`,
+    name: `n_${n}`,
+    learner: false,
+    peerUrls: [url(n)],
+  }))
+  const addLearner = async (at: string) => [
+    ...etcdMembers,
+    { id: '6', name: '', learner: true, peerUrls: [at] },
+  ]
+  const log = {
+    client: { members: async () => etcdMembers, addLearner },
+    reports: { alive: () => false, remove: async () => {} },
+    chains: { forget: () => {} },
+  }
+  const cluster = { etcdMembers, attendance: { isThere: () => true }, log }
+  const directory = { nodes: new Map(nodes.map((node) => [node.id, node])) }
+  const core = { directory, proposer: { propose: async () => {} } }
+  const members = new Members(core as unknown as Authority, cluster as unknown as ClusterNode)
+  const { initialCluster, peers } = await members.rejoin('n_5')
+  expect(initialCluster).toBe([1, 2, 3, 5].map((n) => `n_${n}=${url(n)}`).join(','))
+  expect(peers).toHaveLength(5)
+})
+
 test('a member is not moved to where another one is; ports of their own tell two on one machine apart', () => {
   const nodes = [
     { id: 'n_1', name: 'node1', address: '10.0.0.1', raftPort: 7446 },

@@ -88,11 +88,11 @@ export class Members {
       invitation: secretHash(secret),
     })
     const url = raftUrl(where.address, where.raftPort)
+    let members: EtcdMember[]
     try {
       if (key !== null && this.pinsKeys)
         await core.proposer.propose('node.pinKey', systemActor, { id: nodeId, key })
-      const memberId = await this.addLearner(url)
-      await core.proposer.propose('node.update', systemActor, { id: nodeId, memberId })
+      members = (await this.addLearner(nodeId, url)).members
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error)
       await core.proposer.propose('node.remove', systemActor, { id: nodeId, reason: why })
@@ -101,7 +101,7 @@ export class Members {
         `The cluster cannot add a new node now: ${why}. Invite it again later.`,
       )
     }
-    return this.admission(value)
+    return this.admission(value, members)
   }
 
   /**
@@ -150,7 +150,7 @@ export class Members {
 
   /** Gives a member that lost its Raft log another id in etcd; it votes again when it has caught up. */
   async rejoin(nodeId: string): Promise<NewPlace> {
-    const { core, cluster } = this
+    const { cluster } = this
     const { client, reports, chains } = cluster.log
     const node = this.nodeOf(nodeId)
     const { address, raftPort } = node
@@ -176,9 +176,8 @@ export class Members {
       for (const { id, name } of before) if (name !== '') await this.removeVoter(id)
       await reports.remove(nodeId)
       chains.forget(nodeId)
-      const memberId = await this.addLearner(url)
-      await core.proposer.propose('node.update', systemActor, { id: nodeId, memberId })
-      return { memberId, ...this.places() }
+      const { memberId, members } = await this.addLearner(nodeId, url)
+      return { memberId, ...this.places(members) }
     } finally {
       this.admitting = false
     }
@@ -272,16 +271,24 @@ export class Members {
     })
   }
 
-  private addLearner(url: string): Promise<string> {
+  /** Adds a node to etcd, and notes its id there. `members`: those of etcd with it. */
+  private async addLearner(
+    nodeId: string,
+    url: string,
+  ): Promise<{ memberId: string; members: EtcdMember[] }> {
     const { client } = this.cluster.log
     const at = (members: EtcdMember[]) =>
       members.find(({ peerUrls, learner }) => learner && peerUrls.includes(url))
-    return this.changeMembers(async () => {
+    const added = await this.changeMembers(async () => {
       // The member may have been added already, and only the answer was lost.
-      const member = at(await client.members()) ?? at(await client.addLearner(url))
+      const before = await client.members()
+      const members = at(before) === undefined ? await client.addLearner(url) : before
+      const member = at(members)
       if (member === undefined) throw new Error('etcd does not list the new member')
-      return member.id
+      return { memberId: member.id, members }
     })
+    await this.core.proposer.propose('node.update', systemActor, { id: nodeId, memberId: added.memberId })
+    return added
   }
 
   /**
@@ -317,20 +324,17 @@ export class Members {
     return compareVersions(this.cluster.commonVersion, understoodSince('node.pinKey')) >= 0
   }
 
-  private async admission({
-    nodeId,
-    nodeName,
-    address,
-    publicKey,
-    webKey,
-  }: ClusterAdmit): Promise<Admission> {
+  private async admission(
+    { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
+    members: readonly EtcdMember[],
+  ): Promise<Admission> {
     const { core, cluster } = this
     const { folder, directory } = core
     const { interconnect, trust } = folder
     if (interconnect === null) throw new HoldfastError('internal', 'This node is not a member of a cluster.')
     const now = core.clock.now()
     return {
-      ...this.places(),
+      ...this.places(members),
       facility: directory.setting('facility', ''),
       generation: cluster.generation,
       // Among nodes before 0.2.0, each issues its own certificates.
@@ -346,15 +350,21 @@ export class Members {
     }
   }
 
-  /** Where the members are, as a new one has to know it. */
-  private places(): Pick<Admission, 'initialCluster' | 'peers'> {
+  /**
+   * Where the members are, as a new one has to know it. Its etcd starts only with exactly the members that the others have, and
+   * those are not always the nodes of the state: one that joins again is in etcd neither under its old id nor under a new one yet.
+   */
+  private places(members: readonly EtcdMember[]): Pick<Admission, 'initialCluster' | 'peers'> {
     const nodes = [...this.core.directory.nodes.values()].flatMap((node) =>
       node.address !== null && node.raftPort !== null && node.peerPort !== null
         ? [{ ...node, address: node.address, raftPort: node.raftPort, peerPort: node.peerPort }]
         : [],
     )
+    const nodeAt = (url: string) => nodes.find(({ address, raftPort }) => raftUrl(address, raftPort) === url)
     return {
-      initialCluster: nodes.map((node) => `${node.id}=${raftUrl(node.address, node.raftPort)}`).join(','),
+      initialCluster: members
+        .flatMap(({ id, name, peerUrls }) => peerUrls.map((url) => `${name || nodeAt(url)?.id || id}=${url}`))
+        .join(','),
       peers: nodes.map(({ id, name, address, httpsPort, peerPort, peerKey }) => ({
         nodeId: id,
         name,

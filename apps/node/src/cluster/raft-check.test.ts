@@ -45,3 +45,31 @@ test('regression: what another member proved still counts when it does not answe
   expect(check.loss).toBe('its Raft log is gone, and b knows that there was one')
   expect(new RaftPlaces(db, clock).loss).toBe(check.loss)
 })
+
+test('regression: a new member whose list of members is out of date asks for its place again', async () => {
+  const db = new Database(':memory:')
+  migrate(db, nodeMigrations)
+  const clock = { now: () => 5, monotonic: () => 0 }
+  const places = new RaftPlaces(db, clock)
+  places.begin('n_1', '8')
+  const { promise: started, resolve: takePart } = Promise.withResolvers<void>()
+  const restart = vi.fn()
+  const neighbours = {
+    nodeId: 'n_1',
+    etcdFolder: '/nowhere',
+    log: { takePart },
+    places,
+    peers: () => [],
+    decided: false,
+    tookPart: () => false,
+    clock,
+    holds: { has: () => false, release: () => {} },
+    restart,
+  }
+  const check = new RaftCheck(neighbours as unknown as RaftCheckOptions)
+  check.start()
+  await started
+  check.ended('etcd ended (code 1): discovery failed: error validating peerURLs {…}: member count is unequal')
+  expect(restart).toHaveBeenCalledOnce()
+  expect(places.loss).toBe('the members have changed since it was added')
+})

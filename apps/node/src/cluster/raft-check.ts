@@ -181,10 +181,14 @@ export class RaftCheck {
     this.#stopFor(`its state differs from that of the others at entry ${index}`)
   }
 
-  /** etcd ended because the leader holds entries for confirmed here that are not there, or other ones. */
+  /** etcd ended, and may do so at every start. */
   ended(why: string): void {
+    // The leader holds entries for confirmed here that are not there, or other ones.
     if (/tocommit\(\d+\) is out of range|conflict with committed entry|couldn't find local name/.test(why))
       this.#stopFor('its Raft log lacks entries that it had confirmed')
+    // It begins a log only with the present list of members. To join again brings that list.
+    else if (why.includes('error validating peerURLs'))
+      this.#stopFor('the members have changed since it was added')
   }
 
   async #decide(): Promise<void> {
