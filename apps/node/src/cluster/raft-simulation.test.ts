@@ -47,7 +47,7 @@ test('members that lose their log folders, even all of them, never elect a leade
   expect(found).toBeGreaterThan(seeds / 10)
 })
 
-test('regression: of a bare majority the only member that can win is elected, whoever stands first', () => {
+test('regression: of a bare majority the only member that can win is elected, also when others stand first', () => {
   for (const seed of [27_656, 41_028]) {
     const simulation = new RaftSimulation(seed, 5, ['folder'])
     for (let i = 0; i < steps; i += 1) simulation.step()
