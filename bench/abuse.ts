@@ -2,7 +2,6 @@
 // what costs the node most; beside the same on a node without budgets, by default of the costliest of a member and of a stranger.
 import { execFileSync } from 'node:child_process'
 import { cpSync } from 'node:fs'
-import { constants } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -12,6 +11,7 @@ import { IdleDriver } from './driver/idle-driver.ts'
 import type { LoadPlan, LoadResult, Room } from './driver/plan.ts'
 import { runDriver } from './driver/run-driver.ts'
 import { BenchError } from './lib/bench-error.ts'
+import { whenIdle } from './lib/child.ts'
 import {
   type HoldfastData,
   initHoldfast,
@@ -146,19 +146,18 @@ async function serve(
 }
 
 async function measureAttacked(plan: LoadPlan, attackPlan: AttackPlan): Promise<Attacked> {
-  let attacker: Attacker | undefined
+  const attacker = new Attacker()
+  await attacker.loaded
   let failure: string | null = null
   const load = await runDriver(plan, {
-    measuring: () => {
-      attacker = new Attacker(attackPlan)
-    },
-    measured: () => void attacker?.[Symbol.asyncDispose](),
+    measuring: () => attacker.begin(attackPlan),
+    measured: () => void attacker[Symbol.asyncDispose](),
   }).catch((error: Error) => {
     failure = error.message
     return null
   })
-  await attacker?.[Symbol.asyncDispose]()
-  return { load, failure, done: attacker?.done ?? 0 }
+  await attacker[Symbol.asyncDispose]()
+  return { load, failure, done: attacker.done }
 }
 
 /**
@@ -168,7 +167,7 @@ async function measureAttacked(plan: LoadPlan, attackPlan: AttackPlan): Promise<
 async function measureOther(plan: LoadPlan, attack: AttackName): Promise<LoadResult | null> {
   const { server, port } = await serve(other, `${attack}-other`, {
     budgets: true,
-    within: ['nice', '-n', String(constants.priority.PRIORITY_LOW)],
+    within: whenIdle,
   })
   await using _ = server
   return (await measureAttacked(plan, planOf(attack, other, port))).load
@@ -182,7 +181,7 @@ async function measure(prepared: Prepared, attack: AttackName, budgets: boolean)
   const { server, port } = await serve(prepared, `${attack}-${budgets}`, { budgets })
   await using _ = server
   const endpoint = { protocol: 'holdfast', port } as const
-  await using listeners = new IdleDriver(constants.priority.PRIORITY_LOW)
+  await using listeners = new IdleDriver(whenIdle)
   await listeners.open({
     endpoint,
     members: prepared.audience.members,

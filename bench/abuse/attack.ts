@@ -144,6 +144,7 @@ async function forEver(attack: Attack, plan: AttackPlan): Promise<never> {
 
 // An attacker does not outlive the bench.
 process.once('disconnect', () => process.exit())
+process.send?.({ done } satisfies AttackReport)
 process.once('message', (plan: AttackPlan) => {
   const { connections, attack } = attackers[plan.attack]
   for (let i = 0; i < connections; i++) void forEver(attack, plan)

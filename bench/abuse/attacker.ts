@@ -1,20 +1,28 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { whenIdle } from '../lib/child.ts'
 import type { AttackPlan, AttackReport } from './attack-plan.ts'
 
 const script = fileURLToPath(new URL('./attack.ts', import.meta.url))
 
-/** The parent's side of an attacking process, which attacks from its making until it is disposed of. */
+/** The parent's side of an attacking process, which attacks from `begin` until it is disposed of. */
 export class Attacker implements AsyncDisposable {
-  /** With the lowest priority from its start and in all its threads, because a real one has a machine of its own. */
-  readonly #child = fork(script, { execPath: 'nice', execArgv: ['-n', '19', process.execPath] })
+  readonly #child = fork(script, {
+    execPath: whenIdle[0],
+    execArgv: [...whenIdle.slice(1), process.execPath],
+  })
+  /** Its start is no part of the attack. */
+  readonly loaded = once(this.#child, 'message')
   done = 0
 
-  constructor(plan: AttackPlan) {
+  constructor() {
     this.#child.on('message', ({ done }: AttackReport) => {
       this.done = done
     })
+  }
+
+  begin(plan: AttackPlan): void {
     this.#child.send(plan)
   }
 

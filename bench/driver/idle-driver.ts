@@ -1,21 +1,21 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { constants, setPriority } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { BenchError } from '../lib/bench-error.ts'
 import type { IdleCommand, IdleMessage, IdlePlan, IdleResult } from './idle-plan.ts'
+import type { Within } from './run-driver.ts'
 
 const script = fileURLToPath(new URL('./idle.ts', import.meta.url))
 
 /** The parent's side of one idle driver process. */
 export class IdleDriver implements AsyncDisposable {
-  readonly #child: ChildProcess = fork(script)
+  readonly #child: ChildProcess
   /** Reasons of connections that broke while they should have been idle. */
   readonly lost: string[] = []
 
-  /** @param priority of the process (setpriority(2)); below the server's where each connection stands for a machine of its own */
-  constructor(priority: number = constants.priority.PRIORITY_NORMAL) {
-    if (this.#child.pid !== undefined) setPriority(this.#child.pid, priority)
+  constructor(within: Within = []) {
+    const [execPath = process.execPath, ...execArgv] = [...within, process.execPath]
+    this.#child = fork(script, { execPath, execArgv })
     this.#child.on('message', (message: IdleMessage) => {
       if (message.event === 'lost') this.lost.push(message.reason)
     })

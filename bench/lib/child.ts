@@ -78,3 +78,9 @@ process.once('exit', () => {
   for (const server of running) server.kill('SIGKILL')
 })
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
+
+/**
+ * Words before a command that stands for another machine: it runs only while a core has nothing else to do (SCHED_IDLE, sched(7)). A
+ * process that is merely nice keeps its core for milliseconds after another one has woken.
+ */
+export const whenIdle = ['chrt', '--idle', '0'] as const
