@@ -312,7 +312,7 @@ export class RaftCheck {
 
   #tell(loss: string): void {
     const { log, logger, holds } = this.#o
-    const reason = `This node does not vote, because ${loss}. It joins again by itself as soon as a majority of the others is there; if they are lost for good, see holdfast cluster recover --plan.`
+    const reason = `This node does not vote, because ${loss}. It joins again by itself as soon as the others are there; remove one that stays away, and if most are lost for good, see holdfast cluster recover --plan.`
     log.wait(reason)
     if (!holds.has(holdCode)) logger.error(reason)
     holds.set(holdCode, reason)

@@ -34,6 +34,6 @@ function* findings(folder: string, db: Database.Database): Generator<Finding> {
     yield warning(
       'cluster',
       `Its Raft log, ${log}, is gone.`,
-      'Start the node: it joins its cluster again by itself, as soon as a majority of the others is there.',
+      'Start the node: it joins its cluster again by itself, as soon as the others are there.',
     )
 }
