@@ -29,8 +29,8 @@ export const httpBounds = {
   timeoutCheckMs: 5_000,
   /** TLS handshakes of one address at a time; more connections wait. */
   handshakesPerAddress: 4,
-  /** Time between two of them while more wait: a hundred a second. */
-  handshakeRestMs: 30,
+  /** Time between two of them while more wait: a hundred a second at most. */
+  handshakeRestMs: 10,
   /** Connections the kernel may hold ready before the process takes them; a reconnect storm fills it. */
   backlog: 4096,
   /** How long a stopping server waits for requests and WebSockets to end before it cuts them. */

@@ -12,6 +12,8 @@ interface Begun {
   /** Connections of the address that wait until one of its handshakes is over. */
   held: Socket[]
   count: number
+  /** Those of its places that are free, and are given one after the other. */
+  resting: number
 }
 
 /**
@@ -19,8 +21,8 @@ interface Begun {
  * so that hundreds which come together would hold up every message.
  *
  * 1. An address has few handshakes at a time, so that a client which is slow on purpose holds up its own address only · 2. one
- * begins in each round of the event loop · 3. while more of an address wait, each is followed by a rest: hundreds in a row would take
- * a third of the time from everybody.
+ * begins in each round of the event loop · 3. while more of an address wait, they begin one by one with a rest between them: a message
+ * then meets one handshake at most.
  */
 export class Handshakes {
   readonly #begin: (socket: Socket) => void
@@ -62,7 +64,7 @@ export class Handshakes {
 
   add(socket: Socket): void {
     const address = addressKey(clientAddress(socket))
-    const begun = this.#byAddress.get(address) ?? { address, held: [], count: 0 }
+    const begun = this.#byAddress.get(address) ?? { address, held: [], count: 0, resting: 0 }
     this.#byAddress.set(address, begun)
     // A proxy on this machine speaks for everybody.
     if (begun.count >= httpBounds.handshakesPerAddress && !isLoopback(clientAddress(socket)))
@@ -76,8 +78,16 @@ export class Handshakes {
     if (begun === undefined) return
     this.#bySocket.delete(socket)
     socket.off('close', this.#closed)
-    if (begun.held.length > 0) setTimeout(() => this.#goOn(begun), httpBounds.handshakeRestMs)
-    else this.#goOn(begun)
+    if (begun.held.length === 0) this.#goOn(begun)
+    else if (++begun.resting === 1) this.#rest(begun)
+  }
+
+  #rest(begun: Begun): void {
+    setTimeout(() => {
+      begun.resting -= 1
+      if (begun.resting > 0) this.#rest(begun)
+      this.#goOn(begun)
+    }, httpBounds.handshakeRestMs)
   }
 
   /** One of the address's places is free. */
