@@ -38,6 +38,8 @@ export interface OpenOptions {
    * replicated log replays what was lost. The bundled SQLite falls back to NORMAL in WAL mode when nothing is said.
    */
   synchronous?: 'FULL' | 'NORMAL'
+  /** Of a writer, instead of `databaseLimits.checkpointPages`. */
+  checkpointPages?: number
 }
 
 /**
@@ -69,7 +71,7 @@ function configure(db: Database.Database, options: OpenOptions, writes: boolean)
   if (writes) {
     db.pragma('journal_mode = WAL')
     db.pragma(`synchronous = ${options.synchronous ?? 'FULL'}`)
-    db.pragma(`wal_autocheckpoint = ${databaseLimits.checkpointPages}`)
+    db.pragma(`wal_autocheckpoint = ${options.checkpointPages ?? databaseLimits.checkpointPages}`)
     db.pragma(`journal_size_limit = ${databaseLimits.walBytes}`)
     // Overwrites deleted text inside pages that are written anyhow, so that an erased message does not linger in the file.
     db.pragma('secure_delete = FAST')

@@ -11,10 +11,12 @@ import { OutdatedIndexError, SearchIndex } from './search-index.ts'
 
 /** Wait before the index is written again after the disk had no room for it. */
 const retryMs = 5000
+/** A checkpoint flushes all that the index wrote since the last one, and messages wait for the same disk: 1 MB at a time. */
+const checkpointPages = 256
 
 const { databaseFile, searchFile } = workerData as ReaderData
 const cluster = openDatabase(databaseFile, { role: 'reader' })
-let index = openMended()
+let index = openRepaired()
 const pages = new Pages(cluster)
 const pageCount = cluster
   .prepare('SELECT page_count * page_size FROM pragma_page_count(), pragma_page_size()')
@@ -29,7 +31,8 @@ let busy = false
 let paused = false
 
 function openIndex(): SearchIndex {
-  const opened = new SearchIndex(cluster, openDatabase(searchFile, { role: 'writer', synchronous: 'NORMAL' }))
+  const db = openDatabase(searchFile, { role: 'writer', synchronous: 'NORMAL', checkpointPages })
+  const opened = new SearchIndex(cluster, db)
   try {
     opened.open()
     return opened
@@ -39,7 +42,7 @@ function openIndex(): SearchIndex {
   }
 }
 
-function openMended(): SearchIndex {
+function openRepaired(): SearchIndex {
   try {
     return openIndex()
   } catch (error) {

@@ -5,7 +5,10 @@ import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
 import type { SearchAnswer, SearchQuestion } from './protocol.ts'
 import { pairsOf, snippetOf, termsOf, type Wanted, wantedIn } from './search-words.ts'
 
-/** Entries indexed in one go; the reader answers questions in between. */
+/**
+ * Entries indexed in one transaction, of however many channels; the reader answers questions in between. A transaction writes
+ * some 80 KB even for one entry.
+ */
 const chunkEntries = 500
 /** Changes whenever the same text gives other terms. */
 const format = 2
@@ -65,9 +68,9 @@ export class SearchIndex {
   /** Indexes up to chunkEntries entries; false when there was nothing to do. */
   step(): boolean {
     this.followBranch()
-    const [position] = this.behind()
-    if (position === undefined) return false
-    this.stored = this.index.transaction(() => this.advance(position))()
+    const positions = this.behind()
+    if (positions.length === 0) return false
+    this.stored = this.index.transaction(() => this.advance(positions))()
     return true
   }
 
@@ -102,55 +105,55 @@ export class SearchIndex {
         }[]
       ).map((p) => [p.channelNo, p]),
     )
-    const channels = this.cluster.prepare('SELECT no, id, head, floor FROM channel WHERE head > 0').all() as {
-      no: number
-      id: string
-      head: number
-      floor: number
-    }[]
+    // In the order of their keys: FTS5 begins another segment whenever a key is lower than the one before.
+    const channels = this.cluster
+      .prepare('SELECT no, id, head, floor FROM channel WHERE head > 0 ORDER BY no')
+      .all() as Omit<Position, 'seq' | 'indexedFloor'>[]
     return channels
       .map((c) => ({ ...c, seq: known.get(c.no)?.seq ?? null, indexedFloor: known.get(c.no)?.floor ?? null }))
       .filter((c) => c.head > (c.seq ?? 0) || c.floor > (c.indexedFloor ?? 1))
   }
 
-  /** Returns the words of the entries. */
-  private advance({ no, floor, seq, indexedFloor }: Position): Set<string> {
+  /** Indexes one chunk, from the first of these channels on. Returns the words of its entries. */
+  private advance(positions: readonly Position[]): Set<string> {
     const { cluster, index } = this
-    if (floor > (indexedFloor ?? 1))
-      index
-        .prepare('DELETE FROM entry WHERE rowid >= ? AND rowid < ?')
-        .run(messageKey(no, indexedFloor ?? 1), messageKey(no, floor))
-    const start = Math.max(seq ?? 0, floor - 1)
-    const rows = cluster
-      .prepare(
-        `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT ?`,
-      )
-      .all(messageKey(no, start), messageKey(no + 1, 0), chunkEntries) as EntryRow[]
+    const read = cluster.prepare(
+      `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT ?`,
+    )
     const insert = index.prepare('INSERT INTO entry (rowid, terms) VALUES (?, ?)')
+    const remove = index.prepare('DELETE FROM entry WHERE rowid = ?')
+    const expire = index.prepare('DELETE FROM entry WHERE rowid >= ? AND rowid < ?')
+    const move = index.prepare(
+      'INSERT INTO position (channelNo, seq, floor) VALUES (?, ?, ?) ON CONFLICT (channelNo) DO UPDATE SET seq = excluded.seq, floor = excluded.floor',
+    )
     const words = new Set<string>()
     const keep = (key: number, body: string) => {
       const terms = termsOf(body)
       if (terms.length > 0) insert.run(key, terms.join(' '))
       for (const term of terms) words.add(term)
     }
-    const remove = index.prepare('DELETE FROM entry WHERE rowid = ?')
-    let last = start
-    for (const row of rows) {
-      last = row.key - messageKey(no, 0)
-      if (row.kind === 0) {
-        // Behind the position nothing of it is in the index: both move in one transaction.
-        keep(row.key, row.body)
-      } else if (row.target !== null && row.target >= floor) {
-        const key = messageKey(no, row.target)
-        remove.run(key)
-        if (row.targetBody !== null) keep(key, row.targetBody)
+    let room = chunkEntries
+    for (const { no, floor, seq, indexedFloor } of positions) {
+      const hasExpired = floor > (indexedFloor ?? 1)
+      if (hasExpired) expire.run(messageKey(no, indexedFloor ?? 1), messageKey(no, floor))
+      let last = Math.max(seq ?? 0, floor - 1)
+      const rows = read.all(messageKey(no, last), messageKey(no + 1, 0), room) as EntryRow[]
+      for (const row of rows) {
+        last = row.key - messageKey(no, 0)
+        if (row.kind === 0) {
+          // Behind the position nothing of it is in the index: both move in one transaction.
+          keep(row.key, row.body)
+        } else if (row.target !== null && row.target >= floor) {
+          const key = messageKey(no, row.target)
+          remove.run(key)
+          if (row.targetBody !== null) keep(key, row.targetBody)
+        }
       }
+      move.run(no, last, floor)
+      room -= rows.length
+      // What has expired may have been any number of entries.
+      if (room === 0 || hasExpired) break
     }
-    index
-      .prepare(
-        'INSERT INTO position (channelNo, seq, floor) VALUES (?, ?, ?) ON CONFLICT (channelNo) DO UPDATE SET seq = excluded.seq, floor = excluded.floor',
-      )
-      .run(no, last, floor)
     this.keepCompounds(words)
     return words
   }
