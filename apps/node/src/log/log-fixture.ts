@@ -90,11 +90,11 @@ export class TestLog implements AsyncDisposable {
   }
 
   /** A channel with the person alone; it gets the number 1 when it is the first. */
-  async populate(retentionDays: number | null = null): Promise<void> {
+  async populate(retentionDays: number | null = null, { id = channelId, name = 'ops' } = {}): Promise<void> {
     await this.control('channel.create', {
-      id: channelId,
+      id,
       kind: 'group',
-      name: 'ops',
+      name,
       topic: '',
       directKey: null,
       retentionDays,

@@ -61,6 +61,21 @@ test('a long text is shown around what was found', async () => {
   expect(snippet.length).toBeLessThan(250)
 })
 
+test('new entries of many channels are indexed in one transaction, up to a chunk, and none is left out', async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  const all = [1, 2, 3].map((no) => ({ no, id: `c_${String(no).padStart(20, '0')}`, from: 1 }))
+  for (const { no, id } of all) {
+    await log.populate(null, { id, name: `deck-${no}` })
+    await Promise.all(Array.from({ length: 200 }, (_, i) => log.send(no, 1, `valve v${no}x${i}y`)))
+  }
+  const index = new SearchIndex(log.db, databaseBeside(log))
+  index.open()
+  const lags = [index.lag()]
+  while (index.step()) lags.push(index.lag())
+  expect(lags).toEqual([600, 100, 0])
+  expect(index.search({ text: 'valve', channels: all, offset: 0, limit: 700 }).hits).toHaveLength(600)
+})
+
 test('an index of another version is not used', async () => {
   await using log = await TestLog.start({ isSetUp: true })
   const database = databaseBeside(log)
