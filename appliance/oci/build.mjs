@@ -56,6 +56,7 @@ const entrypoint = [
   '--max-semi-space-size=8',
   '--initial-old-space-size=128',
   '--heap-growing-percent=50',
+  '--v8-pool-size=0',
   '--no-parallel-scavenge',
   '/usr/bin/holdfast',
 ]
