@@ -13,6 +13,7 @@ import { runDriver } from './driver/run-driver.ts'
 import { BenchError } from './lib/bench-error.ts'
 import { whenIdle } from './lib/child.ts'
 import {
+  command,
   type HoldfastData,
   initHoldfast,
   newPassword,
@@ -36,7 +37,7 @@ const load = { window: 1, everyMs: 100, bodyBytes: 200, warmUpMs: 1_000 }
 const goals = { p99: 2, memoryBytes: 200e6 }
 
 const root = dirname(import.meta.dirname)
-/** The sources, because a bundle's budgets cannot be changed from outside; otherwise as bin/holdfast. */
+/** Without budgets the sources run, because those of a bundle cannot be changed from outside; otherwise as bin/holdfast. */
 const flags = [
   ...nodeFlags(),
   // See vitest.config.ts.
@@ -135,13 +136,11 @@ async function serve(
   cpSync(prepared.data.directory, directory, { recursive: true })
   // The copy has the node's ballast. Written back during a measurement, it would hold up the flush of messages.
   execFileSync('sync')
-  const [program = process.execPath, ...args] = [...within, process.execPath]
+  const node = budgets ? [command] : [process.execPath, ...flags, withoutBudgets, main]
+  const [program = command, ...args] = [...within, ...node]
   return serveHoldfast(
     { ...prepared.data, directory },
-    {
-      logFile: `${directory}.log`,
-      program: [program, ...args, ...flags, ...(budgets ? [] : [withoutBudgets]), main],
-    },
+    { logFile: `${directory}.log`, program: [program, ...args] },
   )
 }
 
