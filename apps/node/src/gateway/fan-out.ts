@@ -133,13 +133,13 @@ export class FanOut {
     gathering.timer = null
     gathering.sendings += 1
     const connections = [...this.ofChannel(channelNo)]
-    const over = () => {
+    const done = () => {
       gathering.sendings -= 1
       if (gathering.sendings > 0) return
       const ms = Math.min(restMs.most, connections.length * restMs.perConnection)
       gathering.timer = setTimeout(() => this.rested(channelNo), ms)
     }
-    this.slices.each(ownerOf(channelNo), connections, (connection) => connection.sendFrame(frame), over)
+    this.slices.each(ownerOf(channelNo), connections, (connection) => connection.sendFrame(frame), { done })
     if (gathering.sendings > waitingSendings) this.slices.finish(ownerOf(channelNo))
   }
 

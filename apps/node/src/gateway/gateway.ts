@@ -361,16 +361,15 @@ export class Gateway implements Part {
   private carryOut(connection: Connection, frames: readonly unknown[]): void {
     let isHeld = false
     let isOver = false
-    this.options.slices.each(
-      connection.personId || connection.meta.remote,
-      frames,
-      (frame) => this.handle(connection, frame),
-      () => {
+    const { personId, meta } = connection
+    this.options.slices.each(personId || meta.remote, frames, (frame) => this.handle(connection, frame), {
+      rest: () => (personId ? this.options.budgets.step(personId, 'frame') : 0),
+      done: () => {
         isOver = true
         if (connection.wantsPresence) this.sendPresence(connection)
         if (isHeld) connection.release()
       },
-    )
+    })
     if (isOver) return
     isHeld = true
     connection.hold()

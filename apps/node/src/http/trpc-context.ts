@@ -41,9 +41,15 @@ export function credentialsOf(request: IncomingMessage): Credentials | null {
 
 export type Called = Pick<Context, 'caller' | 'refusal'>
 
-/** Whose work a request is. */
-export const ownerOf = ({ caller }: Pick<Called, 'caller'>, request: IncomingMessage): string =>
-  caller?.personId ?? addressKey(originOf(request).remote)
+/** Resolves when it is the turn of the person whose request this is, or without a session that of its address. */
+export function turnOf(
+  { slices, budgets }: Pick<HttpDependencies, 'slices' | 'budgets'>,
+  caller: Caller | null,
+  request: IncomingMessage,
+): Promise<void> {
+  if (caller === null) return slices.turn(addressKey(originOf(request).remote))
+  return slices.turn(caller.personId, () => budgets.step(caller.personId, 'call'))
+}
 
 /** The live session of the credentials, or why there is none. */
 export async function findCaller(dependencies: HttpDependencies, request: IncomingMessage): Promise<Called> {
@@ -83,7 +89,7 @@ export function requestContext(
     ...called,
     lapse: () => called.caller && dependencies.lapseOf(called.caller),
     origin: { ...originOf(request), ...(browser !== null && { browser }) },
-    turn: () => dependencies.slices.turn(ownerOf(called, request)),
+    turn: () => turnOf(dependencies, called.caller, request),
     callAs: (caller, { action, input }) =>
       callTRPCProcedure({
         router: appRouter,

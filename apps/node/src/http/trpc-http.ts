@@ -5,16 +5,16 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { appRouter } from '@holdfast/api/router'
 import { toTrpcError } from '@holdfast/api/router/trpc'
-import { TRPCError } from '@trpc/server'
+import { getTRPCErrorFromUnknown, getTRPCErrorShape, TRPCError } from '@trpc/server'
 import { nodeHTTPRequestHandler } from '@trpc/server/adapters/node-http'
 import type { Admission } from './admission.ts'
-import { answer, sayWhen } from './answers.ts'
+import { answer, answerJson, sayWhen } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
 import { isForeign } from './other-pages.ts'
 import { decodePath } from './request.ts'
-import { type Called, findCaller, ownerOf, requestContext } from './trpc-context.ts'
+import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
 import { dropBody } from './unread-bodies.ts'
 
 export const trpcPrefix = '/trpc/'
@@ -48,7 +48,9 @@ export async function handleTrpc(
 ): Promise<void> {
   // A streamed answer sends its headers before a procedure ran, and with them goes the chance to set the cookie.
   delete request.headers['trpc-accept']
-  if (asksForSubscription(path)) {
+  // A batch lists them with commas.
+  const names = decodePath(path.slice(trpcPrefix.length)).split(',')
+  if (asksForSubscription(names)) {
     admission.takeOpen(request, response)
     response.setHeader('Upgrade', 'websocket')
     answer(response, { status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
@@ -56,7 +58,7 @@ export async function handleTrpc(
   }
   let called: Called = { caller: null, refusal: null }
   let maxBytes = bodyBound(null, true)
-  let refusal: unknown
+  let refusal: TRPCError | null = null
   try {
     const fault = refused ?? faultOf(dependencies, request) ?? dependencies.home?.refusalOf(path) ?? null
     if (fault === null) called = await findCaller(dependencies, request)
@@ -66,7 +68,7 @@ export async function handleTrpc(
     const isTooLarge = bodyBytes > maxBytes
     admission.takeCalls(request, response, {
       caller: called.caller,
-      calls: decodePath(path).split(',').length,
+      calls: names.length,
       bodyBytes: isTooLarge ? 0 : bodyBytes,
     })
     if (fault !== null) throw fault
@@ -77,16 +79,23 @@ export async function handleTrpc(
       const isAnswered = await admission.holdBack(request, response, { caller: called.caller, error })
       if (!isAnswered || response.closed) return
     }
-    refusal = error instanceof HoldfastError ? toTrpcError(error) : error
-    // Told so, tRPC does not read the body.
-    Object.assign(request, { body: '' })
+    refusal = error instanceof HoldfastError ? toTrpcError(error) : getTRPCErrorFromUnknown(error)
   }
   // Requests that come together on many connections are begun one after the other, refused ones as well.
-  await dependencies.slices.turn(ownerOf(called, request))
+  await turnOf(dependencies, called.caller, request)
   if (response.closed) return
   response.prependListener('finish', () => {
     if (!request.complete) dropBody(request, called.caller !== null)
   })
+  const onError = ({ error, path: procedure }: { error: TRPCError; path?: string | undefined }) => {
+    if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return
+    dependencies.logger.error({ err: error.cause ?? error, procedure }, 'a call failed')
+  }
+  if (refusal !== null) {
+    onError({ error: refusal })
+    refuse(request, response, { names, error: refusal })
+    return
+  }
   await nodeHTTPRequestHandler({
     router: appRouter,
     req: request,
@@ -95,19 +104,30 @@ export async function handleTrpc(
     maxBodySize: maxBytes,
     maxBatchSize: httpBounds.batchCalls,
     createContext: () => requestContext(dependencies, called, request, response),
-    middleware: (_request, _response, next) => next(refusal as Error | undefined),
-    onError: ({ error, path: procedure }) => {
-      if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return
-      dependencies.logger.error({ err: error.cause ?? error, procedure }, 'a call failed')
-    },
+    onError,
   })
 }
 
-/** Whether one of the procedures in the path, which a batch lists with commas, is a subscription. */
-function asksForSubscription(path: string): boolean {
-  return decodePath(path.slice(trpcPrefix.length))
-    .split(',')
-    .some((name) => Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'subscription')
+/** Answers as tRPC does, at a fraction of the cost: it would make a request, a response and their streams first. */
+function refuse(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { names, error }: { names: readonly string[]; error: TRPCError },
+): void {
+  const config = appRouter._def._config
+  const of = (path: string | undefined) => ({
+    error: getTRPCErrorShape({ config, error, type: 'unknown', path, input: undefined, ctx: undefined }),
+  })
+  const isBatch = /[?&]batch=1(&|$)/.test(request.url ?? '') && names.length <= httpBounds.batchCalls
+  const one = of(names.length === 1 ? names[0] : undefined)
+  answerJson(response, isBatch ? names.map(of) : one, one.error.data.httpStatus)
+}
+
+/** Whether one of these procedures is a subscription. */
+function asksForSubscription(names: readonly string[]): boolean {
+  return names.some(
+    (name) => Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'subscription',
+  )
 }
 
 /**

@@ -18,6 +18,7 @@ import type { Budgets } from '../services/budgets/budgets.ts'
 import { httpBounds } from './bounds.ts'
 import type { Credentials, HttpDependencies } from './dependencies.ts'
 import { originOf } from './request.ts'
+import { turnOf } from './trpc-context.ts'
 
 interface Watcher {
   socket: WebSocket
@@ -85,7 +86,7 @@ export class TrpcSockets {
         refusal: null,
         lapse: () => this.#dependencies.lapseOf(caller),
         origin: originOf(request),
-        turn: () => this.#dependencies.slices.turn(caller.personId),
+        turn: () => turnOf(this.#dependencies, caller, request),
         setSessionCookie: onlyOverHttp,
         callAs: onlyOverHttp,
       }),

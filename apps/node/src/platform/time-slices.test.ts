@@ -1,25 +1,35 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { TestClock } from '../trust/clock-fixture.ts'
-import { TimeSlices } from './time-slices.ts'
+import { sliceMs, TimeSlices } from './time-slices.ts'
 
 /** Slices by a clock that only work moves on, and what was done, by whose work it was. */
 function start() {
   const clock = new TestClock()
   const slices = new TimeSlices(clock)
   const done: string[] = []
-  const work = (owner: string, count: number, pieceMs: number) =>
+  const work = (owner: string, count: number, ofSlice: number, rest = () => 0) =>
     slices.each(
       owner,
       Array.from({ length: count }, (_, i) => i),
       () => {
-        clock.advance(pieceMs)
+        clock.advance(ofSlice * sliceMs)
         done.push(owner)
       },
-      () => void done.push(`${owner}.`),
+      { done: () => void done.push(`${owner}.`), rest },
     )
   return { clock, slices, done, work, text: () => done.splice(0).join('') }
+}
+
+/** Rests end when the test lets time pass; a round follows. */
+function fakeRests() {
+  vi.useFakeTimers({ toFake: ['setTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  return async (ms: number) => {
+    vi.advanceTimersByTime(ms)
+    await nextRound()
+  }
 }
 
 test('what is short is done at once, and what is long in slices, between which others are served', async () => {
@@ -66,6 +76,23 @@ test('what must not be overtaken is finished at once', async () => {
   expect(text()).toBe('bbb.')
 })
 
+test('who rests has nothing done meanwhile, also not what comes later, and holds up nobody', async () => {
+  const pass = fakeRests()
+  const { slices, done, work, text } = start()
+  const rests = [0, 20, 0, 30]
+  work('a', 4, 0, () => rests.shift() ?? 0)
+  work('b', 1, 0)
+  await pass(19)
+  expect(text()).toBe('aabb.')
+  await pass(1)
+  expect(text()).toBe('aaa.')
+  void slices.turn('a').then(() => done.push('call'))
+  await pass(29)
+  expect(text()).toBe('')
+  await pass(1)
+  expect(text()).toBe('call')
+})
+
 test('whatever comes, all of it is done, in its owner’s order, and everybody who waits has a slice in each turn', async () => {
   const step = fc.record({
     owner: fc.constantFrom('a', 'b', 'c'),
@@ -85,7 +112,7 @@ test('whatever comes, all of it is done, in its owner’s order, and everybody w
         const before = clock.monotonic()
         await nextRound()
         // One slice, and the piece with which it ended.
-        expect(clock.monotonic() - before).toBeLessThan(1 + 3)
+        expect(clock.monotonic() - before).toBeLessThan(sliceMs + 3)
         expect(Math.max(...Object.values(idle))).toBeLessThanOrEqual(3)
       }
       for (const { owner, count, pieceMs, rounds } of steps) {
@@ -99,6 +126,39 @@ test('whatever comes, all of it is done, in its owner’s order, and everybody w
         for (let i = 0; i < rounds; i++) await round()
       }
       while (Object.values(waiting).some((items) => items.length > 0)) await round()
+    }),
+  )
+})
+
+test('however its owners rest, all work is done, in their order', async () => {
+  const pass = fakeRests()
+  const step = fc.record({
+    owner: fc.constantFrom('a', 'b'),
+    rests: fc.array(fc.constantFrom(0, 0, 5, 20), { maxLength: 6 }),
+    pieceMs: fc.constantFrom(0, 0.3, 3),
+    isFinished: fc.boolean(),
+    thenMs: fc.constantFrom(0, 5, 30),
+  })
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+      const { clock, slices } = start()
+      const given = { a: [] as number[], b: [] as number[] }
+      const done = { a: [] as number[], b: [] as number[] }
+      let no = 0
+      for (const { owner, rests, pieceMs, isFinished, thenMs } of steps) {
+        const items = rests.map(() => no++)
+        given[owner].push(...items)
+        const left = [...rests]
+        const work = (item: number) => {
+          clock.advance(pieceMs)
+          done[owner].push(item)
+        }
+        slices.each(owner, items, work, { rest: () => left.shift() ?? 0 })
+        if (isFinished) slices.finish(owner)
+        if (thenMs > 0) await pass(thenMs)
+      }
+      for (let i = 0; i <= no + steps.length; i++) await pass(20)
+      expect(done).toEqual(given)
     }),
   )
 })

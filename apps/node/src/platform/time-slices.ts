@@ -1,22 +1,32 @@
 import type { Clock } from './clock.ts'
 
 /** What one has of a round at once, and what those who need more have together in each round after it. */
-const sliceMs = 1
+export const sliceMs = 0.5
 
-/** Does the next piece of some work; `turn`: it was the last one, and how long it takes shows only later. */
-type Next = () => 'more' | 'done' | 'turn'
+/** Milliseconds for which an owner rests after the piece that was just done; 0: they go on. */
+export type Rest = () => number
+const never: Rest = () => 0
+
+interface Work {
+  /** Does the next piece; `turn`: it was the last one, and how long it takes shows only later. */
+  next(): 'more' | 'done' | 'turn'
+  rest: Rest
+}
 
 /**
  * Shares out the time of this thread, so that nobody's work holds up everybody else's. A round is one of the event loop: sockets are
  * read, commits are told, timers run.
  *
  * 1. Work that fits into its owner's slice of a round is done at once · 2. what is left goes on in the next rounds, one slice in each,
- * and those who have something left take turns · 3. the work of one owner keeps its order, and all of it is done.
+ * and those who have something left take turns · 3. an owner who rests has no turn · 4. the work of one owner keeps its order, and all of it
+ * is done.
  */
 export class TimeSlices {
   readonly #clock: Pick<Clock, 'monotonic'>
   /** What is left of each owner's work, in the order of their turns. */
-  readonly #left = new Map<string, Next[]>()
+  readonly #left = new Map<string, Work[]>()
+  /** The same of those who rest. */
+  readonly #resting = new Map<string, Work[]>()
   /** Milliseconds that each has had in this round. */
   readonly #had = new Map<string, number>()
   #nextRound: NodeJS.Immediate | null = null
@@ -26,40 +36,48 @@ export class TimeSlices {
   }
 
   /** Does `work` for one item after the other, then `done`. */
-  each<T>(owner: string, items: readonly T[], work: (item: T) => void, done: () => void = () => {}): void {
+  each<T>(
+    owner: string,
+    items: readonly T[],
+    work: (item: T) => void,
+    { done, rest = never }: { done?: () => void; rest?: Rest } = {},
+  ): void {
     let at = 0
-    this.#add(owner, () => {
+    const next = () => {
       if (at < items.length) work(items[at++] as T)
       if (at < items.length) return 'more'
-      done()
+      done?.()
       return 'done'
-    })
+    }
+    this.#add(owner, { next, rest })
   }
 
   /** Resolves when it is the owner's turn, which is all that they have in this round. */
-  turn(owner: string): Promise<void> {
-    return new Promise((resolve) =>
-      this.#add(owner, () => {
+  turn(owner: string, rest = never): Promise<void> {
+    return new Promise((resolve) => {
+      const next = () => {
         resolve()
-        return 'turn'
-      }),
-    )
+        return 'turn' as const
+      }
+      this.#add(owner, { next, rest })
+    })
   }
 
   /** Does at once what is left of this owner's work, because others must not come before it. */
   finish(owner: string): void {
-    const works = this.#left.get(owner)
-    while (works?.[0] !== undefined) if (works[0]() !== 'more') works.shift()
+    const works = this.#left.get(owner) ?? this.#resting.get(owner)
+    while (works?.[0] !== undefined) if (works[0].next() !== 'more') works.shift()
     this.#left.delete(owner)
   }
 
-  #add(owner: string, next: Next): void {
-    const works = this.#left.get(owner)
-    if (works) {
-      works.push(next)
-      return
-    }
-    this.#left.set(owner, [next])
+  #add(owner: string, work: Work): void {
+    const works = this.#left.get(owner) ?? this.#resting.get(owner)
+    if (works) works.push(work)
+    else this.#takeUp(owner, [work])
+  }
+
+  #takeUp(owner: string, works: Work[]): void {
+    this.#left.set(owner, works)
     this.#serve(owner)
     this.#nextRound ??= setImmediate(() => this.#begin())
   }
@@ -79,14 +97,26 @@ export class TimeSlices {
     const had = this.#had.get(owner) ?? 0
     const startedAt = this.#clock.monotonic()
     let has = had
-    while (works[0] !== undefined && has < sliceMs) {
-      const state = works[0]()
+    let restMs = 0
+    while (works[0] !== undefined && has < sliceMs && restMs === 0) {
+      const { next, rest } = works[0]
+      const state = next()
       if (state !== 'more') works.shift()
       has = state === 'turn' ? sliceMs : had + this.#clock.monotonic() - startedAt
+      restMs = rest()
     }
     this.#had.set(owner, has)
     this.#left.delete(owner)
+    if (restMs > 0) this.#rest(owner, works, restMs)
     // Behind the others.
-    if (works.length > 0) this.#left.set(owner, works)
+    else if (works.length > 0) this.#left.set(owner, works)
+  }
+
+  #rest(owner: string, works: Work[], ms: number): void {
+    this.#resting.set(owner, works)
+    setTimeout(() => {
+      this.#resting.delete(owner)
+      this.#takeUp(owner, works)
+    }, ms)
   }
 }

@@ -34,6 +34,13 @@ export const rates = {
     unit: 'frames; each 16 KB received, or handed to the members of a channel, count as one more',
     why: 'A phone sends at once what it gathered in a day without a line; nobody types 200 messages a second.',
   },
+  steps: {
+    of: 'person',
+    burst: 64,
+    perSecond: 500,
+    unit: 'frames that are carried out; a request and each call count as four. More wait, and none is refused',
+    why: 'What comes at once is spread over a few seconds: at full speed it would take both cores of a small machine.',
+  },
   readBytes: {
     of: 'person',
     burst: 128 * mb,

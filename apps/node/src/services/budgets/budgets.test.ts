@@ -39,6 +39,22 @@ test('a service has a multiple of the budget of a person, an address has not', (
   expect(budgets.spend('requests', 'bridge', rates.requests.burst + rates.requests.perSecond)).toBe(1000)
 })
 
+test('what a person brings at once is carried out at the pace of its budget', () => {
+  const { clock, budgets } = start()
+  const { burst, perSecond } = rates.steps
+  const startedAt = clock.monotonic()
+  const rests = Array.from({ length: burst + 2 * perSecond }, () => {
+    const restMs = budgets.step('ada', 'frame')
+    clock.advance(restMs)
+    return restMs
+  })
+  expect(rests.findIndex((restMs) => restMs > 0)).toBe(burst)
+  expect(clock.monotonic() - startedAt).toBeCloseTo(2000, -2)
+  // Not after each one.
+  expect(budgets.exceeded.steps).toBeLessThan(rests.length / 5)
+  expect(budgets.step('bea', 'call')).toBe(0)
+})
+
 test('nobody holds more of a share than there is of it, and what is given back is there again', () => {
   const step = fc.record({
     who: fc.constantFrom('a', 'b'),

@@ -6,6 +6,10 @@ import { RateLimiter } from '../../trust/rate-limit.ts'
 
 /** Bytes that count as one more frame. */
 export const bytesPerFrame = 16 * 1024
+/** What the budget `steps` counts. */
+const stepsOf = { frame: 1, call: 4 } as const
+/** The shortest rest: what gathers meanwhile is stored in one transaction. */
+const leastRestMs = 20
 /** People and addresses whose use is remembered; the quietest are forgotten first, and have a full budget again. */
 const maxHolders = 20_000
 /** The log names a holder who is over a budget at most so often. */
@@ -47,6 +51,14 @@ export class Budgets {
   /** Spends what was used already. Milliseconds until the holder is within the budget again; 0: it is. */
   spend(name: RateName, holder: string, cost = 1): number {
     return this.#rates[name].charge(holder, cost / this.#factor(name, holder))
+  }
+
+  /** Something of a person was carried out. Milliseconds until the next may be; 0: at once. Nothing is wrong then, so the log is not told. */
+  step(personId: string, what: keyof typeof stepsOf): number {
+    const waitMs = this.spend('steps', personId, stepsOf[what])
+    if (waitMs === 0) return 0
+    this.exceeded.steps += 1
+    return Math.max(waitMs, leastRestMs)
   }
 
   /** Milliseconds until the holder is within the budget; 0: it is. */
