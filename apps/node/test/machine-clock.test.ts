@@ -16,7 +16,7 @@ const readers: Record<string, string> = {
   'roles/restore/prepare.ts': 'the first time on a new machine',
   'roles/member.ts': 'tells the other nodes what it says',
   'roles/node-parts.ts': 'hands it on to budgets, and to the gateway that tells clients of it',
-  'roles/sign-in-services.ts': 'proofs of keys are fresh by what clients hear of it',
+  'services/auth/sign-in-services.ts': 'proofs of keys are fresh by what clients hear of it',
   'cluster/join.ts': 'a node that has no state yet',
   'cluster/join-edge.ts': 'a node that has no state yet',
   'services/time/timekeeper.ts': 'compares and sets it',

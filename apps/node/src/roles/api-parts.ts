@@ -1,6 +1,7 @@
 import type { FacilityCode } from '../cluster/join-code.ts'
 import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
+import type { signInServices } from '../services/auth/sign-in-services.ts'
 import { CaService } from '../services/ca/ca.ts'
 import type { ChannelViews } from '../services/channels/channel-views.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
@@ -14,7 +15,6 @@ import type { NodeSettingsFile } from '../services/settings/node-settings.ts'
 import { SettingsService } from '../services/settings/settings.ts'
 import { TokensService } from '../services/tokens/tokens.ts'
 import { issuerOf } from '../trust/files.ts'
-import type { signInServices } from './sign-in-services.ts'
 
 interface ApiPartsOptions {
   signIn: ReturnType<typeof signInServices>

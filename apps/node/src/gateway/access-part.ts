@@ -1,7 +1,6 @@
 import type { CourierApi } from '@holdfast/api/contract/local'
 import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
-import { SessionFrames, type SessionFramesOptions } from '../gateway/session-frames.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Attempts } from '../services/auth/attempts.ts'
 import type { AuthService } from '../services/auth/auth.ts'
@@ -9,6 +8,7 @@ import { ownerCodes } from '../services/auth/owner-code.ts'
 import type { SetupService } from '../services/auth/setup.ts'
 import { alertsHere } from '../services/overview/overview.ts'
 import { callerActor } from '../state/commands.ts'
+import { SessionFrames, type SessionFramesOptions } from './session-frames.ts'
 
 export interface AccessOptions extends SessionFramesOptions {
   core: Authority
