@@ -4,7 +4,7 @@ import { type EdgeCertify, edgeNames } from '@holdfast/api/contract/edges'
 import type { Authority } from '../data/authority.ts'
 import type { HomePlace } from '../data/home-place.ts'
 import type { FollowLog } from '../log/follow/follow-log.ts'
-import { knownNames } from '../state/ca-change.ts'
+import { caChangeOf, knownNames } from '../state/ca-change.ts'
 import { createKeyPair } from '../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../trust/certificates.ts'
 import { keepCourierKey } from '../trust/edge-key.ts'
@@ -37,6 +37,12 @@ export class EdgeTrust {
     this.#core = core
     this.#log = log
     this.#home = home
+  }
+
+  /** PEM of the authorities that home's certificate may be of: two while the CA is replaced. */
+  authorities(): string {
+    const { folder, directory } = this.#core
+    return folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '')
   }
 
   /** @returns whether there is another certificate */

@@ -13,7 +13,8 @@ const joinPatienceMs = 60_000
 
 export function standingOf(cluster: ClusterNode): Standing {
   return {
-    kind: 'member',
+    mode: 'cluster',
+    isGateway: false,
     leads: () => cluster.log.leads,
     readOnly: () =>
       cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster takes no changes now.'),
@@ -41,6 +42,7 @@ export interface MemberPartOptions {
 export class MemberPart implements Part {
   readonly name = 'cluster'
   readonly committed = { node: () => this.#o.cluster.nodesChanged() }
+  readonly hears = { certificates: () => this.#o.cluster.reload() }
   readonly #o: MemberPartOptions
 
   constructor(options: MemberPartOptions) {

@@ -1,5 +1,6 @@
 import type { ClientFrameType } from '@holdfast/api/contract/frames'
 import type { Services } from '@holdfast/api/contract/services'
+import { type Service, services } from '../config/config.ts'
 import type { Commit } from '../log/log.ts'
 import type { DiskSpace } from '../platform/disk.ts'
 import { changesOf, type Listeners } from './changes.ts'
@@ -7,16 +8,35 @@ import { changesOf, type Listeners } from './changes.ts'
 /** One thing that a process does. A role lists its parts; they start in that order and stop in reverse. */
 export interface Part {
   readonly name: string
+  /** The service that it belongs to, if another process of the node can have that instead. */
+  readonly service?: Service
+  /** It runs here even then; only its areas of the API are answered there. */
+  readonly isEverywhere?: true
   start?(): unknown
   readonly committed?: Listeners
   /** Hears of every commit as a whole, after the listeners. */
   eachCommit?(commit: Commit): void
+  readonly hears?: Partial<News>
   stop?(): unknown
   status?(): Partial<Status>
   /** The areas of the API that it answers. */
   readonly api?: Partial<Services>
   /** The frames of the client protocol that it handles; gateway/frames.ts says how. */
   readonly frames?: FrameTable
+  /** Ids of the sessions that have connections with it. */
+  openSessions?(): Iterable<string>
+}
+
+/** What happens to this node outside the log. A part that tells it need not know which others the role has. */
+export interface News {
+  /** The set-up is complete, and the node has another name. It is answered when every listener is done. */
+  setUp(): unknown
+  /** The data folder has new certificates, to be taken into use. */
+  certificates(): void
+  /** The node's own settings have changed. */
+  nodeSettings(): void
+  /** Whether the node gives way to a copy of itself. */
+  givesWay(isSo: boolean): void
 }
 
 type FrameTable = { readonly [Type in ClientFrameType]?: (...args: never[]) => void }
@@ -65,21 +85,34 @@ export class Parts {
   readonly api = {} as Services
   /** The frames that they handle together. */
   readonly frames: FrameTable = {}
+  /** Areas of the API that other processes of this node answer, each with its service. */
+  readonly elsewhere = new Map<string, Service>()
   #list: readonly Part[] = []
   /** What changed → who must know, in the order in which they are told. */
-  #listeners: { kind: string; part: string; listener: (changes: readonly never[]) => void }[] = []
+  #listeners: { kind: string; listener: (changes: readonly never[]) => void }[] = []
   readonly #started: Part[] = []
   #ready = false
 
-  /** Takes the whole list, once, before the start. */
-  use(list: readonly Part[]): void {
+  /**
+   * Takes the whole list, once, before the start.
+   * @param all with false for a part that the process lacks
+   * @param here its services; the parts of others are left out
+   */
+  use(all: readonly (Part | false)[], here: readonly Service[] = services): void {
+    const list: Part[] = []
+    for (const part of all.filter((each) => each !== false)) {
+      const { service, api = {} } = part
+      const isElsewhere = service !== undefined && !here.includes(service)
+      if (isElsewhere) for (const area of Object.keys(api)) this.elsewhere.set(area, service)
+      if (!isElsewhere || part.isEverywhere) list.push(part)
+    }
     this.#list = list
     for (const { api, frames } of list) {
       Object.assign(this.api, api)
       Object.assign(this.frames, frames)
     }
-    this.#listeners = list.flatMap(({ name, committed = {} }) =>
-      Object.entries(committed).map(([kind, listener]) => ({ kind, part: name, listener })),
+    this.#listeners = list.flatMap(({ committed = {} }) =>
+      Object.entries(committed).map(([kind, listener]) => ({ kind, listener })),
     )
   }
 
@@ -107,14 +140,23 @@ export class Parts {
     for (const part of this.#list) part.eachCommit?.(commit)
   }
 
-  /** Names of the parts that hear of each kind of change. */
+  /** Tells the parts that listen, at once and in their order. Resolves when all are done. */
+  tell<Kind extends keyof News>(kind: Kind, ...news: Parameters<News[Kind]>): Promise<unknown> {
+    type Listener = (...news: Parameters<News[Kind]>) => unknown
+    return Promise.all(this.#list.map(({ hears }) => (hears?.[kind] as Listener | undefined)?.(...news)))
+  }
+
+  openSessions(): string[] {
+    return this.#list.flatMap((part) => [...(part.openSessions?.() ?? [])])
+  }
+
+  /** Names of the parts that hear of each kind of change or news. */
   whoHears(): { [kind: string]: string[] } {
-    return Object.fromEntries(
-      Object.entries(Object.groupBy(this.#listeners, ({ kind }) => kind)).map(([kind, listeners = []]) => [
-        kind,
-        listeners.map(({ part }) => part),
-      ]),
-    )
+    const who: { [kind: string]: string[] } = {}
+    for (const { name, committed, eachCommit, hears } of this.#list)
+      for (const kind of Object.keys({ ...committed, ...(eachCommit && { eachCommit }), ...hears }))
+        who[kind] = [...(who[kind] ?? []), name]
+    return who
   }
 
   status(): Status {

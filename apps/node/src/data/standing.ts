@@ -1,6 +1,6 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Pace } from '@holdfast/api/contract/overview'
+import type { Pace, StatusView } from '@holdfast/api/contract/overview'
 import type { BesideLog } from '../log/beside/beside-log.ts'
 import type { FollowLog, LineState } from '../log/follow/follow-log.ts'
 import type { PeerLinks } from '../peer/peer-links.ts'
@@ -23,7 +23,10 @@ export function homeLine({ isLive, since, waiting, refused }: LineState): HomeLi
 
 /** What a process is in relation to the log. */
 export interface Standing {
-  readonly kind: 'single' | 'member' | 'edge'
+  /** What the overview says: `single` where no other node has the log. */
+  readonly mode: StatusView['mode']
+  /** Its clients know a balancer and reach nothing behind it: they are told neither of other nodes nor of home. */
+  readonly isGateway: boolean
   /** Whether this process does what one does for all: retention, checkpoints, scheduled backups. */
   leads(): boolean
   /** Why nothing can be changed now, in one line; null: it can. */
@@ -46,7 +49,8 @@ export interface Standing {
 
 /** A node that has the log for itself. */
 export const singleStanding = (holds: Holds): Standing => ({
-  kind: 'single',
+  mode: 'single',
+  isGateway: false,
   leads: () => true,
   readOnly: () => holds.reason,
   unfit: () => null,
@@ -60,7 +64,8 @@ export const singleStanding = (holds: Holds): Standing => ({
 
 /** Another process of a node that is alone. What a service does for all, it does in the one process that has it. */
 export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing => ({
-  kind: 'single',
+  mode: 'single',
+  isGateway: false,
   leads: () => true,
   readOnly: () => null,
   unfit: () => null,
@@ -74,7 +79,8 @@ export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing =>
 
 /** A node that follows others, and takes what people write also while its line is cut. */
 export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>): Standing => ({
-  kind: 'edge',
+  mode: 'cluster',
+  isGateway: false,
   leads: () => false,
   readOnly: () => home.state.refused,
   unfit: () => null,
@@ -96,5 +102,5 @@ export function gatewayStanding(home: Home & Pick<FollowLog, 'peers'>, clock: Pi
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
     return refused ?? 'This gateway has no connection to its node; nothing is lost.'
   }
-  return { ...edgeStanding(home), readOnly: () => why(0), unfit: () => why(gatewayGraceMs) }
+  return { ...edgeStanding(home), isGateway: true, readOnly: () => why(0), unfit: () => why(gatewayGraceMs) }
 }

@@ -6,7 +6,7 @@ import { Reader } from '../reader/reader.ts'
 import { Directory } from '../state/directory.ts'
 import type { Host } from './host.ts'
 
-/** The replicated state as this process knows it: on disk, in memory, and through the reader thread. Every role has one. */
+/** The replicated state as this process knows it: on disk, in memory, and through the reader thread. Every role but the relay has one. */
 export interface StateView extends Host {
   db: ReturnType<typeof openDatabase>
   directory: Directory

@@ -13,7 +13,7 @@ export interface ConversationFramesOptions {
   gateway: Gateway
   conversations: Conversations
   typing: Pick<Typing, 'tell'>
-  /** Hears what clients had that is not here; null in a cluster, where a node may only be behind the others. */
+  /** Hears what clients had that is not here; null at an edge node, where home judges that. */
   lost: Pick<LostEntries, 'heard'> | null
 }
 

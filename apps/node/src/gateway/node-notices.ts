@@ -1,9 +1,50 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
+import type { Holds } from '../data/holds.ts'
+import type { Part } from '../data/part.ts'
+import type { Standing } from '../data/standing.ts'
+import type { Gateway } from './gateway.ts'
 
 /** Tells clients that this node takes no changes, and why, or that it takes them again. */
-export const quorumNotice = (reason: string | null): ServerFrame => ({
+const quorumNotice = (reason: string | null): ServerFrame => ({
   t: 'notice',
   level: reason === null ? 'info' : 'alert',
   code: 'quorum',
   message: reason ?? 'This node takes changes again.',
 })
+
+const unreadyFor = (reason: string | null) => ({ unready: reason === null ? null : { reason } })
+
+/** Tells clients and /readyz when a node that is alone takes no changes for now. */
+export const holdsPart = ({
+  holds,
+  gateway,
+}: {
+  holds: Holds
+  gateway: Pick<Gateway, 'broadcast'>
+}): Part => ({
+  name: 'holds',
+  start: () => holds.onChange((reason) => gateway.broadcast(quorumNotice(reason))),
+  status: () => unreadyFor(holds.reason),
+})
+
+/** Tells clients and /readyz how the line of an edge node is, and whether anything can be stored there. */
+export function linePart({
+  standing,
+  gateway,
+}: {
+  standing: Pick<Standing, 'readOnly'>
+  gateway: Pick<Gateway, 'broadcast' | 'lineChanged'>
+}): Part & { changed(): void } {
+  /** Why nothing can be stored here, as clients were told last; null: it can. */
+  let told: string | null | undefined
+  return {
+    name: 'line',
+    status: () => unreadyFor(standing.readOnly()),
+    changed: () => {
+      const reason = standing.readOnly()
+      if (reason !== told) gateway.broadcast(quorumNotice(reason))
+      told = reason
+      gateway.lineChanged()
+    },
+  }
+}

@@ -1,8 +1,9 @@
+import type { Part } from '../data/part.ts'
 import type { Presence } from '../services/presence/presence.ts'
 import type { Frames } from './frames.ts'
 
 /** Frames about who is here. */
-export const presenceFrames = (presence: Presence): Frames => ({
+const presenceFrames = (presence: Presence): Frames => ({
   presence: (connection, { state }) => {
     connection.away = state === 'away'
     presence.changed(connection)
@@ -12,4 +13,16 @@ export const presenceFrames = (presence: Presence): Frames => ({
     // Answered at the end of the message, once.
     connection.wantsPresence = frame.presence
   },
+})
+
+export const presencePart = ({ presence }: { presence: Presence }): Part => ({
+  name: 'presence',
+  service: 'presence',
+  // Who is there is known wherever connections end: pages subscribe to it, and edge nodes tell of it.
+  isEverywhere: true,
+  api: { presence },
+  frames: presenceFrames(presence),
+  start: () => presence.start(),
+  stop: () => presence.stop(),
+  status: () => ({ peopleOnline: presence.onlineCount }),
 })

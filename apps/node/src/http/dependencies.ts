@@ -100,8 +100,9 @@ export interface HttpDependencies {
   allowedOrigins(): string
   budgets: Budgets
   slices: TimeSlices
-  backups: BackupFiles
-  files: {
+  /** Absent, as `files` is, in a process that is never asked for them. */
+  backups?: BackupFiles
+  files?: {
     readable: Pick<Files['readable'], 'find'>
     uploads: Pick<Files['uploads'], 'begin' | 'progress' | 'append' | 'cancel'>
   }

@@ -10,6 +10,7 @@ import { lengthOfAll, readParts } from '../services/backup/backup-files.ts'
 import { answer, answerRefusal } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
+import { notServed } from './errors.ts'
 import { decodePath } from './request.ts'
 import { admitCaller } from './trpc-context.ts'
 
@@ -65,6 +66,7 @@ export class Downloads {
     { caller, file }: { caller: Caller; file: string },
   ): Promise<void> {
     const { backups } = this.#dependencies
+    if (backups === undefined) throw notServed('backups')
     using backup = await backups.find(file)
     // The first part is the backup itself, the others are files of messages.
     const isAlone = new URLSearchParams(request.url?.split('?')[1]).get('files') === 'no'

@@ -42,3 +42,6 @@ export class CertificateError extends Error {
     this.name = 'CertificateError'
   }
 }
+
+export const notServed = (what: string) =>
+  new HoldfastError('not-found', `This node does not serve ${what}; ask another one.`)

@@ -19,6 +19,7 @@ import { answer, whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { rangeOf } from './downloads.ts'
+import { notServed } from './errors.ts'
 import { inertPolicy } from './headers.ts'
 import { decodePath } from './request.ts'
 import { admitCaller } from './trpc-context.ts'
@@ -96,8 +97,10 @@ export class FileTransfers {
     }
   }
 
-  get #files(): HttpDependencies['files'] {
-    return this.#dependencies.files
+  get #files(): NonNullable<HttpDependencies['files']> {
+    const { files } = this.#dependencies
+    if (files === undefined) throw notServed('files')
+    return files
   }
 
   async #create(running: Running): Promise<void> {

@@ -13,6 +13,7 @@ import { pipeline } from 'node:stream/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
+import type { SignedIn } from '../services/auth/site-sign-in.ts'
 import { answerRaw } from './answers.ts'
 import { apiPrefix } from './api.ts'
 import { clientAddress } from './client-address.ts'
@@ -34,15 +35,8 @@ export interface HomeRequestsOptions {
   isOpen: () => boolean
   /** Tells when nothing comes from home, until what is returned is called. */
   whenSilent: (onSilence: () => void) => () => void
-  /** Home has accepted somebody's password; their answer ends when this does. */
-  onSignIn: (signedIn: SignedIn) => Promise<void>
-}
-
-interface SignedIn {
-  personId: string
-  password: string
-  /** Absent: a browser has it in its cookie, and shows it at once. */
-  token: string | undefined
+  /** Home has accepted somebody's password; their answer ends when this does. Null: nothing of it is kept here. */
+  onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
 }
 
 export class HomeRequests {
@@ -112,7 +106,7 @@ export class HomeRequests {
     // A client may leave in the middle.
     await pipeline(answer, response, { end: question === null }).catch(() => response.destroy())
     const signedIn = question && said && signInOf(question(), said())
-    if (signedIn) await this.#o.onSignIn(signedIn)
+    if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()
     return null
   }

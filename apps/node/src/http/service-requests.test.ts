@@ -21,6 +21,7 @@ test('regression: what a client asked that left while the process of a service b
   const requests = new ServiceRequests({
     services: new Map(),
     processes: {
+      others: ['messaging'],
       reach: async () => {
         asked.resolve()
         await begun.promise

@@ -29,7 +29,7 @@ import { trpcPrefix } from './trpc-http.ts'
 export interface ServiceRequestsOptions {
   /** Services of other processes, by the areas of the API that they answer. */
   services: ReadonlyMap<string, Service>
-  processes: Pick<Processes, 'reach'>
+  processes: Pick<Processes, 'others' | 'reach'>
 }
 
 /** In the process that clients come to. */
@@ -43,7 +43,7 @@ export class ServiceRequests {
 
   /** Whether another process has the pages of the browser. */
   get hasUi(): boolean {
-    return this.#o.services.has('ui')
+    return this.#o.processes.others.includes('ui')
   }
 
   /** Whether another process takes the connections of clients. */

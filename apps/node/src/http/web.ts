@@ -13,27 +13,23 @@ import type { SessionGuard } from '../services/auth/session-guard.ts'
 import type { SetupService } from '../services/auth/setup.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Edges } from '../services/edges/edges.ts'
-import type { Files } from '../services/files/files.ts'
 import type { Overview } from '../services/overview/overview.ts'
 import { prometheusText } from '../services/overview/prometheus.ts'
 import type { Presence } from '../services/presence/presence.ts'
+import type { Processes } from '../services/processes/processes.ts'
 import { bridgeFor, knownNames } from '../state/ca-change.ts'
 import { facilityDomain, facilitySettings } from '../state/facility-settings.ts'
 import type { KeyedCertificate } from '../trust/ca.ts'
 import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
-import type { BackupFiles, HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
+import type { HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
 import { keptOut } from './errors.ts'
-import type { HomeRequests } from './home-requests.ts'
 import { HttpServer } from './http-server.ts'
-import type { ServiceRequests } from './service-requests.ts'
+import { ServiceRequests } from './service-requests.ts'
 
 export interface WebOptions {
-  view: StateView & { log: Log }
+  core: StateView & { log: Log }
   config: Config
-  listeningSockets: readonly number[]
-  /** Path of a socket for the other processes of this node; null: none hands anything on. */
-  socketPath: string | null
   parts: Parts
   sessions: SessionGuard
   setup: SetupService
@@ -43,14 +39,16 @@ export interface WebOptions {
   slices: TimeSlices
   /** Why no client may come in; null: they may. */
   closed: () => string | null
-  backups: BackupFiles
-  files: Files
-  acceptClient: HttpDependencies['acceptClient']
-  /** Takes the lines of edge nodes; null at one of them. */
-  edges: Pick<Edges, 'accept'> | null
-  home: HomeRequests | null
-  /** Null where no other process of this node has any service. */
-  others: ServiceRequests | null
+  gateway: { accept: HttpDependencies['acceptClient'] }
+}
+
+/** What differs between roles: where requests come from, and who answers those that are no calls of the API. */
+export interface WebRoutes
+  extends Pick<HttpDependencies, 'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'home'> {
+  /** Takes the lines of edge nodes. */
+  edges?: Pick<Edges, 'accept'>
+  /** The other processes of this node. */
+  processes?: Pick<Processes, 'others' | 'reach'>
 }
 
 /** The HTTPS port of a node: opens last and closes first. */
@@ -59,15 +57,18 @@ export class Web implements Part {
   readonly committed: Listeners
   /** The TCP port that it listens on; 0 before the start. */
   port = 0
+  readonly hears = { certificates: () => this.#server?.reloadCertificate(this.#tls()) }
   readonly #o: WebOptions
+  readonly #routes: WebRoutes
   #server: HttpServer | null = null
 
-  constructor(options: WebOptions) {
+  constructor(options: WebOptions, routes: WebRoutes) {
     this.#o = options
+    this.#routes = routes
     const revalidate = () => this.#revalidate()
     this.committed = {
       session: (ids) => {
-        if (ids.some((id) => !options.view.directory.sessions.has(id))) revalidate()
+        if (ids.some((id) => !options.core.directory.sessions.has(id))) revalidate()
       },
       device: revalidate,
       person: revalidate,
@@ -99,13 +100,8 @@ export class Web implements Part {
     else this.#server.serve(connection, remote)
   }
 
-  /** Takes new certificates into use. */
-  reloadCertificate(): void {
-    this.#server?.reloadCertificate(this.#tls())
-  }
-
   #tls(): TlsMaterial {
-    const { folder, directory, clock } = this.#o.view
+    const { folder, directory, clock } = this.#o.core
     const { node, authority, domain, former } = folder.trust
     const known = knownNames(directory, clock.now())
     const bridge = bridgeFor(node.certificate, known)
@@ -132,13 +128,13 @@ export class Web implements Part {
   }
 
   #build(metricsToken: Secret | null): HttpServer {
-    const { view, config, listeningSockets, parts, sessions, setup, presence } = this.#o
-    const { folder, directory, clock, logger, metrics, alerts, log } = view
-    const { overview, budgets, slices, closed, backups, files, acceptClient, edges, home, others } = this.#o
+    const { core, config, parts, sessions, setup, presence } = this.#o
+    const { folder, directory, clock, logger, metrics, alerts, log } = core
+    const { overview, budgets, slices, closed, gateway } = this.#o
+    const { edges, processes, ...routes } = this.#routes
     return new HttpServer({
+      ...routes,
       config,
-      listeningSockets,
-      ...(this.#o.socketPath !== null && { socketPath: this.#o.socketPath }),
       tls: this.#tls(),
       services: parts.api,
       isSetUp: () => setup.setUp,
@@ -154,14 +150,13 @@ export class Web implements Part {
       allowedOrigins: () => facilitySettings(directory).allowedOrigins,
       budgets,
       slices,
-      backups,
-      files,
-      acceptClient,
+      acceptClient: (socket, meta) => gateway.accept(socket, meta),
       ...(edges && { acceptEdge: (socket, origin, wire) => edges.accept(socket, origin, wire) }),
-      ...(home && { home }),
       relayKeys: () =>
         [...directory.edges.values()].flatMap(({ isRelay, key }) => (isRelay && key !== null ? [key] : [])),
-      ...(others && { others }),
+      ...(processes?.others.length && {
+        others: new ServiceRequests({ services: parts.elsewhere, processes }),
+      }),
       readiness: () => readiness(parts),
       closed,
       metrics: () =>

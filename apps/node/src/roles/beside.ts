@@ -1,53 +1,69 @@
 import type { WebSocket } from 'ws'
+import type { Service } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import { copyHold } from '../data/holds.ts'
-import { Parts } from '../data/part.ts'
 import { besideStanding } from '../data/standing.ts'
+import { accessPart } from '../gateway/access-part.ts'
+import { messagesPart } from '../gateway/messages-part.ts'
+import { presencePart } from '../gateway/presence-frames.ts'
+import { Web } from '../http/web.ts'
 import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
-import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AuditLog } from '../services/audit/audit-log.ts'
+import { signInPart } from '../services/auth/sign-in-services.ts'
+import { ChannelsService } from '../services/channels/channels.ts'
+import { devicesPart } from '../services/devices/devices.ts'
+import { Announced } from '../services/discovery/announced.ts'
+import { FactorDuties } from '../services/factors/duties.ts'
+import { Files } from '../services/files/files.ts'
+import { indexPart } from '../services/messages/index-part.ts'
+import { LostEntries } from '../services/messages/lost-entries.ts'
 import { loadTeller } from '../services/overview/loads.ts'
-import { nodeParts } from './node-parts.ts'
+import { peoplePart } from '../services/people/people.ts'
+import { TokensService } from '../services/tokens/tokens.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
-import { partsFor } from './service-parts.ts'
+import { sharedServices } from './shared-services.ts'
 
 /** Some services of a node, beside the process that owns its log. @param link to that process */
 export function beside({ host, config, restart }: NodeRoleOptions, link: WebSocket): NodeRole {
-  const { folder, logger, clock, alerts } = host
-  const { services } = config
+  const { folder, clock, alerts } = host
+  const has = (service: Service) => config.services.includes(service)
   const log = new BesideLog(link, {
     clock,
     onGone: () => restart('the process that owns the log ended, or asks for it'),
   })
   log.tellAlerts(alerts)
   const core = makeAuthority(host, log)
-  const parts = new Parts()
-  const { part } = nodeParts({
-    core,
-    parts,
-    config,
-    standing: besideStanding(log),
-    listeningSockets: [],
-    socketPath: requestSocket(folder.path, services),
-    snapshots: new SnapshotMaker({ dataFolder: folder.path, logger, holdCheckpoints: () => {} }),
-    copy: { renew: () => {}, leave: null },
-    onCopy: (address, port) => log.suspect(address, port),
-  })
-  if (host.holds.has(copyHold)) void part.discovery.silence(true)
-  const list = [
-    ...(services.includes('messaging') ? [part.index, part.disk, part.marks] : []),
-    part.access,
-    part.use,
-    part.presence,
+  const shared = sharedServices(core, { config, standing: besideStanding(log), httpsPort: () => web.port })
+  const { parts, gateway } = shared
+  const files = has('files') && new Files(shared)
+  const socketPath = requestSocket(folder.path, config.services)
+  const web: Web = new Web(shared, { socketPath, ...(files && { files }) })
+  const discovery = has('discovery') && new Announced(shared, log)
+  if (discovery && host.holds.has(copyHold)) void discovery.silence(true)
+  parts.use([
+    has('messaging') && indexPart(core),
+    has('messaging') && core.disk,
+    has('messaging') && shared.marks,
+    accessPart(shared),
+    shared.use,
+    presencePart(shared),
+    has('auth') && signInPart(shared),
+    has('auth') && new FactorDuties(shared),
+    has('identity') && peoplePart(shared),
+    has('identity') && new TokensService(shared),
+    has('messaging') && messagesPart(shared, new LostEntries(core)),
+    has('channels') && new ChannelsService(shared),
+    files,
+    has('audit') && new AuditLog(core, shared.standing),
+    has('devices') && devicesPart(shared),
+    web,
+    gateway,
+    loadTeller(log.peers, () => ({ ...gateway.status(), messages: core.metrics.messages })),
     // It announces a port, which has to be open by then.
-    ...partsFor(services, part).filter((each) => each !== part.discovery),
-    part.web,
-    part.gateway,
-    loadTeller(log.peers, () => ({ ...part.gateway.status(), messages: core.metrics.messages })),
-    ...(services.includes('discovery') ? [part.discovery] : []),
+    discovery,
     { name: 'requests', start: () => log.ready() },
-  ]
-  parts.use([...new Set(list)])
-  return { role: new Role(core, parts), port: () => part.web.port, setupCode: async () => null }
+  ])
+  return { role: new Role(core, parts), port: shared.httpsPort, setupCode: async () => null }
 }

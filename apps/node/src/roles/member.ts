@@ -10,15 +10,45 @@ import { InterconnectRotation } from '../cluster/rotation.ts'
 import { services } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
-import { Parts } from '../data/part.ts'
+import { accessPart } from '../gateway/access-part.ts'
+import { messagesPart } from '../gateway/messages-part.ts'
+import { presencePart } from '../gateway/presence-frames.ts'
+import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AuditLog } from '../services/audit/audit-log.ts'
+import { localPart } from '../services/auth/local-part.ts'
+import { signInPart } from '../services/auth/sign-in-services.ts'
+import { Backups, backupsPart } from '../services/backup/backups.ts'
+import { caPart } from '../services/ca/ca.ts'
+import { certificatesPart } from '../services/ca/certificates-part.ts'
+import { ChannelsService } from '../services/channels/channels.ts'
 import { MemberCluster } from '../services/cluster/member-cluster.ts'
+import { copiesPart } from '../services/copies/copies-part.ts'
+import { devicesPart } from '../services/devices/devices.ts'
+import { Announced } from '../services/discovery/announced.ts'
+import { edgesParts } from '../services/edges/edges-parts.ts'
+import { homeCourier } from '../services/edges/home-courier.ts'
+import { FactorDuties } from '../services/factors/duties.ts'
+import { Files } from '../services/files/files.ts'
 import { MemberFiles } from '../services/files/member-files.ts'
+import { GrantsService } from '../services/grants/grants.ts'
+import { Intake } from '../services/intake/intake.ts'
+import { indexPart } from '../services/messages/index-part.ts'
+import { LostEntries } from '../services/messages/lost-entries.ts'
+import { Retention } from '../services/messages/retention.ts'
+import { NoticesService } from '../services/notices/notices.ts'
+import { overviewPart } from '../services/overview/overview.ts'
+import { peoplePart } from '../services/people/people.ts'
+import { SettingsService } from '../services/settings/settings.ts'
+import { Timekeeper } from '../services/time/timekeeper.ts'
+import { Outgoing } from '../services/tokens/outgoing.ts'
+import { TokensService } from '../services/tokens/tokens.ts'
 import { ClusterRollout } from '../services/updates/cluster-rollout.ts'
+import { MachineUpdates } from '../services/updates/machine-updates.ts'
 import { MemberMachines } from '../services/updates/member-machines.ts'
-import { nodeParts } from './node-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
+import { sharedServices } from './shared-services.ts'
 
 /** A node that shares the log with the other members of a cluster. */
 export function member(options: NodeRoleOptions, membership: Membership): NodeRole {
@@ -31,97 +61,99 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     batchFailed,
   )
   const core = makeAuthority(host, cluster.log)
-  const machines = new MemberMachines(core, cluster)
-  const parts = new Parts()
-  const { part, setup } = nodeParts({
-    core,
-    standing: standingOf(cluster),
-    parts,
+  const shared = sharedServices(core, {
     config,
-    listeningSockets,
-    snapshots: cluster.snapshots,
+    standing: standingOf(cluster),
+    httpsPort: () => web.port,
+    spread: (ids) => fileCopies.spread(ids),
+  })
+  const { parts, gateway, httpsPort } = shared
+  const lost = new LostEntries({ ...core, readIndex: () => core.log.readIndex() })
+  const files = new Files(shared)
+  const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
+  const backups = new Backups({ ...shared, snapshots: cluster.snapshots })
+  const machines = new MemberMachines(core, cluster)
+  const updates = new MachineUpdates({ ...shared, others: () => machines.ask() })
+  const certificates = certificatesPart(shared)
+  const renewed = () => certificates.look()
+  const { edges, topology } = edgesParts({
+    ...shared,
+    lost: null,
+    renewed,
     cluster: { material: new MemberKeys(folder).forPeers, isThere: (id) => cluster.attendance.isThere(id) },
-    onNewCertificates: () => cluster.reload(),
-    others: () => machines.ask(),
-    copy: {
-      renew: () => {
-        leaveOriginal(folder)
-        restart('this copy leaves the member its place')
-      },
-      leave: restart,
-      place: () => {
-        const { address = null, httpsPort: port = null } =
-          core.directory.nodes.get(folder.identity.nodeId) ?? {}
-        return address === null || port === null ? null : { address, port }
-      },
+    serve: (connection, remote) => web.serve(connection, remote),
+  })
+  const copies = copiesPart(shared, {
+    renew: () => {
+      leaveOriginal(folder)
+      restart('this copy leaves the member its place')
+    },
+    leave: restart,
+    place: () => {
+      const { address = null, httpsPort: port = null } =
+        core.directory.nodes.get(folder.identity.nodeId) ?? {}
+      return address === null || port === null ? null : { address, port }
     },
   })
-  const httpsPort = () => part.web.port
-  const service = new MemberCluster({
-    core,
-    cluster,
-    config,
-    setup,
-    startedAt: clock.now(),
-    pace: () => part.overview.api.overview.pace.latest,
-    httpsPort,
-    restart,
-  })
+  const web: Web = new Web(shared, { listeningSockets, files, backups, edges })
+  const pace = () => shared.overview.pace.latest
+  const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = () =>
     clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id))
   parts.use([
-    part.time,
-    part.index,
-    part.audit,
-    part.disk,
-    part.presence,
-    part.marks,
-    part.access,
-    part.auth,
-    part.duties,
-    part.people,
-    part.tokens,
-    part.outgoing,
-    part.grants,
-    part.notices,
-    part.use,
-    part.channels,
-    part.messages,
-    part.intake,
-    part.lost,
-    part.files,
-    new MemberFiles(core, cluster, part.files),
-    part.devices,
-    part.settings,
-    part.overview,
-    part.retention,
-    part.backups,
-    part.updates,
-    new ClusterRollout({ core, cluster, machines, updates: part.updates }),
+    new Timekeeper(core),
+    indexPart(core),
+    new AuditLog(core, shared.standing),
+    core.disk,
+    presencePart(shared),
+    shared.marks,
+    accessPart(shared),
+    localPart(core, homeCourier(core, edges)),
+    signInPart(shared),
+    new FactorDuties(shared),
+    peoplePart(shared),
+    new TokensService(shared),
+    new Outgoing(shared),
+    new GrantsService(shared),
+    new NoticesService(core),
+    shared.use,
+    new ChannelsService(shared),
+    messagesPart(shared, lost),
+    new Intake(shared),
+    lost,
+    files,
+    fileCopies,
+    devicesPart(shared),
+    new SettingsService(shared),
+    overviewPart(shared),
+    new Retention(shared),
+    backupsPart(backups),
+    updates,
+    new ClusterRollout({ core, cluster, machines, updates }),
     { name: 'members', api: { cluster: service, others } },
-    part.web,
-    part.gateway,
-    part.edges,
-    part.topology,
+    web,
+    gateway,
+    edges,
+    topology,
     new LeftOut(core),
     new MemberPart({
       core,
       cluster,
-      broadcast: (frame) => part.gateway.broadcast(frame),
+      broadcast: (frame) => gateway.broadcast(frame),
       drain: (reason) => {
-        part.gateway.drain(reason)
-        part.web.drain()
+        gateway.drain(reason)
+        web.drain()
       },
       httpsPort,
     }),
     new MemberAlerts(core, cluster),
     new InterconnectRotation(core, cluster),
-    new FacilityKey(core, cluster, () => part.certificates.look()),
+    new FacilityKey(core, cluster, renewed),
     joining(core, cluster),
-    part.certificates,
-    part.ca,
-    part.copies,
-    part.discovery,
+    certificates,
+    caPart({ ...core, renewed }),
+    copies,
+    new Announced(shared, copies),
   ])
   return { role: new Role(core, parts), port: httpsPort, setupCode: async () => null }
 }

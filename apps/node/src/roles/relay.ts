@@ -1,50 +1,34 @@
-import { type HomePlace, keepHomePlace } from '../data/home-place.ts'
+import { RelayHome, type RelayPlace } from '../cluster/relay-home.ts'
 import { Parts } from '../data/part.ts'
 import { PassThrough } from '../http/pass-through.ts'
 import { ReadyNodes } from '../http/ready-nodes.ts'
-import { type HomeNodes, RelayLine } from '../log/follow/relay-line.ts'
-import { httpsUrl } from '../platform/addresses.ts'
+import { RelayLine } from '../log/follow/relay-line.ts'
 import { version } from '../platform/version.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
-import { trustPaths } from '../trust/files.ts'
-import { writePrivately } from '../trust/private-files.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 
 /** Hands on connections to the nodes at home, for clients that cannot reach these. It has nothing of the state. */
 export async function relay(
   { host, config, listeningSockets }: NodeRoleOptions,
-  { relay: known, ...home }: HomePlace & { relay: HomeNodes },
+  place: RelayPlace,
 ): Promise<NodeRole> {
-  const { folder, logger, clock, values } = host
-  let nodes = known
-  const members = () =>
-    nodes.nodes.flatMap(({ address, httpsPort }) =>
-      address === null || httpsPort === null ? [] : [httpsUrl(address, httpsPort)],
-    )
-  const urls = () => [...new Set([...members(), ...home.urls])]
-  const authorities = () => nodes.authorities
-  // Programs on this machine check by them who answers at its port.
-  const keepAuthorities = () =>
-    writePrivately(trustPaths(folder.path).home, nodes.authorities).catch((error: Error) =>
-      logger.warn(error.message),
-    )
-  await keepAuthorities()
+  const { folder, logger, clock } = host
+  const { edgeId } = place
+  const home = new RelayHome(host, place)
+  const { urls, authorities, members } = home
   const line = new RelayLine({
     clock,
     logger,
     version,
     urls,
     authorities,
-    edgeId: home.edgeId,
+    edgeId,
     key: await loadEdgeKey(folder.path),
     onNodes: (told) => {
-      const hasNewAuthority = told.authorities !== nodes.authorities
-      nodes = told
-      if (hasNewAuthority) void keepAuthorities()
-      keepHomePlace(values, { ...home, relay: told })
-      ways.committed.node()
+      home.heard(told)
+      ways.membersChanged()
     },
   })
   const ready = new ReadyNodes({
@@ -53,16 +37,9 @@ export async function relay(
     authorities,
   })
   const pass = new PassThrough({ config, listeningSockets, nodes: ready, prove: loadProver(folder.path) })
-  const ways = new EdgeWays({
-    line,
-    clock,
-    authorities,
-    kind: 'relay',
-    edgeId: home.edgeId,
-    members: () => nodes.nodes,
-  })
+  const ways = new EdgeWays({ line, clock, authorities, kind: 'relay', edgeId, members })
   const parts = new Parts()
-  parts.use([{ name: 'line', start: () => line.start(), stop: () => line.stop() }, ways, ready, pass])
+  parts.use([home, line, ways, ready, pass])
   return {
     role: {
       core: { folder },
@@ -74,6 +51,6 @@ export async function relay(
     },
     port: () => pass.port,
     setupCode: async () => null,
-    caFingerprint: fingerprint(nodes.authorities).colons,
+    caFingerprint: fingerprint(authorities()).colons,
   }
 }

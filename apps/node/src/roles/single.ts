@@ -1,28 +1,49 @@
 import { clientAddresses } from '../cluster/client-addresses.ts'
 import { readEnvironment } from '../config/env.ts'
 import { localLog, makeAuthority } from '../data/authority.ts'
-import type { Holds } from '../data/holds.ts'
-import { type Part, Parts } from '../data/part.ts'
 import { singleStanding } from '../data/standing.ts'
-import type { Gateway } from '../gateway/gateway.ts'
-import { quorumNotice } from '../gateway/node-notices.ts'
+import { accessPart } from '../gateway/access-part.ts'
+import { messagesPart } from '../gateway/messages-part.ts'
+import { holdsPart } from '../gateway/node-notices.ts'
+import { presencePart } from '../gateway/presence-frames.ts'
+import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AuditLog } from '../services/audit/audit-log.ts'
+import { localPart } from '../services/auth/local-part.ts'
+import { signInPart } from '../services/auth/sign-in-services.ts'
+import { Backups, backupsPart } from '../services/backup/backups.ts'
 import { SetupRestore } from '../services/backup/setup-restore.ts'
+import { caPart } from '../services/ca/ca.ts'
+import { certificatesPart } from '../services/ca/certificates-part.ts'
+import { ChannelsService } from '../services/channels/channels.ts'
 import { SingleCluster } from '../services/cluster/single-cluster.ts'
+import { copiesPart } from '../services/copies/copies-part.ts'
+import { devicesPart } from '../services/devices/devices.ts'
+import { Announced } from '../services/discovery/announced.ts'
+import { edgesParts } from '../services/edges/edges-parts.ts'
+import { homeCourier } from '../services/edges/home-courier.ts'
+import { FactorDuties } from '../services/factors/duties.ts'
+import { Files } from '../services/files/files.ts'
+import { GrantsService } from '../services/grants/grants.ts'
+import { Intake } from '../services/intake/intake.ts'
+import { indexPart } from '../services/messages/index-part.ts'
+import { LostEntries } from '../services/messages/lost-entries.ts'
+import { Retention } from '../services/messages/retention.ts'
+import { NoticesService } from '../services/notices/notices.ts'
+import { overviewPart } from '../services/overview/overview.ts'
+import { peoplePart } from '../services/people/people.ts'
+import { processesPart } from '../services/processes/processes.ts'
+import { SettingsService } from '../services/settings/settings.ts'
+import { Timekeeper } from '../services/time/timekeeper.ts'
+import { Outgoing } from '../services/tokens/outgoing.ts'
+import { TokensService } from '../services/tokens/tokens.ts'
+import { MachineUpdates } from '../services/updates/machine-updates.ts'
 import { beginNewIdentity } from './new-identity.ts'
-import { nodeParts } from './node-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { prepareBeside } from './restore/run-restore.ts'
 import { Role } from './role.ts'
-import { partsWith } from './service-parts.ts'
-
-/** Tells clients and /readyz when this node takes no changes for now. */
-const heldBack = (holds: Holds, clients: Pick<Gateway, 'broadcast'>): Part => ({
-  name: 'holds',
-  start: () => holds.onChange((reason) => clients.broadcast(quorumNotice(reason))),
-  status: () => ({ unready: holds.reason === null ? null : { reason: holds.reason } }),
-})
+import { sharedServices } from './shared-services.ts'
 
 /** A node that is alone. */
 export function single({
@@ -34,6 +55,8 @@ export function single({
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
   const core = makeAuthority(host, log)
+  const shared = sharedServices(core, { config, standing: singleStanding(holds), httpsPort: () => web.port })
+  const { parts, setup } = shared
   const snapshots = new SnapshotMaker({
     dataFolder: folder.path,
     logger,
@@ -41,87 +64,85 @@ export function single({
     // Each backup gets a fresh copy, because an older one may lack entries.
     shareMs: 0,
   })
-  const parts = new Parts()
-  const { part, setup } = nodeParts({
-    core,
-    standing: singleStanding(holds),
-    parts,
-    config,
-    listeningSockets,
-    snapshots,
-    copy: {
-      renew: (by) => {
-        beginNewIdentity(host, by)
-        restart('this copy becomes a node of its own')
-      },
-      leave: null,
+  const lost = new LostEntries(core)
+  const files = new Files(shared)
+  const backups = new Backups({ ...shared, snapshots })
+  const certificates = certificatesPart(shared)
+  const renewed = () => certificates.look()
+  const { edges, topology } = edgesParts({
+    ...shared,
+    lost,
+    renewed,
+    cluster: null,
+    serve: (connection, remote) => web.serve(connection, remote),
+  })
+  const copies = copiesPart(shared, {
+    renew: (by) => {
+      beginNewIdentity(host, by)
+      restart('this copy becomes a node of its own')
     },
+    leave: null,
   })
-  const cluster = new SingleCluster({
-    core,
-    config,
-    setup,
-    startedAt: clock.now(),
-    httpsPort: () => part.web.port,
-    restart,
-  })
-  const restore = new SetupRestore({
-    dataDir: folder.path,
-    paths: appliancePaths(readEnvironment().machineRoot),
-    setup,
-    prepare: prepareBeside,
-    restart,
-    logger,
-  })
+  const processes = processesPart(shared, copies)
+  const web: Web = new Web(shared, { listeningSockets, files, backups, edges, processes })
+  const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
   const list = [
-    part.time,
-    part.index,
-    part.audit,
-    part.disk,
-    part.presence,
-    part.marks,
-    part.access,
-    part.auth,
-    part.duties,
-    part.people,
-    part.tokens,
-    part.outgoing,
-    part.grants,
-    part.notices,
-    part.use,
-    part.channels,
-    part.messages,
-    part.intake,
-    part.lost,
-    part.files,
-    part.devices,
-    part.settings,
-    part.overview,
-    part.retention,
-    part.backups,
-    { name: 'restore', api: { restore }, start: () => restore.start(), stop: () => restore.stop() },
+    new Timekeeper(core),
+    indexPart(core),
+    new AuditLog(core, shared.standing),
+    core.disk,
+    presencePart(shared),
+    shared.marks,
+    accessPart(shared),
+    localPart(core, homeCourier(core, edges)),
+    signInPart(shared),
+    new FactorDuties(shared),
+    peoplePart(shared),
+    new TokensService(shared),
+    new Outgoing(shared),
+    new GrantsService(shared),
+    new NoticesService(core),
+    shared.use,
+    new ChannelsService(shared),
+    messagesPart(shared, lost),
+    new Intake(shared),
+    lost,
+    files,
+    devicesPart(shared),
+    new SettingsService(shared),
+    overviewPart(shared),
+    new Retention(shared),
+    backupsPart(backups),
+    new SetupRestore({
+      dataDir: folder.path,
+      paths: appliancePaths(readEnvironment().machineRoot),
+      setup,
+      prepare: prepareBeside,
+      restart,
+      logger,
+    }),
     { name: 'snapshots', stop: () => snapshots[Symbol.asyncDispose]() },
-    part.updates,
+    new MachineUpdates(shared),
     {
       name: 'cluster',
       api: { cluster, others: () => clientAddresses(core.directory, folder.identity.nodeId) },
     },
-    part.web,
-    part.gateway,
-    part.edges,
-    part.topology,
-    part.processes,
-    part.certificates,
-    part.ca,
-    part.copies,
-    part.discovery,
-    heldBack(holds, part.gateway),
+    web,
+    shared.gateway,
+    edges,
+    topology,
+    processes,
+    certificates,
+    caPart({ ...core, renewed }),
+    copies,
+    new Announced(shared, copies),
+    holdsPart(shared),
   ]
-  parts.use(partsWith(config.services, part, list))
+  parts.use(list, config.services)
   return {
     role: new Role(core, parts),
-    port: () => part.web.port,
-    setBack: () => part.lost.setBack(),
+    port: shared.httpsPort,
+    setBack: () => lost.setBack(),
     setupCode: async () => (setup.setUp ? null : await core.setupCode.open()),
   }
 }

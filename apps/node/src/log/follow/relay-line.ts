@@ -29,6 +29,7 @@ export interface RelayLineOptions
 
 /** A relay's line home. It has nothing of the state, and asks for nothing of it. */
 export class RelayLine {
+  readonly name = 'line'
   readonly peers = new LinePeers((kind, payload) => {
     if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
   })

@@ -17,6 +17,7 @@ const crashEvents = 100
 /** The audit log of a serving node: its files, its checkpoints, and the answers about it. */
 export class AuditLog implements Part {
   readonly name = 'audit'
+  readonly service = 'audit'
   readonly api: { audit: AuditService }
   readonly committed: Listeners
   readonly #core: Authority

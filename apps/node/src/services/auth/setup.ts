@@ -27,7 +27,7 @@ export interface SetupOptions {
   version: string
   clock: Pick<Clock, 'now'>
   /** Called once the facility exists; when it has ended, the node serves the certificates of its new CA. */
-  onSetUp?: () => Promise<void>
+  onSetUp?: () => Promise<unknown>
 }
 
 export interface NewFacility {

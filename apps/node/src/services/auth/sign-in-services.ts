@@ -1,4 +1,6 @@
+import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../data/authority.ts'
+import type { Part } from '../../data/part.ts'
 import type { Home } from '../../data/standing.ts'
 import { beganAt } from '../../state/branches.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
@@ -48,6 +50,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     home,
     restoredAt: () => beganAt(db, folder.identity.nodeId),
   })
+  const newest = () => sessions.newest()
   const passkeys = new Passkeys({
     clock,
     names: () => passkeyNames(core),
@@ -60,7 +63,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     clock,
     authorities: () => keptAuthorities(folder.path),
     passkeys,
-    newest: () => sessions.newest(),
+    newest,
   })
   const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
   const auth = new AuthService({
@@ -74,9 +77,19 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     logger,
     factors,
     proofs,
-    newest: () => sessions.newest(),
+    newest,
     home,
   })
   const terminals = new Terminals({ clock, factors, host: () => passkeys.host() })
-  return { dpop, security, use, sessions, factors, attempts, auth, terminals }
+  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals }
 }
+
+export const signInPart = ({
+  auth,
+  factors,
+  terminals,
+}: Pick<Services, 'auth' | 'factors' | 'terminals'>): Part => ({
+  name: 'sign-in',
+  service: 'auth',
+  api: { auth, factors, terminals },
+})

@@ -16,9 +16,11 @@ import {
 } from '@holdfast/api/contract/backups'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Config } from '../../config/config.ts'
 import { readEnvironment } from '../../config/env.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
 import { NodeValues } from '../../data/node-values.ts'
+import type { Part } from '../../data/part.ts'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { appliancePaths } from '../../machine/paths.ts'
@@ -26,7 +28,12 @@ import type { SnapshotSource } from '../../peer/snapshot-sender.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { backupSettingKeys, type Proofs, type SigningKey } from '../../state/apply/backup.ts'
+import {
+  backupSettingKeys,
+  type Proofs,
+  recoveryRecipient,
+  type SigningKey,
+} from '../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 import { issuerOf, trustPaths } from '../../trust/files.ts'
@@ -45,8 +52,7 @@ const alertCode = 'backup'
 
 export interface BackupsOptions {
   folder: DataFolder
-  /** Where backups are written. */
-  backupFolder: string
+  config: Pick<Config, 'backupDir'>
   version: string
   directory: Directory
   proposer: Proposer
@@ -75,7 +81,7 @@ export class Backups implements BackupsApi {
 
   constructor(options: BackupsOptions) {
     this.o = options
-    this.folder = resolve(options.backupFolder)
+    this.folder = resolve(options.config.backupDir ?? join(options.folder.path, 'backups'))
     const { folder, proposer, clock, logger } = options
     const folders = { backups: this.folder, data: folder.path }
     this.disk = new BackupDisk(new NodeValues(folder.nodeDb, clock), folders)
@@ -105,9 +111,9 @@ export class Backups implements BackupsApi {
   }
 
   settings(): BackupSettings {
-    const { recipient = null, schedule, nodes, keep, stick, files } = this.stored()
+    const { schedule, nodes, keep, stick, files } = this.stored()
     return {
-      recipient,
+      recipient: recoveryRecipient(this.o.directory),
       signed: this.signingKey() !== null,
       schedule: schedule ?? { kind: 'off' },
       nodes: nodes ?? 'leader',
@@ -329,3 +335,10 @@ const noKey = () =>
     'conflict',
     'The facility has no recovery key, and backups are encrypted for it. Make one: holdfast backup key create',
   )
+
+export const backupsPart = (backups: Backups): Part => ({
+  name: 'backups',
+  api: { backups },
+  start: () => backups.start(),
+  stop: () => backups.stop(),
+})

@@ -22,6 +22,7 @@ import type {
 } from '@holdfast/api/contract/restore'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { restoredFolder, restoreFolder } from '../../data/install-restored.ts'
+import type { Part } from '../../data/part.ts'
 import type { AppliancePaths } from '../../machine/paths.ts'
 import { runningSlot } from '../../machine/release.ts'
 import { requestStick, stickAnswer } from '../../machine/stick-request.ts'
@@ -58,7 +59,9 @@ export interface SetupRestoreOptions {
   logger: Logger
 }
 
-export class SetupRestore implements RestoreApi {
+export class SetupRestore implements Part, RestoreApi {
+  readonly name = 'restore'
+  readonly api = { restore: this }
   readonly #o: SetupRestoreOptions
   readonly #upload: string
   readonly #abort = new AbortController()

@@ -2,6 +2,8 @@ import { type BudgetName, type RateName, rates, type ShareName, shares } from '@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
+import type { Directory } from '../../state/directory.ts'
+import { facilitySettings } from '../../state/facility-settings.ts'
 import { RateLimiter } from '../../trust/rate-limit.ts'
 
 /** Bytes that count as one more frame. */
@@ -108,3 +110,7 @@ export class Budgets {
 
 /** When a share may be free again: its holder knows better. */
 const shareRetryMs = 1000
+
+/** `factorOf` by the facility's settings: a service gets a multiple of what a person gets. */
+export const budgetFactors = (directory: Directory) => (personId: string) =>
+  directory.people.get(personId)?.kind === 'service' ? facilitySettings(directory).serviceBudget : 1

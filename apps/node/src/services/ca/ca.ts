@@ -4,6 +4,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { checkHost } from '@holdfast/api/contract/domain'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { DataFolder } from '../../data/data-folder.ts'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { Turns } from '../../platform/turns.ts'
@@ -145,3 +146,5 @@ const isEqual = (given: string, wanted: string): boolean => {
   const [a, b] = [Buffer.from(given), Buffer.from(wanted)]
   return a.length === b.length && timingSafeEqual(a, b)
 }
+
+export const caPart = (options: CaOptions): Part => ({ name: 'ca', api: { ca: new CaService(options) } })

@@ -11,6 +11,7 @@ import type {
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
@@ -21,7 +22,10 @@ import { groupIds, personIds } from '../people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
-export class ChannelsService {
+export class ChannelsService implements Part {
+  readonly name = 'channels'
+  readonly service = 'channels'
+  readonly api = { channels: this }
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly views: ChannelViews

@@ -8,6 +8,8 @@ import type {
   DeviceView,
 } from '@holdfast/api/contract/devices'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Part } from '../../data/part.ts'
+import type { StateView } from '../../data/state-view.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { newId, randomToken } from '../../platform/random.ts'
@@ -17,7 +19,9 @@ import type { Directory } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { deviceAuthority, issueDeviceCertificate, type KeyedCertificate } from '../../trust/ca.ts'
 import type { DpopVerifier, PublicJwk } from '../../trust/dpop.ts'
-import type { DeviceQueries } from './queries.ts'
+import { issuerOf } from '../../trust/files.ts'
+import type { Presence } from '../presence/presence.ts'
+import { DeviceQueries } from './queries.ts'
 
 /** Time for a device to answer the challenge. */
 const challengeMs = 120_000
@@ -146,4 +150,13 @@ export class DevicesService {
     })
     return { pem: certificate, serial, expiresAt }
   }
+}
+
+export function devicesPart(
+  o: Omit<DevicesOptions, 'queries' | 'authority'> &
+    Pick<StateView, 'db' | 'folder'> & { presence: Presence },
+): Part {
+  const queries = new DeviceQueries(o.db, o.presence)
+  const devices = new DevicesService({ ...o, queries, authority: () => issuerOf(o.folder.trust.authority) })
+  return { name: 'devices', service: 'devices', api: { devices } }
 }

@@ -18,6 +18,8 @@ const lookEveryMs = 60_000
  */
 export class FactorDuties {
   readonly name = 'factor-duties'
+  readonly service = 'auth'
+  readonly hears = { certificates: () => this.lookSoon() }
   readonly committed: Listeners = {
     person: () => this.lookSoon(),
     group: () => this.lookSoon(),
@@ -41,6 +43,8 @@ export class FactorDuties {
 
   start(): void {
     this.timer = setInterval(() => this.lookSoon(), lookEveryMs)
+    // In a process of its own it learns of new certificates by being restarted.
+    this.lookSoon()
   }
 
   stop(): void {

@@ -6,10 +6,12 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { FilesApi, FilesQuery } from '@holdfast/api/contract/files'
+import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
 import { newId } from '../../platform/random.ts'
+import { recoveryRecipient } from '../../state/apply/backup.ts'
 import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import { admit, firstReadable } from '../../state/conversation.ts'
@@ -37,16 +39,14 @@ const forgetFiles = 500
 
 export interface FilesOptions {
   core: Authority
-  /** Where the malware scanner listens; null: nothing is checked. */
-  clamdSocket: string | null
-  /** Public key on paper, for which files are encrypted too; null: there is none. */
-  recoveryRecipient: () => string | null
+  config: Pick<Config, 'clamdSocket'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
 }
 
 export class Files implements Part, FilesApi {
   readonly name = 'files'
+  readonly service = 'files'
   readonly api: { files: FilesApi; storedFiles: StoredFiles }
   readonly committed: Listeners = {
     files: (all) => {
@@ -96,13 +96,17 @@ export class Files implements Part, FilesApi {
       logFolder: this.#logFolder,
     }
     this.store = new FileStore(data, logger)
-    this.keys = new FileKeys({ core, store: this.store, recoveryRecipient: options.recoveryRecipient })
+    this.keys = new FileKeys({
+      core,
+      store: this.store,
+      recoveryRecipient: () => recoveryRecipient(core.directory),
+    })
     this.#fetches = new Fetches(folder.nodeDb, () => clock.now())
     this.#scanner = new Scanner({
       alerts,
       clock,
       logger,
-      socketPath: options.clamdSocket,
+      socketPath: options.config.clamdSocket,
       uncheckedFiles: () => facilitySettings(core.directory).uncheckedFiles,
     })
     const [store, keys, scanner, records] = [this.store, this.keys, this.#scanner, this.#records]

@@ -11,6 +11,7 @@ import {
 import { roleTitles } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
 import { encodeGrantCode, type FacilityCode, newSecret, secretHash } from '../../cluster/join-code.ts'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import type { GrantRow } from '../../state/apply/grants.ts'
@@ -29,7 +30,9 @@ export interface GrantsOptions {
   facility: () => Omit<FacilityCode, 'secret'>
 }
 
-export class GrantsService implements GrantsApi {
+export class GrantsService implements Part, GrantsApi {
+  readonly name = 'grants'
+  readonly api = { grants: this }
   private readonly o: GrantsOptions
   private readonly all: Database.Statement
   private readonly byHash: Database.Statement

@@ -9,6 +9,7 @@ const maxMarks = 500
 
 /** Delivered and read marks are high-water marks, so only the highest of a moment is worth a command. */
 export class MarkCollector {
+  readonly name = 'marks'
   private readonly log: Log
   private readonly marks = new Map<string, MarkRow>()
   private timer: NodeJS.Timeout | null = null
@@ -27,6 +28,10 @@ export class MarkCollector {
       Math.max(read, held?.[3] ?? 0),
     ])
     this.timer ??= setTimeout(() => this.flush(), collectMs)
+  }
+
+  stop(): void {
+    this.flush()
   }
 
   flush(): void {

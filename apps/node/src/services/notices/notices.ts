@@ -1,6 +1,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { NoticesApi, NoticeView } from '@holdfast/api/contract/notices'
 import type Database from 'better-sqlite3'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { callerActor } from '../../state/commands.ts'
 
@@ -10,7 +11,9 @@ const shownNotices = 50
 type Row = Omit<NoticeView, 'detail' | 'isSeen'> & { detail: string; isSeen: number }
 
 /** What people are told about their own account. The state machine writes it (state/notices.ts). */
-export class NoticesService implements NoticesApi {
+export class NoticesService implements Part, NoticesApi {
+  readonly name = 'notices'
+  readonly api = { notices: this }
   private readonly newest: Database.Statement
   private readonly proposer: Proposer
 

@@ -2,17 +2,23 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import type { LocalApi } from '@holdfast/api/contract/local'
-import type { Alert, LiveSample, Pace, StatusView } from '@holdfast/api/contract/overview'
+import type { Alert, LiveSample, StatusView } from '@holdfast/api/contract/overview'
+import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
-import type { Status } from '../../data/part.ts'
-import { type Home, homeLine } from '../../data/standing.ts'
+import type { DataFolder } from '../../data/data-folder.ts'
+import { ownUrls } from '../../data/own-names.ts'
+import type { Part, Parts } from '../../data/part.ts'
+import { homeLine, type Standing } from '../../data/standing.ts'
 import type { Log } from '../../log/log.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Metrics } from '../../platform/metrics.ts'
+import { version } from '../../platform/version.ts'
 import type { Reader } from '../../reader/reader.ts'
 import type { Directory } from '../../state/directory.ts'
+import { validity } from '../../trust/certificates.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
+import { auditHead } from '../audit/audit-head.ts'
 import { Loads } from './loads.ts'
 import { PaceMeter } from './pace.ts'
 
@@ -21,23 +27,16 @@ const sampleMs = 1000
 const historySamples = 300
 
 export interface OverviewOptions {
-  node: { id: string; name: string; version: string }
-  mode: StatusView['mode']
-  caFingerprint: () => string
-  certificateExpiresAt: () => number
-  addresses: () => string[]
-  /** State of the parts of this process. */
-  parts: () => Status
-  dataDir: string
+  folder: DataFolder
+  config: Pick<Config, 'publicNames' | 'publicPort'>
+  httpsPort: () => number
+  parts: Pick<Parts, 'status'>
+  standing: Pick<Standing, 'mode' | 'home' | 'confirmations'>
   log: Log
   directory: Directory
   reader: Reader
   metrics: Metrics
   alerts: Alerts
-  /** Of an edge node: home. */
-  home: Pick<Home, 'state'> | null
-  /** The members of the cluster; none on a single node. */
-  confirmations: () => Pace['members']
   clock: Clock
 }
 
@@ -55,8 +54,8 @@ export class Overview {
 
   constructor(options: OverviewOptions) {
     this.o = options
-    const { metrics, log, alerts, confirmations: members } = options
-    this.pace = new PaceMeter({ acks: metrics.acks, log, members, alerts })
+    const { metrics, log, alerts, standing } = options
+    this.pace = new PaceMeter({ acks: metrics.acks, log, members: standing.confirmations, alerts })
     this.loads = new Loads(options.clock)
     this.startedAt = options.clock.now()
   }
@@ -83,18 +82,19 @@ export class Overview {
   }
 
   async status(): Promise<StatusView> {
-    const { directory, reader, node, log, clock, alerts, home } = this.o
+    const { folder, config, directory, reader, log, clock, alerts, standing } = this.o
+    const { mode, home } = standing
     const stats = await reader.ask('stats', null)
-    const { disk, audit } = this.o.parts()
+    const { disk, audit } = this.o.parts.status()
     const devices = [...directory.devices.values()]
-    const wal = await stat(join(this.o.dataDir, 'cluster.db-wal')).catch(() => null)
+    const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
     return {
       facility: directory.setting('facility', ''),
-      nodeId: node.id,
-      nodeName: node.name,
-      version: node.version,
-      mode: this.o.mode,
-      caFingerprint: this.o.caFingerprint(),
+      nodeId: folder.identity.nodeId,
+      nodeName: folder.identity.nodeName,
+      version,
+      mode,
+      caFingerprint: folder.caFingerprint.colons,
       startedAt: this.startedAt,
       now: clock.now(),
       people: [...directory.people.values()].filter((p) => p.status !== 'erased').length,
@@ -114,8 +114,8 @@ export class Overview {
       auditEvents: audit.seq,
       auditHead: audit.hash,
       searchLag: stats.searchLag,
-      addresses: this.o.addresses(),
-      certificateExpiresAt: this.o.certificateExpiresAt(),
+      addresses: ownUrls(config.publicNames, config.publicPort || this.o.httpsPort()),
+      certificateExpiresAt: validity(folder.trust.node.certificate).until,
       alerts: alerts.list(),
       pace: this.pace.latest,
       ...(home !== null && { home: homeLine(home.state) }),
@@ -145,7 +145,7 @@ export class Overview {
 
   private sample(): LiveSample {
     const { metrics, log, clock } = this.o
-    const { connections, deliveries, peopleOnline } = this.o.parts()
+    const { connections, deliveries, peopleOnline } = this.o.parts.status()
     const others = this.loads.take()
     const at = performance.now()
     const seconds = Math.max(0.001, (at - this.last.at) / 1000)
@@ -176,6 +176,14 @@ export class Overview {
     return sample
   }
 }
+
+export const overviewPart = ({ overview, db }: { overview: Overview } & Pick<Authority, 'db'>): Part => ({
+  name: 'overview',
+  api: { overview },
+  status: auditHead(db),
+  start: () => overview.start(),
+  stop: () => overview.stop(),
+})
 
 /** Tells root on the machine what is wrong: without a majority nobody can sign in to read it. */
 export const alertsHere = ({

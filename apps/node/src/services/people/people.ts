@@ -13,6 +13,8 @@ import type {
   SetRole,
 } from '@holdfast/api/contract/people'
 import { allowed, mayGrant } from '@holdfast/api/contract/policy'
+import type Database from 'better-sqlite3'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
@@ -23,7 +25,7 @@ import { checkPassword } from '../../trust/password-rules.ts'
 import type { Passwords } from '../../trust/passwords.ts'
 import type { Attempts } from '../auth/attempts.ts'
 import { sessionViews } from '../auth/session-views.ts'
-import type { DeviceQueries } from '../devices/queries.ts'
+import { DeviceQueries } from '../devices/queries.ts'
 import type { Presence } from '../presence/presence.ts'
 
 export interface PeopleOptions {
@@ -321,3 +323,14 @@ export function groupIds(directory: Directory, references: readonly string[]): s
     return group.id
   })
 }
+
+export const peoplePart = (o: Omit<PeopleOptions, 'devices'> & { db: Database.Database }): Part => ({
+  name: 'people',
+  service: 'identity',
+  // A grant is carried out where it is used, and may be about a person.
+  isEverywhere: true,
+  api: {
+    people: new PeopleService({ ...o, devices: new DeviceQueries(o.db, o.presence) }),
+    groups: new GroupsService(o.directory, o.proposer),
+  },
+})

@@ -3,8 +3,9 @@ import { createServer, type Server } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { type WebSocket, WebSocketServer } from 'ws'
-import type { Service } from '../../config/config.ts'
-import type { Part } from '../../data/part.ts'
+import { services as allServices, type Config, type Service } from '../../config/config.ts'
+import type { DataFolder } from '../../data/data-folder.ts'
+import type { News, Part } from '../../data/part.ts'
 import {
   decode,
   encode,
@@ -40,6 +41,12 @@ export interface ProcessesOptions
 /** The other processes of this node: they read its database, and use the log of this one. */
 export class Processes implements Part {
   readonly name = 'processes'
+  readonly hears: News = {
+    setUp: () => this.restart('the node is set up'),
+    certificates: () => this.restart('its keys have changed'),
+    nodeSettings: () => this.restart('the node is announced in another way', 'discovery'),
+    givesWay: () => this.restart('there is a copy of this node, or none any more'),
+  }
   readonly #o: ProcessesOptions
   readonly #links = new Map<WebSocket, ProcessLink>()
   #server: Server | null = null
@@ -49,6 +56,11 @@ export class Processes implements Part {
   constructor(options: ProcessesOptions) {
     this.#o = options
     this.#expect(options.others, patience.startMs)
+  }
+
+  /** Services that this process leaves to others. */
+  get others(): readonly Service[] {
+    return this.#o.others
   }
 
   async start(): Promise<void> {
@@ -172,4 +184,19 @@ export class Processes implements Part {
         `No process of this node has ${missing.join(', ')}: start the ones whose settings name them.`,
       )
   }
+}
+
+export function processesPart(
+  o: Omit<ProcessesOptions, 'dataDir' | 'others' | 'onCopy'> & {
+    folder: Pick<DataFolder, 'path'>
+    config: Pick<Config, 'services'>
+  },
+  copies: { suspect: ProcessesOptions['onCopy'] },
+): Processes {
+  return new Processes({
+    ...o,
+    dataDir: o.folder.path,
+    others: allServices.filter((service) => !o.config.services.includes(service)),
+    onCopy: (address, port) => copies.suspect(address, port),
+  })
 }

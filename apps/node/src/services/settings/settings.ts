@@ -5,6 +5,8 @@ import type {
   NodeSettingsView,
   SettingsUpdate,
 } from '@holdfast/api/contract/settings'
+import type { DataFolder } from '../../data/data-folder.ts'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
@@ -17,7 +19,9 @@ export interface NodeSettingsStore {
   change(settings: NodeSettings): Promise<void>
 }
 
-export class SettingsService {
+export class SettingsService implements Part {
+  readonly name = 'settings'
+  readonly api = { settings: this }
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly nodeId: string
@@ -26,13 +30,13 @@ export class SettingsService {
   constructor(options: {
     directory: Directory
     proposer: Proposer
-    nodeId: string
-    store: NodeSettingsStore
+    folder: Pick<DataFolder, 'identity'>
+    nodeSettings: NodeSettingsStore
   }) {
     this.directory = options.directory
     this.proposer = options.proposer
-    this.nodeId = options.nodeId
-    this.store = options.store
+    this.nodeId = options.folder.identity.nodeId
+    this.store = options.nodeSettings
   }
 
   get(): FacilitySettings {

@@ -10,6 +10,7 @@ import { request as httpsRequest } from 'node:https'
 import { rootCertificates } from 'node:tls'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../data/changes.ts'
+import type { DataFolder } from '../../data/data-folder.ts'
 import type { Part } from '../../data/part.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -39,8 +40,8 @@ export interface OutgoingOptions {
   views: Pick<ChannelViews, 'mark'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
-  /** The facility's CA, PEM, by which other servers here are known; the public ones count too. */
-  ca: () => string
+  /** Has the facility's CA, by which other servers here are known; the public ones count too. */
+  folder: Pick<DataFolder, 'trust'>
   clock: Pick<Clock, 'now'>
   logger: Logger
 }
@@ -192,7 +193,7 @@ export class Outgoing implements Part {
 
   /** @throws NotTaken */
   #post({ id, pushTo }: PersonRecord, text: string, key: string): Promise<void> {
-    const { clock, ca } = this.#o
+    const { clock, folder } = this.#o
     const url = new URL(pushTo ?? '')
     const at = Math.floor(clock.now() / 1000)
     const options = {
@@ -215,7 +216,7 @@ export class Outgoing implements Part {
       const request =
         url.protocol === 'http:'
           ? httpRequest(url, options)
-          : httpsRequest(url, { ...options, ca: [...rootCertificates, ca()] })
+          : httpsRequest(url, { ...options, ca: [...rootCertificates, folder.trust.authority.certificate] })
       request.on('response', (response) => {
         let bytes = 0
         response.on('data', (chunk: Buffer) => {

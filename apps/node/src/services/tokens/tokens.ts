@@ -8,6 +8,7 @@ import type {
   TokenRotate,
   TokensApi,
 } from '@holdfast/api/contract/tokens'
+import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
@@ -18,7 +19,10 @@ import { newProgramToken } from '../../trust/tokens.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 
 /** Programs and the tokens by which they come in. */
-export class TokensService implements TokensApi {
+export class TokensService implements Part, TokensApi {
+  readonly name = 'tokens'
+  readonly service = 'identity'
+  readonly api = { tokens: this }
   readonly #directory: Directory
   readonly #proposer: Proposer
   readonly #views: ChannelViews

@@ -23,7 +23,7 @@ export interface EdgeWaysOptions {
 /** At an edge node or relay: tries every node at home, so that its people know before the one that it follows fails, and tells home. */
 export class EdgeWays implements Part {
   readonly name = 'ways'
-  readonly committed = { node: () => void this.#tests.test() }
+  readonly committed = { node: () => this.membersChanged() }
   readonly #o: EdgeWaysOptions
   readonly #tests: PathTests
 
@@ -54,6 +54,10 @@ export class EdgeWays implements Part {
 
   stop(): void {
     this.#tests.stop()
+  }
+
+  membersChanged(): void {
+    void this.#tests.test()
   }
 
   #tell(): void {

@@ -7,14 +7,15 @@ import { noteVersion } from '../../machine/container.ts'
 import { type AppliancePaths, appliancePaths } from '../../machine/paths.ts'
 import { BundleStore } from './bundle-store.ts'
 import type { AskedMember } from './rollout-preflight.ts'
-import { Trial } from './trial.ts'
+import type { Trial } from './trial.ts'
 import { UpdateAudit } from './update-audit.ts'
 import { Updates } from './updates.ts'
 
 export interface MachineUpdatesOptions {
   core: Authority
   standing: Standing
-  isSetUp: () => boolean
+  setup: { readonly setUp: boolean }
+  trial: Trial
   /** Asks every other member of the cluster how it is; a single node has none. */
   others?: () => Promise<AskedMember[]>
 }
@@ -29,14 +30,14 @@ export class MachineUpdates implements Part {
   readonly #audit: UpdateAudit
   readonly #trial: Trial
 
-  constructor({ core, standing, isSetUp, others = async () => [] }: MachineUpdatesOptions) {
+  constructor({ core, standing, setup, trial, others = async () => [] }: MachineUpdatesOptions) {
     const { folder, proposer, logger, directory } = core
     const machine = appliancePaths(readEnvironment().machineRoot)
     this.#core = core
     this.paths = { ...machine, node: folder.path, uploads: join(folder.path, 'updates') }
     this.store = new BundleStore(this.paths, standing.voters)
-    this.#audit = new UpdateAudit(this.paths, { proposer, logger, isSetUp })
-    this.#trial = new Trial(this.paths.trial)
+    this.#audit = new UpdateAudit(this.paths, { proposer, logger, isSetUp: () => setup.setUp })
+    this.#trial = trial
     const updates = new Updates({
       paths: this.paths,
       nodeId: folder.identity.nodeId,
@@ -67,6 +68,6 @@ export class MachineUpdates implements Part {
   }
 
   status(): Pick<Status, 'unready'> {
-    return { unready: this.closed === null ? null : { reason: this.closed, onTrial: true } }
+    return this.#trial.status()
   }
 }

@@ -3,6 +3,7 @@
 import type { BackupCopy, BackupMade, BackupSettingsInput } from '@holdfast/api/contract/backups'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch } from '../branches.ts'
+import type { Directory } from '../directory.ts'
 import { storeSetting } from '../store-setting.ts'
 import { forgetUnsent } from './files.ts'
 import { type NewNode, takeOver } from './take-over.ts'
@@ -14,6 +15,10 @@ export const backupSettingKeys = {
   proofs: 'backup-proofs',
   outside: 'backup-outside',
 } as const
+
+/** The public half of the recovery key on paper, for which backups and files are encrypted; null: there is none. */
+export const recoveryRecipient = (directory: Pick<Directory, 'setting'>): string | null =>
+  directory.setting<{ recipient?: string | null }>(backupSettingKeys.settings, {}).recipient ?? null
 
 export interface Proof {
   at: number

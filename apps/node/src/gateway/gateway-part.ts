@@ -1,0 +1,38 @@
+import { clientAddresses } from '../cluster/client-addresses.ts'
+import type { Host } from '../data/host.ts'
+import type { Parts } from '../data/part.ts'
+import type { Standing } from '../data/standing.ts'
+import { version } from '../platform/version.ts'
+import type { Frames } from './frames.ts'
+import { Gateway, type GatewayOptions } from './gateway.ts'
+
+interface Options
+  extends Omit<GatewayOptions, 'node' | 'nodes' | 'readOnly' | 'home' | 'frames'>,
+    Pick<Host, 'folder' | 'disk'> {
+  standing: Pick<Standing, 'isGateway' | 'home' | 'readOnly'>
+  parts: Pick<Parts, 'frames'>
+}
+
+/** The client protocol of a process, with the frames that its parts handle. */
+export function gatewayPart({ folder, disk, standing, parts, ...options }: Options): Gateway {
+  const gateway = new Gateway({
+    ...options,
+    node: {
+      id: folder.identity.nodeId,
+      version,
+      // The set-up names the node while it runs.
+      get name() {
+        return folder.identity.nodeName
+      },
+    },
+    nodes: () => (standing.isGateway ? [] : clientAddresses(options.directory).map(({ url }) => url)),
+    readOnly: standing.readOnly,
+    home: standing.isGateway ? null : standing.home,
+    frames: parts.frames as Frames,
+  })
+  disk.onChange((level, message) => {
+    if (level !== 'low')
+      gateway.broadcast({ t: 'notice', level: level === 'full' ? 'alert' : 'info', code: 'disk', message })
+  })
+  return gateway
+}

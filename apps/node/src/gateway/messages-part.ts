@@ -1,0 +1,23 @@
+import type { Part } from '../data/part.ts'
+import type { StateView } from '../data/state-view.ts'
+import type { TypingPeers } from '../services/edges/typing-peers.ts'
+import type { MessagesService } from '../services/messages/messages.ts'
+import { ConversationFrames, type ConversationFramesOptions } from './conversation-frames.ts'
+import { Typing } from './typing.ts'
+
+interface MessagesOptions
+  extends Pick<ConversationFramesOptions, 'gateway' | 'conversations'>,
+    Pick<StateView, 'directory' | 'clock'> {
+  messages: MessagesService
+  typing: TypingPeers
+}
+
+/** Messages, by the client protocol and by the API. */
+export function messagesPart(
+  { gateway, conversations, messages, typing: peers, directory, clock }: MessagesOptions,
+  lost: ConversationFramesOptions['lost'],
+): Part {
+  const typing = new Typing({ peers, directory, fanOut: gateway.fanOut, clock })
+  const { frames } = new ConversationFrames({ gateway, conversations, typing, lost })
+  return { name: 'messages', service: 'messaging', frames, api: { messages } }
+}

@@ -1,0 +1,107 @@
+import { reachedAt } from '../cluster/client-addresses.ts'
+import type { Config } from '../config/config.ts'
+import type { Authority } from '../data/authority.ts'
+import { Parts } from '../data/part.ts'
+import type { Standing } from '../data/standing.ts'
+import { gatewayPart } from '../gateway/gateway-part.ts'
+import { TimeSlices } from '../platform/time-slices.ts'
+import { version } from '../platform/version.ts'
+import { SetupService } from '../services/auth/setup.ts'
+import { signInServices } from '../services/auth/sign-in-services.ts'
+import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
+import { TypingPeers } from '../services/edges/typing-peers.ts'
+import { messageServices } from '../services/messages/message-services.ts'
+import { Overview } from '../services/overview/overview.ts'
+import { Presence } from '../services/presence/presence.ts'
+import { NodeSettingsFile } from '../services/settings/node-settings.ts'
+import { Trial } from '../services/updates/trial.ts'
+
+const siteName = 'main'
+
+interface SharedOptions {
+  config: Config
+  standing: Standing
+  /** Of the part `web`, which is made later. */
+  httpsPort: () => number
+  /** In a cluster: resolves when enough nodes have these files. */
+  spread?: (files: readonly string[]) => Promise<void>
+}
+
+/**
+ * What every process has that takes clients, because several parts need the same one. A role hands it to its parts; each of them
+ * names in its options what it takes, and cannot name the whole, which is in a layer above it.
+ */
+export function sharedServices(
+  core: Authority,
+  { config, standing, httpsPort, spread = async () => {} }: SharedOptions,
+) {
+  const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
+  const { home, leads, peers } = standing
+  const parts = new Parts()
+  const signIn = signInServices(core, { home, openSessions: () => parts.openSessions() })
+  const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
+  const slices = new TimeSlices(machineClock)
+  const presence = new Presence({ directory, log, clock, site: siteName })
+  if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
+  const messaging = messageServices(core, {
+    budgets,
+    home,
+    spread,
+    audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,
+  })
+  const overview = new Overview({ ...core, config, standing, parts, httpsPort })
+  const trial = new Trial()
+  /** The one check of whether clients may come in; every way in asks it. */
+  const closed = () => standing.unfit() ?? trial.closed
+  const gateway = gatewayPart({
+    folder,
+    directory,
+    disk,
+    metrics,
+    logger,
+    clock: machineClock,
+    standing,
+    parts,
+    closed,
+    sessions: signIn.sessions,
+    security: signIn.security,
+    channelViews: messaging.views,
+    presence,
+    budgets,
+    slices,
+  })
+  return {
+    ...core,
+    ...signIn,
+    ...messaging,
+    core,
+    config,
+    version,
+    siteName,
+    standing,
+    home,
+    leads,
+    parts,
+    httpsPort,
+    budgets,
+    slices,
+    presence,
+    overview,
+    loads: overview.loads,
+    trial,
+    closed,
+    gateway,
+    typing: new TypingPeers(peers),
+    nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),
+    setup: new SetupService({ ...core, version, onSetUp: () => parts.tell('setUp') }),
+    /** How scripts and new edge nodes reach the facility, and by what they know it. */
+    facility: () => ({
+      members: reachedAt(directory, {
+        nodeId: folder.identity.nodeId,
+        httpsPort: httpsPort(),
+        address: config.clusterAddress,
+      }),
+      caFingerprint: folder.caFingerprint.hex,
+    }),
+  }
+}

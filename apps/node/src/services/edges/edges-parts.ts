@@ -1,0 +1,17 @@
+import type { Authority } from '../../data/authority.ts'
+import { Topology, type TopologyOptions } from '../topology/topology.ts'
+import { Edges, type EdgesOptions } from './edges.ts'
+
+interface Options
+  extends Omit<EdgesOptions, 'topology' | 'readOnly'>,
+    Omit<TopologyOptions, 'view' | 'edges'> {
+  core: Authority
+}
+
+/** Home's side of edge nodes, and the picture of all nodes: each of the two asks the other. */
+export function edgesParts(o: Options): { edges: Edges; topology: Topology } {
+  const { core, standing, httpsPort, cluster } = o
+  const topology = new Topology({ view: core, standing, httpsPort, cluster, edges: () => edges.list() })
+  const edges = new Edges({ ...o, topology, readOnly: () => standing.unfit() ?? standing.readOnly() })
+  return { edges, topology }
+}
