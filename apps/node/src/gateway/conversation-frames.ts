@@ -1,16 +1,18 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Conversations, EntriesPage, Settled } from '../services/messages/conversations.ts'
 import type { LostEntries } from '../services/messages/lost-entries.ts'
 import type { Stored } from '../state/apply/entries.ts'
+import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames } from './frames.ts'
 import type { Gateway } from './gateway.ts'
+import { pendingText } from './home-notices.ts'
 import type { Typing } from './typing.ts'
 
 export interface ConversationFramesOptions {
   gateway: Gateway
+  directory: Directory
   conversations: Conversations
   typing: Pick<Typing, 'tell'>
   /** Hears what clients had that is not here; null at an edge node, where home judges that. */
@@ -63,7 +65,7 @@ export class ConversationFrames {
         if (error) return refuse(error)
         const signs = gateway.home?.isOwn(connection.sessionId)
         const text = stored.pending
-          ? pendingText(frame, connection, { at, ...(signs && { sign: true }) })
+          ? pendingText(this.o.directory, stored.pending, signs ? { sign: true } : {})
           : ackText(id, channel, stored, at)
         if (connection.push(text)) gateway.due(connection)
       })
@@ -128,26 +130,6 @@ const tooManyWrites = () =>
 
 function ackText(id: string, channelId: string, { seq, duplicate }: Stored, at: number): string {
   return `{"t":"ack","id":${JSON.stringify(id)},"channel":"${channelId}","seq":${seq},"at":${at}${duplicate ? ',"duplicate":true' : ''}}`
-}
-
-/** The entry waits at this node, whose line to home is cut. */
-function pendingText(
-  frame: FrameOf<'send' | 'edit' | 'delete'>,
-  { personId }: Connection,
-  more: { at: number; sign?: true },
-): string {
-  const { id, channel } = frame
-  const kind = frame.t === 'send' ? 'text' : frame.t
-  const body = frame.t === 'delete' ? '' : frame.body
-  return JSON.stringify({
-    t: 'pending',
-    channel,
-    id,
-    from: personId,
-    kind,
-    body,
-    ...more,
-  } satisfies ServerFrame)
 }
 
 function pageText({ channel, text, floor, head, more }: EntriesPage, id?: number | string): string {

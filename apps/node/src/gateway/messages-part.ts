@@ -18,6 +18,6 @@ export function messagesPart(
   lost: ConversationFramesOptions['lost'],
 ): Part {
   const typing = new Typing({ peers, directory, fanOut: gateway.fanOut, clock })
-  const { frames } = new ConversationFrames({ gateway, conversations, typing, lost })
+  const { frames } = new ConversationFrames({ gateway, directory, conversations, typing, lost })
   return { name: 'messages', service: 'messaging', frames, api: { messages } }
 }

@@ -5,6 +5,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Conversations } from '../services/messages/conversations.ts'
+import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 import { ConversationFrames } from './conversation-frames.ts'
 import type { FrameOf } from './frames.ts'
@@ -27,6 +28,7 @@ function clientAndNode() {
     void down.push({ t: 'error', code, message, id })
   const { frames } = new ConversationFrames({
     gateway: { fail, due: () => {}, home: null } as unknown as Gateway,
+    directory: {} as Directory,
     conversations: { send } as Conversations,
     typing: { tell: () => {} },
     lost: null,

@@ -181,8 +181,8 @@ test('while the line is cut messages wait at the edge, also when it is killed, a
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
   for (const body of ['one', 'two', 'three']) {
-    client.send({ t: 'send', channel, id: `cut-${body}`, body })
-    await client.next('pending', ({ id }) => id === `cut-${body}`)
+    client.send({ t: 'send', channel, id: `cut-${body}`, body, priority: 'high' })
+    expect(await client.next('pending', ({ id }) => id === `cut-${body}`)).toMatchObject({ priority: 'high' })
   }
   expect(await other.next('pending', ({ body }) => body === 'two')).toMatchObject({ from: anna.id, channel })
   await edge.node.kill('SIGKILL')

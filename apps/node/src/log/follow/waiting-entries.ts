@@ -158,7 +158,7 @@ export class WaitingEntries {
       const each = kept[i]
       if (each !== 'new') this.#count(entry[2], -1)
       if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
-      else settle(null, { seq: 0, pending: true }, at)
+      else settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
     }
     tell(
       all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => pendingOf(entry, at)),

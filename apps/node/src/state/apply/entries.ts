@@ -2,6 +2,7 @@
 import { type EntryKind, entryKinds } from '@holdfast/api/contract/names'
 import { type Applying, refuse } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import type { PendingEffect } from '../effects.ts'
 import { entryText } from '../entry-text.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 
@@ -10,7 +11,7 @@ export interface Stored {
   seq: number
   duplicate?: true
   /** It waits at an edge node whose line is cut, and has no sequence yet. */
-  pending?: true
+  pending?: PendingEffect
 }
 
 const insertSql =
