@@ -3,7 +3,7 @@ import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/
 import { limits } from '@holdfast/api/contract/limits'
 import { allowed, type Role } from '@holdfast/api/contract/policy'
 import type { RawData } from 'ws'
-import type { PersonRecord } from '../state/directory.ts'
+import { type PersonRecord, readsNothing } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 
 /** Why a frame was not taken. `counts`: a well-made client never causes it. */
@@ -66,8 +66,8 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
 export const takesPart = (role: Role): boolean => allowed('frame.sync', role)
 
 /** Whether what is written in the person's channels is sent to them. */
-export const listens = ({ role, can }: Pick<PersonRecord, 'role' | 'can'>): boolean =>
-  takesPart(role) && can?.includes('read') !== false
+export const listens = (person: Pick<PersonRecord, 'role' | 'can'>): boolean =>
+  takesPart(person.role) && !readsNothing(person)
 
 /** The id by which the client knows its frame, if it has a sane one. */
 export function frameId(value: unknown): number | string | undefined {

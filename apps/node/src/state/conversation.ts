@@ -3,7 +3,7 @@
  * machine asks again when it applies the command, because the log may have changed the answer in between.
  */
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
-import type { ChannelRecord, PersonRecord } from './directory.ts'
+import { type ChannelRecord, type PersonRecord, readsNothing } from './directory.ts'
 
 /** `read` covers marks and typing; `change` edits and deletes what was sent. */
 export type ConversationAction = 'read' | 'change' | 'send' | 'pin'
@@ -74,7 +74,7 @@ export const firstReadable = ({ floor, members }: ChannelRecord, personNo: numbe
  * @throws HoldfastError `not-found`
  */
 export function admitRewrite(seq: number, { channel, person }: Participant): void {
-  if (seq < firstReadable(channel, person.no) && person.can?.includes('read') !== false) refuse(closed)
+  if (seq < firstReadable(channel, person.no) && !readsNothing(person)) refuse(closed)
 }
 
 export const isManager = (channel: ChannelRecord, person: PersonRecord): boolean =>

@@ -394,7 +394,7 @@ export class Directory {
         if (membership) membership.from = Math.max(membership.from, seq)
       }
     for (const [no, membership] of members)
-      if (this.peopleByNo.get(no)?.can?.includes('read') === false) membership.from = afterAll
+      if (readsNothing(this.peopleByNo.get(no))) membership.from = afterAll
     const channel: ChannelRecord = { ...row, members }
     this.channels.set(channel.id, channel)
     this.channelsByNo.set(channel.no, channel)
@@ -456,3 +456,7 @@ export class Directory {
 const afterAll = 0xffff_ffff
 const words = (text: string): string[] => text.split(' ').filter((word) => word !== '')
 const emptyChannels: ReadonlySet<ChannelRecord> = new Set()
+
+/** A program without the ability `read` gets no entry, also of channels that it is in. */
+export const readsNothing = (person: Pick<PersonRecord, 'can'> | undefined): boolean =>
+  person?.can?.includes('read') === false

@@ -291,7 +291,7 @@ export class Speakers {
     if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
     const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
     // The sender sees its name: an edge node must not learn by that which channels there are.
-    const channel = named && (has(named.no) || named.members.has(from.no)) ? named.id : ''
+    const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : ''
     // Only the answer may have been lost.
     const sent = conversations.sentBefore(channel, from.no, id, command[0])
     if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
