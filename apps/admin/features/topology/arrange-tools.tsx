@@ -1,6 +1,11 @@
 'use client'
 
-import { type DrawingView, type TopologyView, topologyArrange } from '@holdfast/api/contract/topology'
+import {
+  type DrawingView,
+  networkNameLength,
+  type TopologyView,
+  topologyArrange,
+} from '@holdfast/api/contract/topology'
 import { Button, Content, Flex, FormGroup, TextInput } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { type FormEvent, useRef } from 'react'
@@ -104,7 +109,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
               id={`${id}-${network}`}
               value={input.value[network] ?? ''}
               aria-describedby={input.control['aria-describedby']}
-              maxLength={60}
+              maxLength={networkNameLength}
               placeholder="Pier, VLAN 20"
               onChange={(_event, name) => rename(network, name)}
             />

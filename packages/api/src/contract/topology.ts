@@ -123,6 +123,8 @@ export interface Passage {
 
 /** Nodes and networks in the drawing: as many as a facility can have. */
 export const maxPlaces = 600
+/** Characters in the name of a network. */
+export const networkNameLength = 60
 /** The picture behind the drawing goes through the log, to every node. */
 export const pictureBytes = 180 * 1024
 /** Of these none can hold a script. */
@@ -137,7 +139,7 @@ const drawingSchema = z.object({
     .refine((places) => Object.keys(places).length <= maxPlaces, { error: 'there are too many places' }),
   /** What people call the networks: `10.2.0.0/24` → `Pier, VLAN 20`. */
   networks: z
-    .record(z.string().max(64), lineSchema(60).min(1))
+    .record(z.string().max(64), lineSchema(networkNameLength).min(1))
     .refine((names) => Object.keys(names).length <= maxPlaces, { error: 'there are too many networks' }),
 })
 export type Drawing = z.output<typeof drawingSchema>
