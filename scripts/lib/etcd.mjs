@@ -21,7 +21,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { must, StepError, step } from './run.mjs'
 
-const version = '3.5.16'
+export const version = '3.5.16'
 const packageVersion = '3.5.16-4'
 const suite = 'trixie'
 /** Patch release of 3.5 that a system's etcd must have at least. */
