@@ -5,7 +5,9 @@ import { expect, test } from 'vitest'
 import { fileSteps } from '../peer/file-steps.ts'
 import { commandTypes } from '../state/commands.ts'
 import { idOf, TestMachine } from '../state/machine-fixture.ts'
-import { keepLeftMessages, leftMessages, readLeftEntries, readLeftMessages } from './left-messages.ts'
+import { keepLeftMessages, leftBy, readLeftEntries, readLeftMessages } from './left-messages.ts'
+
+const leftMessages = (before: string, after: string) => leftBy(before, after, () => {}).messages
 
 type Step = { channel: number; person: number; id: number; deletes: boolean }
 const step = fc.record({

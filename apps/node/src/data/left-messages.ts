@@ -76,14 +76,6 @@ export async function keepLeftMessages(
   if (fresh.length > 0) await steps.write(fileOf(dataFolder), JSON.stringify([...known, ...fresh]))
 }
 
-/**
- * Messages and edits of the database `before`, oldest first in each channel, that the database `after` lacks and can give back.
- * Deleted ones, and those that retention has taken away there, are not among them.
- * @throws OpenError when one of them cannot be read
- */
-export const leftMessages = (before: string, after: string): LeftMessage[] =>
-  leftBy(before, after, () => {}).messages
-
 interface Left {
   messages: LeftMessage[]
   /** Of the channels in which anything is left, be it a deletion. */
@@ -93,7 +85,12 @@ interface Left {
 /** Takes what cannot go back to its sender: the new state does not know the person, or they are too many. */
 type Keep = (lines: readonly UnreturnedLine[]) => void
 
-function leftBy(before: string, after: string, keep: Keep): Left {
+/**
+ * Messages and edits of the database `before`, oldest first in each channel, that the database `after` lacks and can give back.
+ * Deleted ones, and those that retention has taken away there, are not among them.
+ * @throws OpenError when one of them cannot be read
+ */
+export function leftBy(before: string, after: string, keep: Keep): Left {
   const [old, fresh] = [before, after].map((file) => openDatabase(file, { role: 'reader' }))
   try {
     return compare(old as Database.Database, fresh as Database.Database, keep)
