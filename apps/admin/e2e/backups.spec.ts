@@ -11,7 +11,7 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   const page = await context.newPage()
   await page.goto(node.url)
   await page.getByLabel('Restore from a backup').check()
-  await page.getByLabel('Setup code').fill(node.setupCode ?? '')
+  await page.getByLabel('Set-up code').fill(node.setupCode ?? '')
   await page.getByRole('button', { name: 'Continue' }).click()
   const chooser = page.locator('input[type=file]').first()
   const typed = page.getByRole('textbox', { name: 'Recovery key' })

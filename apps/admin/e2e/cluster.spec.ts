@@ -105,7 +105,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await joining.goto(third.url)
     await joining.getByLabel('Join a cluster').check()
     await expectAccessible(joining)
-    await joining.getByLabel('Setup code').fill(third.setupCode ?? '')
+    await joining.getByLabel('Set-up code').fill(third.setupCode ?? '')
     await joining.getByRole('button', { name: 'Continue' }).click()
     await joining.getByRole('button', { name: 'Join the cluster' }).click()
     await expect(joining.getByText('Paste the whole code that a member of the cluster made.')).toBeVisible()

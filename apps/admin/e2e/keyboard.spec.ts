@@ -31,7 +31,7 @@ const field = (page: Page, name: string) => page.getByRole('textbox', { name, ex
 test('a node is set up without a mouse', async ({ page }) => {
   await using node = await startNode({ isSetUp: false })
   await page.goto(node.url)
-  await type(page, page.getByLabel('Setup code'), node.setupCode ?? '')
+  await type(page, page.getByLabel('Set-up code'), node.setupCode ?? '')
   await page.keyboard.press('Enter')
   await type(page, page.getByRole('textbox', { name: 'Facility' }), 'Saint Brendan’s')
   await type(page, page.getByLabel('Name of this node'), 'tower-1')

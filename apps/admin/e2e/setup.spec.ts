@@ -7,7 +7,7 @@ import { startNode } from './node.ts'
 const password = 'violet canyon ladder mosaic'
 
 async function enterCode(page: Page, code: string) {
-  await page.getByLabel('Setup code').fill(code)
+  await page.getByLabel('Set-up code').fill(code)
   await page.getByRole('button', { name: 'Continue' }).click()
 }
 
@@ -105,8 +105,8 @@ test('what is wrong is said at the step where it is corrected, and a reload goes
 
   // Regression: a wrong code was noticed only at the end of the wizard.
   await enterCode(page, 'AAAA-AAAA')
-  await expect(page.getByText(/setup code is wrong/)).toBeVisible()
-  await expect(page.getByLabel('Setup code')).toHaveAttribute('aria-invalid', 'true')
+  await expect(page.getByText(/set-up code is wrong/)).toBeVisible()
+  await expect(page.getByLabel('Set-up code')).toHaveAttribute('aria-invalid', 'true')
   await enterCode(page, node.setupCode ?? '')
   await enterFacility(page)
   await page.reload()
@@ -122,7 +122,7 @@ test('what is wrong is said at the step where it is corrected, and a reload goes
   })
   await page.reload()
   await enterOwner(page)
-  await expect(page.getByText(/setup code is wrong/)).toBeVisible()
+  await expect(page.getByText(/set-up code is wrong/)).toBeVisible()
   await enterCode(page, node.setupCode ?? '')
   await expect(page.getByRole('textbox', { name: 'Facility' })).toHaveValue('Saint Brendan’s')
   await page.getByRole('button', { name: 'Continue' }).click()

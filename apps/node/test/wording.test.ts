@@ -11,7 +11,13 @@ const better: readonly (readonly [words: string, instead: string])[] = [
   ['mightier', 'with more rights, with a role above'],
   ['can not', 'cannot'],
   ['he|him|his|himself', 'they, them, their; it for a program'],
+  ['setup codes?', 'set-up code'],
+  // The commands are `login` and `logout`; "log in" alone may be about a log.
+  ['logged (?:in|out)|logging (?:in|out)|log in(?= again| until| first)', 'sign in, sign out'],
 ]
+
+/** Those of them that can be a later word of a name, as in `startAnew`. */
+const inNames = /(?<=[a-z])(?:Anew|Who(?:m|so)?ever|Mend(?:s|ed|ing)?|Mightier)(?![a-z])/g
 
 const excepted = new Set([
   // The list itself.
@@ -30,6 +36,7 @@ test('sizes have one unit in all that people read: 1 KB has 1024 bytes', () => {
 
 test('texts use standard English', () => {
   const rules = better.map(([words, instead]) => ({ found: new RegExp(`\\b(?:${words})\\b`, 'gi'), instead }))
+  rules.push({ found: inNames, instead: 'the same as in texts' })
   const breaches = textFiles()
     .filter(({ path }) => !excepted.has(path))
     .flatMap(({ path, text }) =>

@@ -64,7 +64,7 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
       </Content>
       <TextField
         field={form.field('code')}
-        label="Setup code"
+        label="Set-up code"
         help="Eight letters and digits, such as ABCD-1234. On a server it also stands in the log."
         placeholder="ABCD-1234"
         isRequired

@@ -57,7 +57,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true })
 })
 
-describe('logging in', () => {
+describe('signing in', () => {
   test('keeps the profile and the key to their owner, and binds the session once the device is approved', async () => {
     for (const file of ['default.json', 'default.key'])
       expect(statSync(join(home, 'holdfast', file)).mode & 0o777).toBe(0o600)

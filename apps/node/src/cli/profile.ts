@@ -60,7 +60,7 @@ export async function loadProfile(name: string): Promise<Profile | null> {
   try {
     return profileSchema.parse(ofOneNode(JSON.parse(text)))
   } catch (cause) {
-    throw new CommandError(`The profile ${path} is damaged. Remove it and log in again.`, { cause })
+    throw new CommandError(`The profile ${path} is damaged. Remove it and sign in again.`, { cause })
   }
 }
 

@@ -75,7 +75,7 @@ const firstAttempts = 3
 
 /**
  * @param only address of the one node to talk to, for commands that are about that node
- * @throws CommandError when nobody has logged in with this profile.
+ * @throws CommandError when nobody has signed in with this profile.
  */
 export async function openRemote(flags: RemoteFlags, only?: string): Promise<Remote> {
   const last = await loadProfile(flags.profile)
@@ -83,7 +83,7 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
   if (profile?.token == null) {
     const hint = flags.profile === defaultProfile ? '' : ` --profile ${flags.profile}`
     throw new CommandError(
-      `You are not logged in. Run: holdfast login --url https://NODE:7443 --user NAME${hint}`,
+      `You are not signed in. Run: holdfast login --url https://NODE:7443 --user NAME${hint}`,
     )
   }
   const { token, ca } = profile
@@ -170,6 +170,6 @@ async function keyOf(name: string, profile: Profile): Promise<DeviceKey | null> 
   const { key: path } = profilePaths(name)
   const { loadKeyFile } = await import('@holdfast/api/client/node-key-file')
   const key = await loadKeyFile(path)
-  if (!key) throw new CommandError(`The device key ${path} of this login is missing. Log in again.`)
+  if (!key) throw new CommandError(`The device key ${path} of this login is missing. Sign in again.`)
   return key
 }

@@ -27,7 +27,7 @@ export function takeNewPlace(folder: DataFolder, places: RaftPlaces, answer: unk
 }
 
 /** A survivor whose Raft log is not whole continues alone in a new one, with the state that it has. */
-export function beginAnew(
+export function beginAgain(
   folder: DataFolder,
   places: RaftPlaces,
   { generation, raftPort }: { generation: string; raftPort: number },

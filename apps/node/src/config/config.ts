@@ -33,6 +33,7 @@ export const services = [
   'log',
   'discovery',
   'auth',
+  // People, groups and the tokens of programs. Everywhere else an identity is a node's.
   'identity',
   'messaging',
   'channels',

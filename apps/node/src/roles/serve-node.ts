@@ -80,7 +80,7 @@ class Serving {
   private readonly stopping = new AbortController()
   private readonly restarts = new Restarts({
     stop: (reason) => this.stopToStart(reason),
-    start: () => this.startAnew(),
+    start: () => this.startAgain(),
   })
 
   constructor(config: Config, environment: Environment, logger: Logger) {
@@ -192,7 +192,7 @@ class Serving {
     if (this.environment.listeningSockets.length > 0) process.exit(startAgainStatus)
   }
 
-  private async startAnew(): Promise<void> {
+  private async startAgain(): Promise<void> {
     try {
       await this.start()
     } catch (error) {

@@ -59,7 +59,7 @@ export class SetupCode {
     if (digits === null || !secretsEqual(groupCode(digits), code)) {
       throw new HoldfastError(
         'wrong-code',
-        'The setup code is wrong: read it again from the console of the node.',
+        'The set-up code is wrong: read it again from the console of the node.',
       )
     }
     this.#forgive(key)
@@ -93,6 +93,6 @@ export class SetupCode {
   #take(key: string): void {
     if (this.#perRemote.take(key) && this.#overall.take(everybody)) return
     const seconds = Math.ceil(Math.max(this.#perRemote.waitMs(key), this.#overall.waitMs(everybody)) / 1000)
-    throw new HoldfastError('locked-out', `Too many wrong setup codes: try again in ${seconds} seconds.`)
+    throw new HoldfastError('locked-out', `Too many wrong set-up codes: try again in ${seconds} seconds.`)
   }
 }

@@ -367,7 +367,7 @@ test('regression: a download ends with the membership that allowed it', async ()
   expect(await download.rest()).toBe('cut')
 })
 
-/** The command on a machine of its own, logged in with a session bound to a device. */
+/** The command on a machine of its own, signed in with a session bound to a device. */
 async function terminal({ url, ca }: { url: string; ca: string }) {
   const home = mkdtempSync(join(tmpdir(), 'holdfast-files-'))
   const env = { XDG_CONFIG_HOME: home }

@@ -93,7 +93,7 @@ test('a device: enrolled at the first login, bound after approval, cut off and s
   expect(await stopped).toMatchObject({ code: 'device-revoked' })
 })
 
-test('a device whose clock is a day wrong logs in, calls and connects all the same', async () => {
+test('a device whose clock is a day wrong signs in, calls and connects all the same', async () => {
   await using node = await startNode({ policy: { deviceApproval: 'auto' } })
   const person = await node.newPerson({ name: 'emil' })
   const { fetch } = node.http()

@@ -40,7 +40,7 @@ export interface Login {
   device: DeviceDetail | null
   /**
    * `bound`: the token works only together with this device's key. `pending`: the device waits for approval, the token
-   * stands alone until then; log in again afterwards. `none`: no key was given.
+   * stands alone until then; sign in again afterwards. `none`: no key was given.
    */
   binding: 'bound' | 'pending' | 'none'
 }

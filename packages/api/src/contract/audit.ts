@@ -46,7 +46,7 @@ export interface AuditView {
   seq: number
   /** Milliseconds since 1970, as the command carried it. */
   at: number
-  /** Id of who acted; empty when nobody was logged in. */
+  /** Id of who acted; empty when nobody was signed in. */
   actor: string
   /** The actor's name at that time, so that the log can be read after the person is gone. */
   actorName: string

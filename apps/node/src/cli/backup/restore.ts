@@ -184,13 +184,13 @@ async function readable<T>(file: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Tells the facility, where somebody is logged in to it. A failure to do so says nothing about the backup. */
+/** Tells the facility, where somebody is signed in to it. A failure to do so says nothing about the backup. */
 async function record(
   { head, manifest }: PreparedNode,
   { file, flags }: { file: string; flags: VerifyFlags },
 ): Promise<boolean> {
   if ((await loadProfile(flags.profile))?.token == null) {
-    note('Not recorded: nobody is logged in here (holdfast login).')
+    note('Not recorded: nobody is signed in here (holdfast login).')
     return false
   }
   try {

@@ -121,7 +121,7 @@ afterAll(async () => {
 test('a login is told several nodes, and puts the one that answered first', async () => {
   const done = await login('several', deadUrl, node.url)
   expect(done).toMatchObject({ code: 0, err: '' })
-  expect(done.out).toContain(`Logged in to ${node.url}`)
+  expect(done.out).toContain(`Signed in to ${node.url}`)
   expect(urlsOf('several')).toEqual([node.url, deadUrl])
 })
 

@@ -140,6 +140,6 @@ async function enrol(flags: RemoteFlags & { name?: string }): Promise<void> {
   if (profile) await saveProfile(flags.profile, { ...profile, enrolled: true })
   if (flags.json) printJson(view)
   else if (view.status === 'approved')
-    print(`${view.name} (${view.id}) is approved. Log in again to bind the session to it.`)
-  else print(`${view.name} (${view.id}) waits for approval. Log in again once it is approved.`)
+    print(`${view.name} (${view.id}) is approved. Sign in again to bind the session to it.`)
+  else print(`${view.name} (${view.id}) waits for approval. Sign in again once it is approved.`)
 }

@@ -20,7 +20,7 @@ export function personCommand(): Command {
   return new Command('person')
     .addCommand(
       remoteCommand('add')
-        .description('Add a person. Without a password the person cannot log in until one is set.')
+        .description('Add a person. Without a password the person cannot sign in until one is set.')
         .argument('<name>', 'login name', matching(nameSchema))
         .option('--display-name <name>', 'name as people see it')
         .option('--password-file <file>', 'file with the first password; - reads standard input')

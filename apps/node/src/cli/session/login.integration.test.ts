@@ -50,6 +50,6 @@ test('at a terminal it shows the fingerprint, asks, and never shows the password
     ['Type yes', 'yes'],
     [`Password of ${ownerName}`, testPassword],
   ])
-  expect(done).toMatchObject({ code: 0, out: expect.stringContaining('Logged in') })
+  expect(done).toMatchObject({ code: 0, out: expect.stringContaining('Signed in') })
   expect(done.out).not.toContain(testPassword)
 })

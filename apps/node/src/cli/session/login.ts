@@ -355,7 +355,7 @@ function tell(done: Login, origin: string, flags: LoginFlags): void {
     return
   }
   print(
-    `Logged in to ${origin} as ${session.person.name} (${session.person.role}) until ${dateTime(session.expiresAt)}.`,
+    `Signed in to ${origin} as ${session.person.name} (${session.person.role}) until ${dateTime(session.expiresAt)}.`,
   )
   if (session.isOfSite)
     print(
@@ -364,6 +364,6 @@ function tell(done: Login, origin: string, flags: LoginFlags): void {
   if (binding === 'bound') print('The session is bound to the key of this device.')
   if (binding === 'pending')
     print(
-      `This device waits for approval (${device?.id ?? 'device'}). Once it is approved, log in again to bind the session to it.`,
+      `This device waits for approval (${device?.id ?? 'device'}). Once it is approved, sign in again to bind the session to it.`,
     )
 }

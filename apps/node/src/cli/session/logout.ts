@@ -22,5 +22,5 @@ async function logout(flags: RemoteFlags): Promise<void> {
     await saveProfile(flags.profile, { ...rest, token: null, bound: false })
   }
   if (flags.json) printJson({ profile: flags.profile, loggedIn: false })
-  else print('Logged out.')
+  else print('Signed out.')
 }

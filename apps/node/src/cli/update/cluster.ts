@@ -1,4 +1,4 @@
-/** Updates every node of a cluster, from any machine that is logged in. */
+/** Updates every node of a cluster, from any machine that is signed in. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkBundle } from '@holdfast/api/client/check-bundle'
 import { HoldfastError } from '@holdfast/api/contract/errors'

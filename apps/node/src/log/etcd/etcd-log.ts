@@ -110,7 +110,7 @@ export class EtcdLog implements Log {
       reachesMajority: async () =>
         reachesMajority(await this.client.members(false), this.status?.memberId ?? '', options.credentials()),
       restart: (leaderlessMs) =>
-        this.process.startAnew(
+        this.process.startAgain(
           `no leader for ${Math.round(leaderlessMs)} ms, although a majority can be reached`,
         ),
     })

@@ -170,7 +170,7 @@ export class EtcdProcess {
   }
 
   /** Ends it at once, connections and all; it starts again by itself. */
-  startAnew(why: string): void {
+  startAgain(why: string): void {
     if (this.child === null || this.stopping) return
     this.o.logger.warn({ why }, 'etcd is restarted, because its connections to the others hang')
     this.isAsked = true

@@ -22,7 +22,7 @@ import { leaderOperation } from '../../cluster/leader-operation.ts'
 import { Members } from '../../cluster/members.ts'
 import { rejoinCall } from '../../cluster/raft-check.ts'
 import { type PendingRecovery, recoveryPlan, writePendingRecovery } from '../../cluster/recovery.ts'
-import { beginAnew } from '../../cluster/rejoin.ts'
+import { beginAgain } from '../../cluster/rejoin.ts'
 import { hurryCall } from '../../cluster/rotation.ts'
 import { sealCode } from '../../cluster/sealed-code.ts'
 import { clusterView, whyNotInvited } from '../../cluster/view.ts'
@@ -226,7 +226,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     }
     writePendingRecovery(core, pending)
     if (cluster.check.loss === null) core.folder.membership.update({ generation, forceNew: true, peers: [] })
-    else beginAnew(core.folder, cluster.places, { generation, raftPort: config.raftPort })
+    else beginAgain(core.folder, cluster.places, { generation, raftPort: config.raftPort })
     restart('the node goes on alone after quorum was lost')
     return plan
   }
