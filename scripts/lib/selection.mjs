@@ -41,8 +41,11 @@ const rules = [
     files: /^(package(-lock)?|tsconfig.*)\.json$|^(vitest|playwright)\.config\.ts$|^(scripts|\.ci)\//,
     runners: ['drift', 'unit', 'integration', 'e2e', 'vm'],
   },
-  { what: 'tests', files: /\.(test|spec)\.ts$|-fixture\.ts$|^apps\/(node\/test|admin\/e2e)\//, runners: [] },
+  { what: 'tests', files: /\.(test|spec)\.ts$|-fixture\.ts$|^apps\/admin\/e2e\//, runners: [] },
   { what: 'documents', files: /\.(md|png)$/, runners: [] },
+  // Some are programs that tests start, or are imported by one.
+  { what: 'the laboratory', files: /^apps\/node\/test\/(lab|chaos)\//, runners: ['integration'] },
+  { what: 'tools of tests', files: /^apps\/node\/test\//, runners: ['integration', 'e2e'] },
   { what: 'the databases', files: /^packages\/db\//, runners: ['drift', 'unit', 'integration', 'e2e'] },
   {
     what: 'the image',
@@ -55,7 +58,7 @@ const rules = [
 ]
 
 /** @returns {Map<string, Set<string>>} those runners, and what has changed for each */
-export function affectedWhole(files) {
+function affectedWhole(files) {
   const causes = new Map()
   for (const file of files) {
     const { what, runners = [] } = rules.find((rule) => rule.files.test(file)) ?? {}
@@ -65,8 +68,8 @@ export function affectedWhole(files) {
 }
 
 /** @returns {Selection & { why: string }} */
-export function changed() {
-  const { base, files } = changedFiles()
+export function changed({ base, files } = changedFiles()) {
+  const present = files.filter((path) => existsSync(join(root, path)))
   const whole = affectedWhole(files)
   const specs = files.some((file) => file.startsWith('apps/admin/e2e/'))
   const all = ['unit', 'integration'].filter((name) => whole.has(name))
@@ -82,7 +85,7 @@ export function changed() {
       ...(specs ? ['e2e'] : []),
     ]),
     vitest: [
-      ...(some.length > 0 ? [{ projects: some, related: [...files, ...readers()] }] : []),
+      ...(some.length > 0 ? [{ projects: some, related: [...present, ...readers()] }] : []),
       ...(all.length > 0 ? [{ projects: all }] : []),
     ],
     playwright: whole.has('e2e') ? [] : [`--only-changed=${base}`],
@@ -91,7 +94,7 @@ export function changed() {
 }
 
 /**
- * Files that differ from the branch that this one goes to, its upstream or else main: what is not committed, new files, and
+ * Files that differ from the branch that this one goes to, its upstream or else main: what is not committed, new and deleted files, and
  * what the commits since then changed.
  */
 function changedFiles() {
@@ -102,7 +105,7 @@ function changedFiles() {
   if (!base) throw new StepError('git knows no upstream and no branch main to compare with: run npm test')
   const differ = git('diff', '--name-only', '--no-renames', base) ?? []
   const untracked = git('ls-files', '--others', '--exclude-standard') ?? []
-  return { base, files: [...differ, ...untracked].filter((path) => existsSync(join(root, path))) }
+  return { base, files: [...differ, ...untracked] }
 }
 
 /** Unit tests that read files of the repository, which they do not import. */
