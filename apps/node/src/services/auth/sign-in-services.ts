@@ -1,19 +1,21 @@
-import type { Authority } from '../data/authority.ts'
-import type { Home } from '../data/standing.ts'
-import { SecurityEvents } from '../services/audit/security-events.ts'
-import { Attempts } from '../services/auth/attempts.ts'
-import { AuthService } from '../services/auth/auth.ts'
-import { ProofsHere } from '../services/auth/proofs-here.ts'
-import { SessionGuard } from '../services/auth/session-guard.ts'
-import { SessionUse } from '../services/auth/session-use.ts'
-import { FactorsService } from '../services/factors/factors.ts'
-import { passkeyNames } from '../services/factors/passkey-names.ts'
-import { Passkeys } from '../services/factors/passkeys.ts'
-import { Terminals } from '../services/factors/terminals.ts'
-import { beganAt } from '../state/branches.ts'
-import { facilitySettings } from '../state/facility-settings.ts'
-import { DpopVerifier } from '../trust/dpop.ts'
-import { keptAuthorities } from '../trust/files.ts'
+import type { Services } from '@holdfast/api/contract/services'
+import type { Authority } from '../../data/authority.ts'
+import type { Part } from '../../data/part.ts'
+import type { Home } from '../../data/standing.ts'
+import { beganAt } from '../../state/branches.ts'
+import { facilitySettings } from '../../state/facility-settings.ts'
+import { DpopVerifier } from '../../trust/dpop.ts'
+import { keptAuthorities } from '../../trust/files.ts'
+import { SecurityEvents } from '../audit/security-events.ts'
+import { FactorsService } from '../factors/factors.ts'
+import { passkeyNames } from '../factors/passkey-names.ts'
+import { Passkeys } from '../factors/passkeys.ts'
+import { Terminals } from '../factors/terminals.ts'
+import { Attempts } from './attempts.ts'
+import { AuthService } from './auth.ts'
+import { ProofsHere } from './proofs-here.ts'
+import { SessionGuard } from './session-guard.ts'
+import { SessionUse } from './session-use.ts'
 
 interface SignInOptions {
   home: Home | null
@@ -48,6 +50,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     home,
     restoredAt: () => beganAt(db, folder.identity.nodeId),
   })
+  const newest = () => sessions.newest()
   const passkeys = new Passkeys({
     clock,
     names: () => passkeyNames(core),
@@ -60,7 +63,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     clock,
     authorities: () => keptAuthorities(folder.path),
     passkeys,
-    newest: () => sessions.newest(),
+    newest,
   })
   const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
   const auth = new AuthService({
@@ -74,9 +77,19 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     logger,
     factors,
     proofs,
-    newest: () => sessions.newest(),
+    newest,
     home,
   })
   const terminals = new Terminals({ clock, factors, host: () => passkeys.host() })
-  return { dpop, security, use, sessions, factors, attempts, auth, terminals }
+  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals }
 }
+
+export const signInPart = ({
+  auth,
+  factors,
+  terminals,
+}: Pick<Services, 'auth' | 'factors' | 'terminals'>): Part => ({
+  name: 'sign-in',
+  service: 'auth',
+  api: { auth, factors, terminals },
+})

@@ -1,0 +1,41 @@
+import type { Host } from '../data/host.ts'
+import type { Part } from '../data/part.ts'
+import type { SecurityEvents } from '../services/audit/security-events.ts'
+import type { Attempts } from '../services/auth/attempts.ts'
+import type { AuthService } from '../services/auth/auth.ts'
+import type { SetupService } from '../services/auth/setup.ts'
+import type { ChannelViews } from '../services/channels/channel-views.ts'
+import { callerActor } from '../state/commands.ts'
+import { SessionFrames, type SessionFramesOptions } from './session-frames.ts'
+
+export interface AccessOptions
+  extends Omit<SessionFramesOptions, 'channelViews' | 'clock'>,
+    Pick<Host, 'folder' | 'logger' | 'machineClock'> {
+  views: ChannelViews
+  attempts: Attempts
+  security: SecurityEvents
+  setup: SetupService
+  auth: AuthService
+}
+
+/** What every process has that somebody comes to: who they are, and the set-up. */
+export const accessPart = (o: AccessOptions): Part => ({
+  name: 'auth',
+  committed: o.attempts.committed,
+  hears: {
+    setUp: () =>
+      o.logger.info(`the facility is set up; its CA has the fingerprint ${o.folder.caFingerprint.colons}`),
+  },
+  frames: new SessionFrames({ ...o, channelViews: o.views, clock: o.machineClock }).frames,
+  api: {
+    setup: {
+      state: () => o.setup.state(),
+      checkCode: (value, origin) => o.setup.checkCode(value, origin),
+      complete: (value, origin) => o.setup.complete(value, origin, o.auth),
+    },
+    security: {
+      refused: (caller, action) =>
+        o.security.refused(callerActor(caller), action, caller.can ? 'token' : `role ${caller.role}`),
+    },
+  },
+})
