@@ -2,6 +2,7 @@
 import { rates, shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
+import { bytesPerFrame } from '../../src/services/budgets/budgets.ts'
 import { sharedNode } from '../harness.ts'
 
 const shared = sharedNode()
@@ -31,22 +32,32 @@ test('a person who sends without end is read on as the budget allows: nothing is
   const states: string[] = []
   client.on('state', ({ state }) => void states.push(state))
   client.on('failure', (error) => void states.push(error.message))
-  const count = rates.frames.burst + 3 * rates.frames.perSecond
-  const sent = Promise.all(Array.from({ length: count }, (_, i) => client.send(loud, `text ${i}`)))
   const other = await node.connect(bea)
-  await other.say(quiet, 'in between')
-  expect((await sent).map(({ seq }) => seq)).toEqual(Array.from({ length: count }, (_, i) => i + 1))
+  const stored: (number | null)[] = []
+  const isOver = async (budget: string) =>
+    new RegExp(`^holdfast_budget_exceeded_total\\{budget="${budget}"\\} [1-9]`, 'm').test(
+      await node.metrics(),
+    )
+  while (!(await isOver('frames'))) {
+    const sent = Promise.all(Array.from({ length: rates.frames.burst }, () => client.send(loud, 'text')))
+    await other.say(quiet, 'in between')
+    stored.push(...(await sent).map(({ seq }) => seq))
+  }
+  expect(stored.length).toBeGreaterThan(rates.frames.burst)
+  expect(stored).toEqual(stored.map((_, i) => i + 1))
   expect(states).toEqual([])
-  expect(await node.metrics()).toMatch(/^holdfast_budget_exceeded_total\{budget="frames"\} [1-9]/m)
+  expect(await isOver('steps')).toBe(true)
 })
 
 test('all connections of a person who is over the budget wait, a new one too, and are told for how long', async () => {
   const { node } = shared
   const ada = await node.newPerson()
   const [first, second] = [await node.connect(ada), await node.connect(ada)]
-  const pings = JSON.stringify(Array(limits.framesPerArray).fill({ t: 'ping' }))
-  for (let sent = 0; sent <= rates.frames.burst + 2 * rates.frames.perSecond; sent += limits.framesPerArray)
-    first.sendText(pings)
+  // By their size, so that they are not spread over the time in which the budget fills up again.
+  const ping = '{"t":"ping"}'.padEnd(limits.frameBytes)
+  const cost = limits.frameBytes / bytesPerFrame
+  for (let sent = 0; sent <= rates.frames.burst + 4 * rates.frames.perSecond; sent += cost)
+    first.sendText(ping)
   const held = { code: 'rate-limited', retryAfterMs: expect.any(Number) }
   expect([await first.next('error'), await second.next('error')]).toMatchObject([held, held])
   const third = await node.connect(ada)
