@@ -2,8 +2,9 @@
 import { type ChildProcess, execFile } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { FirstFolders } from '../../node/test/first-folders.ts'
 import { freePort, freePorts } from '../../node/test/free-ports.ts'
 import { spawnApart } from '../../node/test/spawn-apart.ts'
 import { keepLog } from './node-logs.ts'
@@ -69,6 +70,18 @@ export async function runHoldfast(args: string[], env: Record<string, string> = 
   return stdout
 }
 
+const firstFolders = new FirstFolders(async (dataDir) => {
+  const passwordFile = join(dirname(dataDir), 'password')
+  await writeFile(passwordFile, owner.password, { mode: 0o600 })
+  const made: { recoveryCodes: string[] } = JSON.parse(
+    await runHoldfast([
+      ...['init', '--data', dataDir, '--facility', facility, '--node', nodeName, '--json'],
+      ...['--admin', owner.name, '--display-name', owner.displayName, '--admin-password-file', passwordFile],
+    ]),
+  )
+  return made.recoveryCodes
+})
+
 interface Banner {
   url: string
   setupCode: string | null
@@ -124,25 +137,7 @@ export async function startNode({
   const flags = inCluster ? await clusterFlags() : []
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-e2e-'))
   const dataDir = existing ?? join(folder, 'data')
-  let recoveryCodes: string[] = []
-  if (isSetUp && existing === undefined) {
-    const passwordFile = join(folder, 'password')
-    await writeFile(passwordFile, owner.password, { mode: 0o600 })
-    const made: { recoveryCodes: string[] } = JSON.parse(
-      await runHoldfast([
-        ...['init', '--data', dataDir, '--facility', facility, '--node', nodeName, '--json'],
-        ...[
-          '--admin',
-          owner.name,
-          '--display-name',
-          owner.displayName,
-          '--admin-password-file',
-          passwordFile,
-        ],
-      ]),
-    )
-    recoveryCodes = made.recoveryCodes
-  }
+  const first = isSetUp && existing === undefined ? await firstFolders.fill(dataDir) : null
 
   let child: ChildProcess | null = null
   const port = await freePort()
@@ -164,7 +159,7 @@ export async function startNode({
     ...banner,
     port,
     dataDir,
-    recoveryCodes,
+    recoveryCodes: first?.recoveryCodes ?? [],
     stop,
     start: async () => {
       await start()
@@ -172,6 +167,7 @@ export async function startNode({
     async [Symbol.asyncDispose]() {
       await stop()
       await rm(folder, { recursive: true, force: true })
+      first?.release()
     },
   }
 }

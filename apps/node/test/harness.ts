@@ -3,7 +3,7 @@
  * processes on a temporary data folder and a free port, and takes everything away again. The log of a node is shown when
  * its test fails.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -17,6 +17,7 @@ import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import type { Role } from '@holdfast/api/contract/policy'
 import { afterAll, afterEach, beforeAll, onTestFailed } from 'vitest'
+import { type FirstFolder, FirstFolders } from './first-folders.ts'
 import { freePort } from './free-ports.ts'
 import { type HttpsCaller, httpsCaller } from './https-caller.ts'
 import { Daemon, initialize, keepQuiet, type RunOptions } from './node-process.ts'
@@ -60,6 +61,10 @@ const eventuallyGuardMs = 120_000
 const pauseMs = { least: 10, most: 200 }
 const facility = 'Testbed'
 
+const setUpIn = (dataDir: string) =>
+  initialize({ dataDir, facility, nodeName, admin: ownerName, password: testPassword })
+const firstFolders = new FirstFolders(setUpIn)
+
 export class TestNode implements AsyncDisposable {
   readonly dataDir: string
   /** What runs from the next start on. */
@@ -68,6 +73,7 @@ export class TestNode implements AsyncDisposable {
   readonly #flags: readonly string[]
   readonly #env: Record<string, string>
   readonly #temporary: boolean
+  readonly #first: FirstFolder | null
   readonly #callers = new Set<HttpsCaller>()
   readonly #clients = new Set<{ close(): void }>()
   #daemon: Daemon
@@ -83,10 +89,11 @@ export class TestNode implements AsyncDisposable {
     flags: readonly string[]
     env: Record<string, string>
     program: readonly string[] | undefined
-    recoveryCodes: string[]
+    first: FirstFolder | null
   }) {
     this.dataDir = made.dataDir
-    this.recoveryCodes = made.recoveryCodes
+    this.recoveryCodes = made.first?.recoveryCodes ?? []
+    this.#first = made.first
     this.#temporary = made.temporary
     this.#flags = made.flags
     this.#env = made.env
@@ -255,6 +262,7 @@ export class TestNode implements AsyncDisposable {
     for (const caller of this.#callers) caller.close()
     await this.kill('SIGKILL')
     if (this.#temporary) rmSync(this.dataDir, { recursive: true, force: true })
+    this.#first?.release()
   }
 }
 
@@ -263,11 +271,10 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
   const { setUp = true, policy, flags = [], env = {}, program } = options
   const temporary = options.dataDir === undefined
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-test-'))
-  let recoveryCodes: string[] = []
-  if (setUp) {
-    const names = { facility, nodeName, admin: ownerName, password: testPassword }
-    recoveryCodes = await initialize({ dataDir, ...names })
-  }
+  let first: FirstFolder | null = null
+  if (setUp && (temporary || !existsSync(dataDir))) first = await firstFolders.fill(dataDir)
+  // A folder that the test has made may be special, such as one on a small disk.
+  else if (setUp) first = { recoveryCodes: await setUpIn(dataDir), release: () => {} }
   keepQuiet(dataDir, options.discovery)
   const node = new TestNode({
     dataDir,
@@ -276,7 +283,7 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
     flags,
     env,
     program,
-    recoveryCodes,
+    first,
   })
   showLogOnFailure(node)
   try {

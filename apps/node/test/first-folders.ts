@@ -1,0 +1,66 @@
+/**
+ * Data folders as `holdfast init` leaves them. It costs as much as the start of a node, so a test gets a copy of the folder
+ * that an earlier test of its process began with. Nodes that are there at the same time never share one: each is a facility of its own.
+ */
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** Well below the age at which a node has something to catch up with, such as a checkpoint of its audit log. */
+const maxAgeMs = 180_000
+/** Large and empty; a node makes it when it starts. */
+const ballast = 'ballast'
+
+interface Kept {
+  madeAt: number
+  recoveryCodes: readonly string[]
+  /** Each folder before what is in it, and without content. */
+  entries: { path: string; mode: number; content: Buffer | null }[]
+}
+
+export interface FirstFolder {
+  recoveryCodes: string[]
+  /** Its node has ended for good, and another one may begin as it did. */
+  release(): void
+}
+
+export class FirstFolders {
+  readonly #initialize: (dataDir: string) => Promise<string[]>
+  #free: Kept[] = []
+
+  /** @param initialize runs `holdfast init`, and resolves with the recovery codes */
+  constructor(initialize: (dataDir: string) => Promise<string[]>) {
+    this.#initialize = initialize
+  }
+
+  /** @param dataDir missing or empty */
+  async fill(dataDir: string): Promise<FirstFolder> {
+    this.#free = this.#free.filter(({ madeAt }) => performance.now() - madeAt < maxAgeMs)
+    const free = this.#free.pop()
+    if (free) write(free, dataDir)
+    const kept = free ?? read(dataDir, await this.#initialize(dataDir))
+    let isReleased = false
+    return {
+      recoveryCodes: [...kept.recoveryCodes],
+      release: () => {
+        if (!isReleased) this.#free.push(kept)
+        isReleased = true
+      },
+    }
+  }
+}
+
+function read(dataDir: string, recoveryCodes: string[]): Kept {
+  const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter((path) => path !== ballast)
+  const entries = ['', ...paths.toSorted()].map((path) => {
+    const found = statSync(join(dataDir, path))
+    const content = found.isDirectory() ? null : readFileSync(join(dataDir, path))
+    return { path, mode: found.mode & 0o777, content }
+  })
+  return { madeAt: performance.now(), recoveryCodes, entries }
+}
+
+function write({ entries }: Kept, dataDir: string): void {
+  for (const { path, mode, content } of entries)
+    if (content === null) mkdirSync(join(dataDir, path), { recursive: true, mode })
+    else writeFileSync(join(dataDir, path), content, { mode })
+}
