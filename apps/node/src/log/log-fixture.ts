@@ -2,10 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
+import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { createLogger } from '../platform/logger.ts'
 import { type Actor, commandTypes, systemActor } from '../state/commands.ts'
+import { writeEmptyDatabase } from '../state/database-fixture.ts'
 import { Directory } from '../state/directory.ts'
 import { isProposedByNodes } from '../state/proposers.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
@@ -32,8 +33,8 @@ export class TestLog implements AsyncDisposable {
   private constructor(folder: string, isSetUp: boolean) {
     this.#folder = folder
     this.databaseFile = join(folder, 'cluster.db')
+    writeEmptyDatabase(this.databaseFile)
     const writer = openDatabase(this.databaseFile, { role: 'writer' })
-    migrate(writer, clusterMigrations)
     writer.exec(insertPerson)
     if (isSetUp)
       writer.exec(

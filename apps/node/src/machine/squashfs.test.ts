@@ -25,12 +25,8 @@ function pack(files: Record<string, Buffer>, flags: readonly string[]): string {
   return to
 }
 
-const incompressible = (bytes: number) => {
-  const parts = Array.from({ length: Math.ceil(bytes / 32) }, (_, n) =>
-    createHash('sha256').update(`${bytes} ${n}`).digest(),
-  )
-  return Buffer.concat(parts).subarray(0, bytes)
-}
+const incompressible = (bytes: number) =>
+  createHash('shake256', { outputLength: bytes }).update(`${bytes}`).digest()
 
 test('files of every size come out as they went in, however they are packed', async () => {
   const size = fc.oneof(

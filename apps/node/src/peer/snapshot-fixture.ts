@@ -1,13 +1,14 @@
 /** Data folders with a database whose content tells which one it is, for tests of snapshots. */
 import { createHash } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
+import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { AuditRow } from '../data/audit-files/segment-format.ts'
 import { eventFields } from '../services/audit/log-fixture.ts'
 import { encodeEvent, genesisHash, nextHash } from '../state/audit/chain.ts'
+import { writeEmptyDatabase } from '../state/database-fixture.ts'
 import { generation } from './peer-fixture.ts'
 import type { HeldSnapshot, SnapshotSource } from './snapshot-sender.ts'
 
@@ -27,8 +28,8 @@ export class TestFolder implements Disposable {
 
   /** Opens the database, making it when missing, and writes the content. */
   open(content: DatabaseContent): Database.Database {
+    if (!existsSync(this.databaseFile)) writeEmptyDatabase(this.databaseFile)
     const db = openDatabase(this.databaseFile, { role: 'writer', synchronous: 'NORMAL' })
-    migrate(db, clusterMigrations)
     write(db, content)
     return db
   }

@@ -1,12 +1,13 @@
 /** State machines on temporary databases, and what tests look at in them. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
+import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { genesisHash, nextHash } from './audit/chain.ts'
 import { signedCheckpoints } from './audit/signer-fixture.ts'
 import { type Actor, commandTypes, encodeBatch, systemActor } from './commands.ts'
+import { writeEmptyDatabase } from './database-fixture.ts'
 import { Directory } from './directory.ts'
 import { defaultPolicy } from './facility-settings.ts'
 import type { Applied } from './machine.ts'
@@ -15,19 +16,6 @@ import { StateMachine } from './machine.ts'
 export const idOf = (prefix: string, n: number): string => `${prefix}_${String(n).padStart(20, '0')}`
 export const ownerId = idOf('p', 1)
 export const owner: Actor = { id: ownerId, name: 'olga', remote: '127.0.0.1' }
-
-let empty: Buffer | undefined
-/** Migrated once for all, as properties ask for hundreds. */
-function emptyDatabase(folder: string): Buffer {
-  if (empty) return empty
-  const db = openDatabase(join(folder, 'empty.db'), { role: 'writer', synchronous: 'NORMAL' })
-  // The books of migrations hold a time and a random id; fixed ones make equal databases equal in each byte.
-  migrate(db, clusterMigrations, () => 0)
-  db.exec('UPDATE _prisma_migrations SET id = migration_name')
-  empty = db.serialize()
-  db.close()
-  return empty
-}
 
 /** A machine with its own database; dispose it. */
 export class TestMachine implements Disposable {
@@ -40,7 +28,7 @@ export class TestMachine implements Disposable {
   constructor() {
     this.#folder = mkdtempSync(join(tmpdir(), 'holdfast-machine-'))
     this.file = join(this.#folder, 'cluster.db')
-    writeFileSync(this.file, emptyDatabase(this.#folder))
+    writeEmptyDatabase(this.file)
     this.db = openDatabase(this.file, { role: 'writer', synchronous: 'NORMAL' })
     this.machine = new StateMachine(this.db)
     this.machine.load()

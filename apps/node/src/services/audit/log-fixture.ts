@@ -1,10 +1,13 @@
 /** A small audit log for tests: rows, the database that holds them, and the files written from them. */
+
+import { existsSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
+import { openDatabase } from '@holdfast/db'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
 import { type AuditEventFields, encodeEvent, genesisHash, nextHash } from '../../state/audit/chain.ts'
+import { writeEmptyDatabase } from '../../state/database-fixture.ts'
 import { AuditSegments, type AuditSegmentsOptions } from './segments.ts'
 
 export function eventFields(seq: number, change: Partial<AuditEventFields> = {}): AuditEventFields {
@@ -94,9 +97,9 @@ export async function writeSegments(folder: TestFolder, rows: readonly AuditRow[
 
 /** Makes a cluster database with these rows, as the state machine leaves it. */
 export function writeDatabase(folder: TestFolder, rows: readonly AuditRow[]): void {
+  if (!existsSync(folder.database)) writeEmptyDatabase(folder.database)
   const db = openDatabase(folder.database, { role: 'writer' })
   try {
-    migrate(db, clusterMigrations)
     const insert = db.prepare(
       'INSERT INTO audit_event (seq, at, actor, action, target, event, hash) VALUES (?, ?, ?, ?, ?, ?, ?)',
     )
