@@ -71,38 +71,39 @@ export class TestNodes implements AsyncDisposable {
 
   /** Waits until every running node says that all are online voters at one index. */
   async settled(nodes: readonly TestNode[] = this.nodes): Promise<void> {
-    await eventually('every node is up to date', async () => {
-      const views = await Promise.all(nodes.map((node) => this.view(node).catch(() => null)))
-      return views.every(
-        (view) =>
-          view?.writable === true &&
-          view.voters === nodes.length &&
-          view.members.length === nodes.length &&
-          view.members.every((member) => member.state === 'online' && member.lag === 0) &&
-          view.members[0]?.chain === views[0]?.members[0]?.chain,
-      )
-    })
+    const isSettled = (view: ClusterView, first: ClusterView) =>
+      view.writable &&
+      view.voters === nodes.length &&
+      view.members.length === nodes.length &&
+      view.members.every((member) => member.state === 'online' && member.lag === 0) &&
+      view.members[0]?.chain === first.members[0]?.chain
+    await this.allSay('every node is up to date', isSettled, nodes)
   }
 
   /** Waits until every node takes part, while people may talk. */
   async whole(): Promise<void> {
-    await eventually('every node takes part', async () => {
-      const views = await Promise.all(this.nodes.map((node) => this.view(node).catch(() => null)))
-      return views.every(
-        (view) => view?.writable === true && view.members.every((member) => member.state === 'online'),
-      )
-    })
+    await this.allSay(
+      'every node takes part',
+      (view) => view.writable && view.members.every((member) => member.state === 'online'),
+    )
   }
 
   /** Waits until each of these nodes says so: one knows what another does only a moment later. */
   async allSay(
     what: string,
-    isSo: (view: ClusterView) => boolean,
+    isSo: (view: ClusterView, first: ClusterView) => boolean,
     nodes: readonly TestNode[] = this.nodes,
   ): Promise<void> {
     await eventually(what, async () => {
-      const views = await Promise.all(nodes.map((node) => this.view(node).catch(() => null)))
-      return views.every((view) => view !== null && isSo(view))
+      let first: ClusterView | undefined
+      // One after the other: asking them all each time costs half as much again as the idle cluster.
+      for (const node of nodes) {
+        const view = await this.view(node).catch(() => null)
+        if (view === null) return false
+        first ??= view
+        if (!isSo(view, first)) return false
+      }
+      return true
     })
   }
 

@@ -37,7 +37,7 @@ async function statusSays(expected: RegExp, ...args: string[]): Promise<Finished
     said = await run('cluster', 'status', ...args)
     return said.stdout
   }
-  await expect.poll(look, { timeout: 60_000, interval: 200 }).toMatch(expected)
+  await expect.poll(look, { timeout: 60_000, interval: 1000 }).toMatch(expected)
   return said as Finished
 }
 
