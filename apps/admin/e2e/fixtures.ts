@@ -90,7 +90,9 @@ export async function expectAccessible(page: Page): Promise<void> {
     // Once for each document: loading it takes as long as a check.
     if (await page.evaluate(() => typeof axe === 'undefined')) await page.evaluate(`${axeSource};undefined`)
     const violations = await page.evaluate(
-      async (options) => (await axe.run({ ...options, resultTypes: ['violations'] })).violations,
+      // Without `preload` it does not copy every style sheet, which only rules that are off or not grave would read.
+      async (options) =>
+        (await axe.run({ ...options, preload: false, resultTypes: ['violations'] })).violations,
       theme === 'dark' ? { runOnly: ['color-contrast'] } : {},
     )
     const grave = violations
