@@ -19,13 +19,13 @@ async function enrol(page: Page, url: string): Promise<string> {
   return name
 }
 
-test('a device waits, is approved with its key in view, and is revoked with a reason', async ({
+test('a device waits, is approved with its key in view, is found by status, person and text, and is revoked with a reason', async ({
   browser,
   page,
   context,
   node,
 }) => {
-  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ana = await addTalker(browser, node, `Ana Devices ${process.pid}`)
   const name = await enrol(ana.page, node.url)
   const dialog = ana.page.getByRole('dialog', { name: 'This browser as a device' })
   await expect(dialog).toContainText('Waiting for approval')
@@ -39,11 +39,18 @@ test('a device waits, is approved with its key in view, and is revoked with a re
   await expect(page.getByRole('button', { name: `Approve ${name}` })).toHaveCount(0)
   await expect(dialog).toContainText('Approved')
 
+  await page.getByRole('combobox', { name: 'Person' }).fill(ana.displayName)
+  await page.getByRole('option', { name: new RegExp(ana.displayName) }).click()
+  const row = page.getByRole('row', { name: new RegExp(name) })
+  await expect(row).toBeVisible()
+  await page.getByRole('button', { name: 'Revoked', exact: true }).click()
+  await expect(page.getByText('Nothing matches')).toBeVisible()
+  await page.getByRole('button', { name: 'Clear filters' }).click()
+  await page.getByRole('textbox', { name: 'Search devices' }).fill('no such device')
+  await expect(page.getByText('Nothing matches')).toBeVisible()
+
   await page.getByRole('textbox', { name: 'Search devices' }).fill(name)
-  await page
-    .getByRole('row', { name: new RegExp(name) })
-    .getByRole('button', { name })
-    .click()
+  await row.getByRole('button', { name }).click()
   const detail = page.locator('.pf-v6-c-drawer__panel')
   await expect(detail.getByText('Certificate serial')).toBeVisible()
   await detail.getByRole('button', { name: 'Show the certificate' }).click()
@@ -87,22 +94,6 @@ test('regression: a second click at the same place approves no other device', as
   await page.keyboard.press('Escape')
   await expect(page.getByRole('dialog')).toHaveCount(0)
   await expect(page.getByRole('heading', { name: '1 device waiting for approval' })).toBeVisible()
-})
-
-test('devices are found by status, by person and by text', async ({ browser, page, context, node }) => {
-  const ana = await addTalker(browser, node, `Ana Devices ${process.pid}`)
-  const name = await enrol(ana.page, node.url)
-  await signIn(context, node)
-  await page.goto(`${node.url}/devices`)
-  await page.getByRole('combobox', { name: 'Person' }).fill(ana.displayName)
-  await page.getByRole('option', { name: new RegExp(ana.displayName) }).click()
-  const row = page.getByRole('row', { name: new RegExp(name) })
-  await expect(row).toBeVisible()
-  await page.getByRole('button', { name: 'Revoked', exact: true }).click()
-  await expect(page.getByText('Nothing matches')).toBeVisible()
-  await page.getByRole('button', { name: 'Clear filters' }).click()
-  await page.getByRole('textbox', { name: 'Search devices' }).fill('no such device')
-  await expect(page.getByText('Nothing matches')).toBeVisible()
 })
 
 test('the helpdesk sees and revokes devices, and is not offered to approve them', async ({

@@ -6,10 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { passes } from '@holdfast/api/client/errors'
 import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { services } from '../../src/config/config.ts'
 import { discover } from '../../src/services/discovery/discover.ts'
-import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
+import { newPorts, portFlags, startCluster, type TestNodes } from '../cluster-harness.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, type NodeOptions, startNode, type TestNode } from '../harness.ts'
 import { Daemon, holdfast } from '../node-process.ts'
@@ -101,28 +101,6 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
   await node.startAgain()
   await eventually('the reader has gone back', async () => told.length === 2)
   await audited(2)
-})
-
-test('a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows', async () => {
-  await using cluster = await startCluster(2)
-  const { first } = cluster
-  const channel = await first.newChannel([])
-  const sender = first.sdk(first.owner)
-  await sender.send(channel, 'kept')
-  await cluster.settled()
-  const reader = (cluster.nodes[1] as TestNode).sdk(first.owner, { since: { [channel]: 3 } })
-  const undone: unknown[] = []
-  const seen: string[] = []
-  reader.on('branch', (change) => void undone.push(...change.undone))
-  reader.on('entry', ({ body }) => void seen.push(body))
-  for (const node of cluster.nodes)
-    await eventually('the alert', async () => {
-      const { alerts } = await cluster.api(node).overview.status.query()
-      return alerts.some(({ code, message }) => code === 'state-went-back' && message.includes('2 to 3'))
-    })
-  await sender.send(channel, 'second')
-  await eventually('the reader has it', async () => seen.includes('second'))
-  expect(undone).toEqual([{ channel, from: 2, to: 3 }])
 })
 
 test('two running copies: one takes no changes until a person decides, and can become a node of its own', async () => {
@@ -220,34 +198,62 @@ test('a second running copy of a member leaves the cluster to the first, and has
   await eventually('both vote', async () => (await cluster.view(first)).reachableVoters === 2)
 })
 
-test('regression: a copy of a member that is started beside it does not take its place among the others', async () => {
-  await using cluster = await startCluster(2)
-  const member = cluster.nodes[1] as TestNode
-  await member.stop()
-  const dataDir = join(folder(), 'copy')
-  cpSync(member.dataDir, dataDir, { recursive: true })
-  await member.startAgain()
-  await cluster.settled()
-  // The others know by now that the member's log goes further than the copy's.
-  await cluster.first.newChannel([])
-  await cluster.settled()
-  const ports = await newPorts()
-  await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
-  // No beacon tells it: it looks where the others reach the member.
-  await eventually('the copy gives way', async () => {
-    const view = await cluster
-      .api(copy)
-      .copies.get.query()
-      .catch(() => null)
-    return view?.held === true
+describe('a cluster of two', () => {
+  let cluster: TestNodes
+  beforeAll(async () => {
+    cluster = await startCluster(2)
   })
-  expect(copy.log).not.toContain('joins its cluster again')
-  // People are told there what is the matter, and can decide.
-  const { alerts } = await onceThere(() => cluster.api(copy).overview.status.query())
-  expect(alerts.find(({ code }) => code === 'copy')?.message).toContain('make it a node of its own')
-  await onceThere(() => cluster.api(copy).copies.renew.mutate())
-  await cluster.settled()
-  expect(member.log).not.toContain('removed')
+  afterAll(() => cluster?.[Symbol.asyncDispose]())
+
+  test('regression: a copy of a member that is started beside it does not take its place among the others', async () => {
+    const member = cluster.nodes[1] as TestNode
+    await member.stop()
+    const dataDir = join(folder(), 'copy')
+    cpSync(member.dataDir, dataDir, { recursive: true })
+    await member.startAgain()
+    await cluster.settled()
+    // The others know by now that the member's log goes further than the copy's.
+    await cluster.first.newChannel([])
+    await cluster.settled()
+    const ports = await newPorts()
+    await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
+    // No beacon tells it: it looks where the others reach the member.
+    await eventually('the copy gives way', async () => {
+      const view = await cluster
+        .api(copy)
+        .copies.get.query()
+        .catch(() => null)
+      return view?.held === true
+    })
+    expect(copy.log).not.toContain('joins its cluster again')
+    // People are told there what is the matter, and can decide.
+    const { alerts } = await onceThere(() => cluster.api(copy).overview.status.query())
+    expect(alerts.find(({ code }) => code === 'copy')?.message).toContain('make it a node of its own')
+    await onceThere(() => cluster.api(copy).copies.renew.mutate())
+    await cluster.settled()
+    expect(member.log).not.toContain('removed')
+  })
+
+  test('a client that is further than the whole cluster raises the alert at every node, and misses nothing that follows', async () => {
+    const { first } = cluster
+    const channel = await first.newChannel([])
+    const sender = first.sdk(first.owner)
+    await sender.send(channel, 'kept')
+    await cluster.settled()
+    const reader = (cluster.nodes[1] as TestNode).sdk(first.owner, { since: { [channel]: 3 } })
+    const undone: unknown[] = []
+    const seen: string[] = []
+    reader.on('branch', (change) => void undone.push(...change.undone))
+    reader.on('entry', ({ body }) => void seen.push(body))
+    for (const node of cluster.nodes)
+      await eventually('the alert', async () => {
+        const { alerts } = await cluster.api(node).overview.status.query()
+        return alerts.some(({ code, message }) => code === 'state-went-back' && message.includes('2 to 3'))
+      })
+    await sender.send(channel, 'second')
+    await eventually('the reader has it', async () => seen.includes('second'))
+    expect(undone).toEqual([{ channel, from: 2, to: 3 }])
+  })
 })
 
 test('where discovery is a process of its own, copies are noticed too, and the one that gives way is found by nobody', async () => {

@@ -28,19 +28,15 @@ test('people use home through a relay, which has no certificate to read along wi
   const own = ['--data', relay.node.dataDir, '--port', String(relay.node.port)]
   expect(await holdfast(['health', ...own])).toMatchObject({ code: 0 })
   expect((await holdfast(['doctor', ...own])).stdout).toContain('It is a relay, and a node at home serves')
-  await edges.remove.mutate({ id: relay.id })
-  await eventually('the relay knows that it was removed', async () =>
-    relay.node.log.includes('does not accept'),
-  )
-})
-
-test('a relay takes home for gone only as long as it is', async () => {
-  await using home = await startNode()
-  await using relay = await startEdge(home, { isRelay: true })
+  // It takes home for gone only as long as it is.
   relay.line.cut()
   await expect(relay.node.http().call('/healthz')).rejects.toThrow()
   relay.line.repair()
   expect((await relay.node.http().call('/healthz')).status).toBe(200)
+  await edges.remove.mutate({ id: relay.id })
+  await eventually('the relay knows that it was removed', async () =>
+    relay.node.log.includes('does not accept'),
+  )
 })
 
 test('a relay spreads clients over the nodes, each stays with one, and they go on when it is gone, as an edge node does', async () => {
