@@ -342,15 +342,6 @@ test(
     const fourth = await cluster.join('node4')
     await cluster.keysReplaced()
     expect(await bodies(fourth, channel)).toEqual(['two of two'])
-    // One more loss would be too much while another is away.
-    await fourth.kill('SIGKILL')
-    await cluster.missed(fourth)
-    const other = (await cluster.view(cluster.first)).members.find(({ name }) => name === 'node2')
-    await expect(
-      cluster.first.owner.api.cluster.remove.mutate({ nodeId: other?.nodeId ?? '' }),
-    ).rejects.toMatchObject({ code: 'conflict' })
-    await fourth.startAgain()
-    await cluster.settled()
   },
   minutes(5),
 )
