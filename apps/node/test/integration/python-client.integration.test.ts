@@ -155,8 +155,8 @@ test('it asks for what it was too slow for, and goes back with a node that was s
   await sdk.send(channel, 'first')
   await eventually('it is live', async () => ada.shown.length === 1)
 
-  // More than its socket and the node's queue hold.
-  const count = 1000
+  // Twice what the sockets (4 MB, tcp_wmem in tcp(7)) and the node's queue hold.
+  const count = 320
   await using pause = pauseProcesses([tail.child.pid ?? 0])
   const large = 'x'.repeat(limits.bodyBytes)
   await Promise.all(numbers(2, count).map(() => sdk.send(channel, large)))
