@@ -30,6 +30,7 @@ import { FanOut } from './fan-out.ts'
 import { type Frames, parseFrames } from './frames.ts'
 import { lineNotice, pendingText, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
+import { type People, presenceFrame } from './presence-frames.ts'
 
 /** How often timeouts, silent and lagging connections are looked at. */
 const sweepMs = 1000
@@ -77,6 +78,7 @@ export class Gateway implements Part {
   /** Entries that wait for home, as the clients know. */
   private toldWaiting = 0
   private sweeper: NodeJS.Timeout | null = null
+  private isStopped = false
 
   constructor(options: GatewayOptions) {
     this.options = options
@@ -132,6 +134,7 @@ export class Gateway implements Part {
   }
 
   stop(): void {
+    this.isStopped = true
     if (this.sweeper) clearInterval(this.sweeper)
     this.pace.stop()
     this.fanOut.stop()
@@ -363,7 +366,7 @@ export class Gateway implements Part {
     let isOver = false
     const { personId, meta } = connection
     this.options.slices.each(personId || meta.remote, frames, (frame) => this.handle(connection, frame), {
-      rest: () => (personId ? this.options.budgets.step(personId, 'frame') : 0),
+      rest: () => (personId && !connection.isSentAway ? this.options.budgets.step(personId, 'frame') : 0),
       done: () => {
         isOver = true
         if (connection.wantsPresence) this.sendPresence(connection)
@@ -376,7 +379,9 @@ export class Gateway implements Part {
   }
 
   private handle(connection: Connection, frame: unknown): void {
-    // What somebody sent before they left is carried out.
+    // What somebody sent before they left is carried out, for as long as their connection would have been left open.
+    if (connection.closed)
+      connection.isSentAway ||= this.isStopped || this.options.sessions.judge(connection) !== null
     if (connection.isSentAway) return
     const fault = this.clientFrames.handle(connection, frame)
     if (fault === null || connection.closed) return
@@ -488,12 +493,6 @@ export class Gateway implements Part {
 /** What a client is told by a node that serves nobody: another one may. */
 function refusalText(message: string): string {
   return JSON.stringify({ t: 'error', code: 'no-quorum', message, fatal: true } satisfies ServerFrame)
-}
-
-type People = Extract<ServerFrame, { t: 'presence' }>['people']
-
-function presenceFrame(people: People): Buffer {
-  return textFrame(JSON.stringify({ t: 'presence', people } satisfies ServerFrame))
 }
 
 function ignore(): void {}

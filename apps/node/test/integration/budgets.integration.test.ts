@@ -1,9 +1,11 @@
 /** One at full speed at a real node: nothing is lost, and others are served. */
+import type { Socket } from 'node:net'
 import { rates, shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import { bytesPerFrame } from '../../src/services/budgets/budgets.ts'
 import { sharedNode } from '../harness.ts'
+import { nextId } from '../raw-client.ts'
 
 const shared = sharedNode()
 
@@ -63,6 +65,26 @@ test('all connections of a person who is over the budget wait, a new one too, an
   const third = await node.connect(ada)
   expect(await third.next('error')).toMatchObject(held)
   await Promise.all([first, second, third].map((client) => client.ping()))
+})
+
+test('regression: what somebody sent before they left is not carried out after their session has ended', async () => {
+  const { node } = shared
+  const [ada, bea] = [await node.newPerson(), await node.newPerson()]
+  const channel = await node.newChannel([ada, bea])
+  const [thief, reader] = [await node.connect(ada), await node.connect(bea)]
+  // In one piece, or the node would not read as far as the end.
+  const { _socket: raw } = thief.socket as unknown as { _socket: Socket }
+  raw.cork()
+  for (let i = 0; i < 2; i++) thief.send(...Array(limits.framesPerArray).fill({ t: 'ping' }))
+  thief.send({ t: 'send', channel, id: nextId(), body: 'late' })
+  thief.socket.close(1000)
+  raw.uncork()
+  await thief.closed
+  await node.owner.api.people.endSessions.mutate({ id: ada.id })
+  const { head } = await reader.history(channel)
+  // Behind all that waits of hers.
+  const own = await node.connect(await node.signIn(ada.name))
+  expect(await own.say(channel, 'own')).toMatchObject({ seq: head + 1 })
 })
 
 test('a message costs more, the more people are told of it', async () => {
