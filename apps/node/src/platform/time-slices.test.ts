@@ -2,7 +2,7 @@ import { setImmediate as nextRound } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TestClock } from '../trust/clock-fixture.ts'
-import { sliceMs, TimeSlices } from './time-slices.ts'
+import { maxRestingPieces, sliceMs, TimeSlices } from './time-slices.ts'
 
 /** Slices by a clock that only work moves on, and what was done, by whose work it was. */
 function start() {
@@ -91,6 +91,17 @@ test('who rests has nothing done meanwhile, also not what comes later, and holds
   expect(text()).toBe('')
   await pass(1)
   expect(text()).toBe('call')
+})
+
+test('regression: what waits does not grow without end while its owner rests', async () => {
+  const pass = fakeRests()
+  const { done, work } = start()
+  const rest = vi.fn(() => 20)
+  for (let i = 0; i < 10; i++) work('a', maxRestingPieces, 0, rest)
+  await pass(20)
+  expect(done.filter((each) => each === 'a')).toHaveLength(9 * maxRestingPieces)
+  // What was done without a rest is not owed later.
+  expect(rest).toHaveBeenCalledTimes(2)
 })
 
 test('whatever comes, all of it is done, in its owner’s order, and everybody who waits has a slice in each turn', async () => {

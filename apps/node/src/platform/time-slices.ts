@@ -2,6 +2,8 @@ import type { Clock } from './clock.ts'
 
 /** What one has of a round at once, and what those who need more have together in each round after it. */
 export const sliceMs = 0.5
+/** Who has more pieces waiting does not rest: what is sent and left behind, again and again, would fill the memory. */
+export const maxRestingPieces = 2000
 
 /** Milliseconds for which an owner rests after the piece that was just done; 0: they go on. */
 export type Rest = () => number
@@ -27,6 +29,8 @@ export class TimeSlices {
   readonly #left = new Map<string, Work[]>()
   /** The same of those who rest. */
   readonly #resting = new Map<string, Work[]>()
+  /** How many pieces are left of each owner's work. */
+  readonly #pieces = new Map<string, number>()
   /** Milliseconds that each has had in this round. */
   readonly #had = new Map<string, number>()
   #nextRound: NodeJS.Immediate | null = null
@@ -49,7 +53,7 @@ export class TimeSlices {
       done?.()
       return 'done'
     }
-    this.#add(owner, { next, rest })
+    this.#add(owner, { next, rest }, Math.max(1, items.length))
   }
 
   /** Resolves when it is the owner's turn, which is all that they have in this round. */
@@ -59,7 +63,7 @@ export class TimeSlices {
         resolve()
         return 'turn' as const
       }
-      this.#add(owner, { next, rest })
+      this.#add(owner, { next, rest }, 1)
     })
   }
 
@@ -68,9 +72,19 @@ export class TimeSlices {
     const works = this.#left.get(owner) ?? this.#resting.get(owner)
     while (works?.[0] !== undefined) if (works[0].next() !== 'more') works.shift()
     this.#left.delete(owner)
+    this.#pieces.delete(owner)
   }
 
-  #add(owner: string, work: Work): void {
+  /** Returns how many pieces the owner has left then. */
+  #count(owner: string, more: number): number {
+    const pieces = (this.#pieces.get(owner) ?? 0) + more
+    if (pieces > 0) this.#pieces.set(owner, pieces)
+    else this.#pieces.delete(owner)
+    return pieces
+  }
+
+  #add(owner: string, work: Work, pieces: number): void {
+    this.#count(owner, pieces)
     const works = this.#left.get(owner) ?? this.#resting.get(owner)
     if (works) works.push(work)
     else this.#takeUp(owner, [work])
@@ -103,7 +117,7 @@ export class TimeSlices {
       const state = next()
       if (state !== 'more') works.shift()
       has = state === 'turn' ? sliceMs : had + this.#clock.monotonic() - startedAt
-      restMs = rest()
+      if (this.#count(owner, -1) <= maxRestingPieces) restMs = rest()
     }
     this.#had.set(owner, has)
     this.#left.delete(owner)
@@ -117,6 +131,6 @@ export class TimeSlices {
     setTimeout(() => {
       this.#resting.delete(owner)
       this.#takeUp(owner, works)
-    }, ms)
+    }, ms).unref()
   }
 }
