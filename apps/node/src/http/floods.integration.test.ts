@@ -115,6 +115,16 @@ test('regression: the signs of life of a page count as calls', async () => {
   expect(await closeCode(page)).toBe(closeCodes.tooMany)
 })
 
+test('regression: each of the calls in one message of a page counts', async () => {
+  await using server = await startHttp()
+  const page = server.webSocket('/trpc', browser(server))
+  await once(page, 'open')
+  const calls = Array(rates.calls.burst).fill({ id: 1, method: 'subscription.stop' })
+  for (let i = 0; i < 4; i++) page.send(JSON.stringify(calls))
+  page.close()
+  expect(await closeCode(page)).toBe(closeCodes.tooMany)
+})
+
 test('regression: of many calls in a row on one connection at most the first is carried out', async () => {
   const list = vi.fn(() => [])
   await using server = await startHttp({ services: { presence: { list } } as unknown as Services })

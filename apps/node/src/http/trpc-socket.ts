@@ -79,7 +79,7 @@ export class TrpcSockets {
       wss: this.#server,
       router: appRouter,
       keepAlive: { enabled: true, pingMs: httpBounds.trpcPingMs, pongWaitMs: httpBounds.trpcPongWaitMs },
-      experimental_encoder: boundedEncoder(watcher),
+      experimental_encoder: boundedEncoder(watcher, this.#dependencies.budgets),
       createContext: () => ({
         services: this.#dependencies.services,
         caller,
@@ -134,15 +134,16 @@ export class TrpcSockets {
 }
 
 /** JSON that lets subscriptions pass and keeps their number and the socket's queue bounded. */
-function boundedEncoder(watcher: Watcher): Encoder {
+function boundedEncoder(watcher: Watcher, budgets: Budgets): Encoder {
   return {
     decode: (data) => {
       if (typeof data !== 'string') throw new HoldfastError('bad-request', 'Send JSON as text.')
       if (watcher.socket.readyState !== watcher.socket.OPEN) return []
       const message: unknown = JSON.parse(data)
-      return Array.isArray(message)
-        ? message.map((part) => onlySubscriptions(part, watcher))
-        : onlySubscriptions(message, watcher)
+      if (!Array.isArray(message)) return onlySubscriptions(message, watcher)
+      // The message has counted as one.
+      if (message.length > 1) budgets.spend('calls', watcher.caller.personId, message.length - 1)
+      return message.map((part) => onlySubscriptions(part, watcher))
     },
     encode: (message) => {
       forgetEnded(message, watcher)
