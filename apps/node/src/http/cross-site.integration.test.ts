@@ -132,7 +132,8 @@ test('GET cannot change anything, and a subscription is no HTTP call', async () 
   for (const path of ['/trpc/auth.logout', '/trpc/auth.logout?batch=1&input=%7B%7D']) {
     expect((await server.call(path, { headers })).status, path).toBe(405)
   }
-  expect((await server.call('/trpc/auth.logout', { headers, method: 'HEAD' })).body).toBe('')
+  const head = await server.call('/trpc/auth.logout', { headers, method: 'HEAD' })
+  expect([head.status, head.body]).toEqual([204, ''])
   expect(server.seen.logouts).toBe(0)
   for (const path of ['/trpc/presence.live', '/trpc/setup.state%2Cpresence.live?batch=1']) {
     const stream = await server.call(path, { headers: { ...headers, accept: 'text/event-stream' } })

@@ -141,7 +141,7 @@ function faultOf(dependencies: HttpDependencies, request: IncomingMessage): Erro
   if (closed !== null) return keptOut(closed)
   if (isForeign(dependencies, request))
     return new HoldfastError('forbidden', 'This call comes from a page of another site and is refused.')
-  if (request.method === 'GET') return null
+  if (request.method === 'GET' || request.method === 'HEAD') return null
   const type = (request.headers['content-type'] ?? '').split(';', 1)[0]!.trim().toLowerCase()
   return type === 'application/json'
     ? null
