@@ -8,7 +8,9 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, test } from 'vitest'
+import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
+import { Budgets } from '../services/budgets/budgets.ts'
 import { httpBounds } from './bounds.ts'
 import { startHttp, type TestServer, testCaller, testConfig, upgradeStatus } from './http-fixture.ts'
 
@@ -83,14 +85,19 @@ test('calls of one person that are not answered yet are few, and others go on', 
 })
 
 test('one person at full speed is told to wait, and others are not', async () => {
-  await using server = await startHttp()
+  const logger = createLogger({ level: 'silent' })
+  const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
+  await using server = await startHttp({ budgets })
+  // At the pace of `steps` the whole burst would take a quarter of a minute.
+  const left = 50
+  budgets.spend('calls', 'fast', rates.calls.burst - left)
   const [fast, calm] = [signIn(server, 'fast'), signIn(server, 'calm')]
   const calls = httpBounds.batchCalls
   const path = `/trpc/${Array(calls).fill('presence.list').join(',')}?batch=1`
   let taken = 0
   let answer = await server.call(path, { headers: fast })
   for (; answer.status === 200; answer = await server.call(path, { headers: fast })) taken += calls
-  expect(taken).toBeGreaterThanOrEqual(rates.calls.burst)
+  expect(taken).toBeGreaterThanOrEqual(left)
   expect(answer.status).toBe(429)
   expect((await server.call(path, { headers: calm })).status).toBe(200)
 })
