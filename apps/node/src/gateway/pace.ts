@@ -33,10 +33,16 @@ export class Pace {
     this.o = options
   }
 
-  /** A message with so many frames came from a person. */
+  /**
+   * A message with so many frames came from a person. A connection that is cut hands over all that waited in it: in debt it is sent
+   * away instead, or each new one would bring a buffer past the budget. Its client has no answers, and sends again.
+   */
   received(connection: Connection, frames: number, bytes: number): void {
-    this.o.budgets.spend('frames', connection.personId, frames + bytes / bytesPerFrame)
-    const waitMs = this.waitMs(connection.personId)
+    const { personId, socket } = connection
+    if (socket.readyState !== socket.OPEN && this.waitMs(personId) > 0) connection.isSentAway = true
+    if (connection.isSentAway) return
+    this.o.budgets.spend('frames', personId, frames + bytes / bytesPerFrame)
+    const waitMs = this.waitMs(personId)
     if (waitMs > 0) this.hold(connection, waitMs)
   }
 
