@@ -8,7 +8,7 @@ import { StepError, seconds } from './lib/run.mjs'
 import * as runners from './lib/runners.mjs'
 import { changed, named, runnerNames } from './lib/selection.mjs'
 
-const help = `npm test                 every test but packages, which takes a quarter of an hour
+const help = `npm test                 every test but packages, which takes some 25 minutes on two cores
 npm test -- NAME…        those of a runner (${runnerNames.join(', ')}) or with this in their file's name
 npm test -- --changed    those that can be affected by what differs from this branch's upstream, or else from main:
                          commits, and what is not committed yet. The first line says what runs, and why.`
