@@ -264,6 +264,10 @@ test('while messages are sent, one gateway is drained and the other killed: none
   const heard = clients.map(() => new Map<string, number>())
   for (const [i, client] of clients.entries())
     client.on('entry', ({ body, seq }) => void heard[i]?.set(body, seq))
+  // A client begins with what comes from now on, and its gateway may not have heard of the channel yet.
+  await eventually('both have the channel', async () =>
+    clients.every(({ channels }) => channels.has(channel)),
+  )
   let isOver = false
   const sent: string[] = []
   const talking = clients.map(async (client, i) => {
@@ -288,7 +292,8 @@ test('while messages are sent, one gateway is drained and the other killed: none
   await talks()
   isOver = true
   await Promise.all(talking)
-  await eventually('everybody has everything', async () => heard.every(({ size }) => size === sent.length))
+  const missing = () => heard.map((got) => sent.filter((body) => !got.has(body)))
+  await expect.poll(missing).toEqual([[], []])
   // Each has one place, the same for both.
   expect(new Set(heard[0]?.values()).size).toBe(sent.length)
   expect(heard[1]).toEqual(new Map([...(heard[1] ?? [])].map(([body]) => [body, heard[0]?.get(body)])))
