@@ -6,6 +6,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 const unitTimeoutMs = 60_000
 const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
+/** Of `expect.poll`, which by itself gives up after a second. */
+const expect = { poll: { timeout: 30_000 } }
 /**
  * Files at once, on two cores. Tests of nodes wait for two thirds of their time, for elections, reports and restarts; unit tests
  * compute. A browser and a virtual machine run beside them.
@@ -66,6 +68,7 @@ export default defineConfig({
           maxWorkers: workers.integration,
           testTimeout: integrationTimeoutMs,
           hookTimeout: integrationTimeoutMs,
+          expect,
         },
       },
       {
@@ -84,6 +87,7 @@ export default defineConfig({
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,
           hookTimeout: unitTimeoutMs,
+          expect,
         },
       },
       {
@@ -96,6 +100,7 @@ export default defineConfig({
           fileParallelism: false,
           testTimeout: packagesTimeoutMs,
           hookTimeout: packagesTimeoutMs,
+          expect,
           sequence: { groupOrder: 2 },
         },
       },

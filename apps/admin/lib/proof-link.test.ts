@@ -24,7 +24,7 @@ function client(node: { isProven: boolean; calls: number }) {
 test('a refused call is made again after the proof; calls of the same moment ask once', async () => {
   const node = { isProven: false, calls: 0 }
   const ask = vi.fn(async () => {
-    await vi.waitFor(() => expect(node.calls).toBe(2))
+    await expect.poll(() => node.calls).toBe(2)
     node.isProven = true
     return true
   })

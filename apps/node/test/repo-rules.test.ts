@@ -222,6 +222,11 @@ describe('how files look', () => {
     expect(found).toEqual([])
   })
 
+  it('no test gives up waiting after a second, as `vi` does by itself', () => {
+    const hasty = /\bvi\.wait(For|Until)\((?!.*\btimeout:)/
+    expect(files.filter((file) => hasty.test(file.text)).map((file) => file.path)).toEqual([])
+  })
+
   it('no comment switches the type checker off', () => {
     const mark = new RegExp(`@ts-(${['ignore', 'nocheck'].join('|')})`)
     expect(files.filter((file) => mark.test(file.text)).map((file) => file.path)).toEqual([])

@@ -91,7 +91,7 @@ test('regression: a connection whose upgrade or request is refused ends, though 
     await once(socket, 'data')
   }
   const metrics = async () => (await server.call('/metrics', asScraper)).body
-  await expect.poll(metrics, { timeout: 20_000, interval: 250 }).toContain('holdfast_http_connections 1\n')
+  await expect.poll(metrics, { interval: 250 }).toContain('holdfast_http_connections 1\n')
 })
 
 test('a ping is answered, and a few requests in a row are, in their order', async () => {

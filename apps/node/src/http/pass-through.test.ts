@@ -54,15 +54,15 @@ test('a relay spreads clients over the nodes that take them, and each stays with
   const clients = Array.from({ length: 30 }, (_, i) => i + 1)
   const all = () => Promise.all(clients.map(nodeOf))
   const inUse = async () => new Set(await all()).size
-  await expect.poll(inUse, { timeout: 10_000 }).toBe(3)
+  await expect.poll(inUse).toBe(3)
   const before = await all()
   expect(await all()).toEqual(before)
   const [gone, held] = nodes
   gone?.server.close().closeAllConnections()
   if (held) held.status = 503
-  await expect.poll(inUse, { timeout: 20_000 }).toBe(1)
+  await expect.poll(inUse).toBe(1)
   if (held) held.status = 200
-  await expect.poll(inUse, { timeout: 20_000 }).toBe(2)
+  await expect.poll(inUse).toBe(2)
   // Nobody had to move whose node was there all the time.
   const after = await all()
   for (const [i, url] of before.entries()) if (url !== gone?.url) expect(after[i]).toBe(url)

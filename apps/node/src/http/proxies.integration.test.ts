@@ -169,7 +169,7 @@ test('regression: a connection that is reset after its first bytes, while it wai
   for (const socket of sockets) socket.write(head([10, 1, 2, 3]))
   const expectOpen = (others: number) =>
     expect
-      .poll(async () => (await server.call('/metrics', asScraper)).body, { timeout: 20_000 })
+      .poll(async () => (await server.call('/metrics', asScraper)).body)
       .toContain(`holdfast_http_connections ${others + 1}\n`)
   await expectOpen(sockets.length)
   for (const socket of sockets) socket.resetAndDestroy()

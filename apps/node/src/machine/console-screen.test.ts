@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ConsoleScreen } from './console-screen.ts'
 import { setNetwork } from './network.ts'
 import { appliancePaths } from './paths.ts'
@@ -32,7 +32,7 @@ async function typing(answers: readonly (readonly [RegExp, string])[], output = 
   const running = screen.run()
   let from = 0
   for (const [question, answer] of answers) {
-    await vi.waitFor(() => expect(text.slice(from)).toMatch(question), { timeout: 10_000 })
+    await expect.poll(() => text.slice(from)).toMatch(question)
     from = text.length
     input.write(`${answer}\n`)
   }

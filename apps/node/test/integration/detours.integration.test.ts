@@ -64,7 +64,7 @@ test('an operator who joins a channel is seen, and finds nothing of its past: no
   expect((await client.history(channel, { before: seq + 1 })).entries).toEqual([])
   expect(await bodies(operator, channel)).toEqual([notice.body])
   const found = (person: Person) => person.api.messages.search.query({ text: 'yesterday' })
-  await expect.poll(async () => (await found(anna)).hits.length, { timeout: 30_000 }).toBe(1)
+  await expect.poll(async () => (await found(anna)).hits.length).toBe(1)
   expect((await found(operator)).hits).toEqual([])
   expect((await operator.api.files.list.query({ channel })).files).toEqual([])
   const status = async (person: Person) => (await ask(node, person, `/files/${file}`))?.status

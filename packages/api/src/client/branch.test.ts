@@ -1,6 +1,6 @@
 /** Clients of a facility that goes back to an earlier state: none passes over an entry whose sequence was given before. */
 import fc from 'fast-check'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Entry } from '../contract/frames.ts'
 import { type BranchChange, type Client, type ClientOptions, connect } from './client.ts'
@@ -74,16 +74,16 @@ test('a client whose place was lost is told so, goes back, and passes over nothi
   const client = connected(server)
   reader.follow(client)
   for (let i = 1; i <= 5; i++) server.post(channel, `first ${i}`)
-  await vi.waitFor(() => expect(client.positions()[channel]).toBe(5))
+  await expect.poll(() => client.positions()[channel]).toBe(5)
 
   server.restore('1-a', new Map([[channel, 3]]))
   for (let i = 4; i <= 7; i++) server.post(channel, `second ${i}`)
-  await vi.waitFor(() => expect(reader.bodies).toEqual(bodiesOf(server)))
+  await expect.poll(() => reader.bodies).toEqual(bodiesOf(server))
   expect(reader.bodies.get(channel)!.slice(2, 4)).toEqual(['first 3', 'second 4'])
   expect(reader.changes).toEqual([{ branch: '1-a', previous: '0', undone: [{ channel, from: 4, to: 5 }] }])
   expect(reader.troubles).toEqual([])
   expect(client.channels.get(channel)?.head).toBe(7)
-  await vi.waitFor(() => expect(server.channels.get(channel)!.delivered).toBe(7))
+  await expect.poll(() => server.channels.get(channel)!.delivered).toBe(7)
 })
 
 test('a restart in order takes nothing back, not even where the node does not name the channel any more', async () => {
@@ -92,13 +92,11 @@ test('a restart in order takes nothing back, not even where the node does not na
   const client = connected(server)
   reader.follow(client)
   for (const id of channels) for (let i = 1; i <= 3; i++) server.post(id, `entry ${i}`)
-  await vi.waitFor(() =>
-    expect(client.positions()).toEqual(Object.fromEntries(channels.map((id) => [id, 3]))),
-  )
+  await expect.poll(() => client.positions()).toEqual(Object.fromEntries(channels.map((id) => [id, 3])))
   server.restart('1-a', channels[1]!)
-  await vi.waitFor(() => expect(client.branch).toBe('1-a'))
+  await expect.poll(() => client.branch).toBe('1-a')
   server.post(channel, 'entry 4')
-  await vi.waitFor(() => expect(reader.bodies.get(channel)).toHaveLength(4))
+  await expect.poll(() => reader.bodies.get(channel)).toHaveLength(4)
   expect(reader.changes).toEqual([{ branch: '1-a', previous: '0', undone: [] }])
   expect(reader.troubles).toEqual([])
 })
@@ -109,13 +107,13 @@ test('a branch that goes on under another name within the connection takes nothi
   const client = connected(server)
   reader.follow(client)
   server.post(channel, 'entry 1')
-  await vi.waitFor(() => expect(reader.bodies.get(channel)).toHaveLength(1))
+  await expect.poll(() => reader.bodies.get(channel)).toHaveLength(1)
   server.broadcast({ t: 'branch', branch: '1-a' })
-  await vi.waitFor(() => expect(client.branch).toBe('1-a'))
+  await expect.poll(() => client.branch).toBe('1-a')
   expect(reader.changes).toEqual([{ branch: '1-a', previous: '0', undone: [] }])
   expect([reader.branch, reader.positions[channel]]).toEqual(['1-a', 1])
   server.cutAll()
-  await vi.waitFor(() => expect(server.authFrames.at(-1)).toMatchObject({ branch: '1-a' }))
+  await expect.poll(() => server.authFrames.at(-1)).toMatchObject({ branch: '1-a' })
 })
 
 test('a program that stored its places and their branch goes on where both pasts are the same', async () => {
@@ -126,7 +124,7 @@ test('a program that stored its places and their branch goes on where both pasts
   const got: string[] = []
   const client = connected(server, { since: { [channel]: 5 }, branch: '0' })
   client.on('entry', ({ body }) => void got.push(body))
-  await vi.waitFor(() => expect(got).toHaveLength(6))
+  await expect.poll(() => got).toHaveLength(6)
   expect(got[0]).toBe('second 4')
   expect(client.branch).toBe('1-a')
 
@@ -136,7 +134,7 @@ test('a program that stored its places and their branch goes on where both pasts
     'entry',
     ({ body }) => void all.push(body),
   )
-  await vi.waitFor(() => expect(all).toHaveLength(9))
+  await expect.poll(() => all).toHaveLength(9)
 })
 
 test('a change of an entry that is no more is refused, and does not reach the entry in its place', async () => {
@@ -171,8 +169,7 @@ test('whatever is restored and whenever, the application ends with what the faci
       reader.follow(client)
       await client.live()
       let restores = 0
-      const settled = () =>
-        vi.waitFor(() => expect(reader.bodies).toEqual(bodiesOf(server)), { timeout: 5000 })
+      const settled = () => expect.poll(() => reader.bodies).toEqual(bodiesOf(server))
       for (const [i, each] of steps.entries()) {
         if (each.do === 'post') server.post(channels[each.channel]!, `${restores} ${i}`)
         else if (each.do === 'wait') await settled()

@@ -1,6 +1,6 @@
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../trust/ca.ts'
 import { RaftProbe } from './raft-probe.ts'
 
@@ -33,17 +33,21 @@ test('regression: a member is asked every second over one connection, and one th
   })
   try {
     for (let n = 1; n <= 5; n += 1)
-      await vi.waitUntil(() => {
-        probe.look()
-        return questions >= n
-      })
+      await expect
+        .poll(() => {
+          probe.look()
+          return questions >= n
+        })
+        .toBe(true)
     expect(connections).toBe(1)
     expect(probe.answerMs('other')).not.toBeNull()
     server.close().closeAllConnections()
-    await vi.waitUntil(() => {
-      probe.look()
-      return probe.answerMs('other') === null
-    })
+    await expect
+      .poll(() => {
+        probe.look()
+        return probe.answerMs('other') === null
+      })
+      .toBe(true)
   } finally {
     probe.stop()
     server.close()

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { readCheckpoint, signaturesOf } from '../../state/audit/checkpoint.ts'
 import { testSigner } from '../../state/audit/signer-fixture.ts'
 import { checkpointLimits } from './checkpointer.ts'
@@ -47,7 +47,7 @@ test('a checkpoint is made after so many events or so much time, and only when t
   await cluster.settle()
   expect(newestSize(cluster)).toBe(first)
   cluster.clock.advance(checkpointLimits.newsMs)
-  await vi.waitUntil(() => newestSize(cluster) === first + 5)
+  await expect.poll(() => newestSize(cluster) === first + 5).toBe(true)
   await cluster.settle()
   cluster.clock.advance(10 * checkpointLimits.newsMs)
   await new Promise((resolve) => setTimeout(resolve, 50))
@@ -88,7 +88,7 @@ test('what the log could not take is proposed again', async () => {
   await cluster.start()
   expect(newestSize(cluster)).toBe(0)
   for (const node of cluster.nodes) node.failure = null
-  await vi.waitUntil(() => newestSize(cluster) > 0 && signers(cluster).length === 2)
+  await expect.poll(() => newestSize(cluster) > 0 && signers(cluster).length === 2).toBe(true)
 })
 
 test('regression: a word on a checkpoint that the log could not take is said when it can', async () => {
@@ -100,11 +100,11 @@ test('regression: a word on a checkpoint that the log could not take is said whe
   await cluster.settle()
   expect(signers(cluster)).toEqual(['n_1'])
   cluster.node(1).failure = null
-  await vi.waitUntil(() => signers(cluster).length === 2)
+  await expect.poll(() => signers(cluster).length === 2).toBe(true)
   cluster.node(1).failure = away
   await cluster.node(1).restart((db) => rewriteHistory(db, 1, (event) => ({ ...event, remote: '10.6.6.6' })))
   cluster.node(1).failure = null
-  await vi.waitUntil(() => cluster.node(0).state().disputes().length > 0)
+  await expect.poll(() => cluster.node(0).state().disputes().length > 0).toBe(true)
   const first = cluster.node(0).machine.db.prepare('SELECT min(size) FROM checkpoint').pluck().get()
   expect(cluster.node(0).state().disputes()).toMatchObject([{ node: 'n_2', size: first }])
 })

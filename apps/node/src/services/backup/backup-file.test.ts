@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Volume } from '../../../test/volume.ts'
 import { openDataFolder } from '../../data/data-folder.ts'
 import { outgoingFolder } from '../../peer/snapshot-maker.ts'
@@ -300,7 +300,7 @@ describe('writing that fails', () => {
     await expect(creating).rejects.toThrow('has no room for the backup')
     expect(readdirSync(volume.dataDir)).toEqual([])
     // The copy is removed behind the answer.
-    await vi.waitFor(() => expect(readdirSync(outgoingFolder(facility.dataDir))).toEqual([]))
+    await expect.poll(() => readdirSync(outgoingFolder(facility.dataDir))).toEqual([])
   })
 
   test('a folder that the node may not write to is named, with what to do', async () => {

@@ -5,7 +5,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import type { CopyFacts } from '@holdfast/api/contract/copies'
 import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Authority } from '../../data/authority.ts'
 import { copyHold, Holds, keptHolds } from '../../data/holds.ts'
 import { NodeValues } from '../../data/node-values.ts'
@@ -125,8 +125,8 @@ test('one hint is enough for both to know, and a decision reaches both', async (
   const original = lan.node(1, { upMs: 60_000 })
   const copy = lan.node(2)
   original.copies.suspect('10.0.0.9', 2)
-  await vi.waitFor(() => expect(copy.holds.reason).toContain('Another copy of this node'))
-  await vi.waitFor(() => expect(original.noted).toEqual(['found']))
+  await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
+  await expect.poll(() => original.noted).toEqual(['found'])
   expect(original.holds.reason).toBeNull()
   expect(original.alerts.list()).toMatchObject([
     { code: 'copy', message: expect.stringContaining('goes on') },
@@ -135,7 +135,7 @@ test('one hint is enough for both to know, and a decision reaches both', async (
 
   await copy.copies.keep(caller)
   expect(copy.holds.reason).toBeNull()
-  await vi.waitFor(() => expect(original.copies.get()?.held).toBe(true))
+  await expect.poll(() => original.copies.get()?.held).toBe(true)
   expect(copy.holds.reason).toBeNull()
   expect(copy.announced).toEqual([false, true])
 })
@@ -145,11 +145,11 @@ async function decided(isOlder: boolean) {
   const lan = new Lan()
   const [older, later] = [lan.node(1, { upMs: 60_000 }), lan.node(2)]
   older.copies.suspect('10.0.0.9', 2)
-  await vi.waitFor(() => expect(older.noted).toEqual(['found']))
-  await vi.waitFor(() => expect(later.holds.reason).not.toBeNull())
+  await expect.poll(() => older.noted).toEqual(['found'])
+  await expect.poll(() => later.holds.reason).not.toBeNull()
   if (!isOlder) return { real: older, renewed: later, port: 2 }
   await later.copies.keep(caller)
-  await vi.waitFor(() => expect(older.holds.reason).not.toBeNull())
+  await expect.poll(() => older.holds.reason).not.toBeNull()
   return { real: later, renewed: older, port: 1 }
 }
 
@@ -216,11 +216,11 @@ test.each([
     const [first, later] = restoredMs > oldMs ? [restored, old] : [old, restored]
     // Only the restored one knows the id of the other.
     restored.copies.suspect('10.0.0.9', 2)
-    await vi.waitFor(() => expect(later.holds.reason).toContain('Another copy of this node'))
-    await vi.waitFor(() => expect(first.noted).toEqual(['found']))
+    await expect.poll(() => later.holds.reason).toContain('Another copy of this node')
+    await expect.poll(() => first.noted).toEqual(['found'])
     expect(first.holds.reason).toBeNull()
     await later.copies.keep(caller)
-    await vi.waitFor(() => expect(first.copies.get()?.held).toBe(true))
+    await expect.poll(() => first.copies.get()?.held).toBe(true)
   },
 )
 
@@ -231,7 +231,7 @@ test.each([{}, { proofs: [] }, { nodeId: 'n_2', replaces: true }])(
     const node = lan.node(1)
     lan.liar(2, facts)
     node.copies.suspect('10.0.0.9', 2)
-    await vi.waitFor(() => expect(node.copies.get()).not.toBeNull())
+    await expect.poll(() => node.copies.get()).not.toBeNull()
     expect(node.holds.reason).toBeNull()
     expect(node.alerts.list()).toMatchObject([{ code: 'copy', message: expect.stringContaining('10.0.0.9') }])
   },
@@ -244,8 +244,8 @@ test.each([0, 60_000])(
     const original = lan.node(1, { upMs: 30_000 })
     const copy = lan.node(2, { upMs, keys: [] })
     copy.copies.suspect('10.0.0.9', 1)
-    await vi.waitFor(() => expect(copy.holds.reason).toContain('Another copy of this node'))
-    await vi.waitFor(() => expect(original.noted).toEqual(['found']))
+    await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
+    await expect.poll(() => original.noted).toEqual(['found'])
     expect(original.holds.reason).toBeNull()
   },
 )
@@ -255,6 +255,6 @@ test('a copy from before the CA was replaced gives way too', async () => {
   const original = lan.node(1, { upMs: 30_000, keys: [createKeyPair().privateKey, facilityKey] })
   const copy = lan.node(2)
   copy.copies.suspect('10.0.0.9', 1)
-  await vi.waitFor(() => expect(copy.holds.reason).toContain('Another copy of this node'))
+  await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
   expect(original.holds.reason).toBeNull()
 })

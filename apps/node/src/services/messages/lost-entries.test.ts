@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { Alerts } from '../../platform/alerts.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { currentBranch, sharedWith } from '../../state/branches.ts'
@@ -57,7 +57,7 @@ test('one member alone is not believed, two are, and the alert survives a restar
   await lost.stop()
   expect(proposed).toEqual([])
   lost.heard(two, { since: {}, lost: { [first]: [8, 12], [idOf('c', 99)]: [1, 2] } })
-  await vi.waitFor(() => expect(proposed).toEqual([{ lost: { [first]: [7, 12] }, again: null }]))
+  await expect.poll(() => proposed).toEqual([{ lost: { [first]: [7, 12] }, again: null }])
   expect(alerts.list()).toMatchObject([
     { code: 'state-went-back', message: expect.stringContaining(`#${channel} 7 to 12`) },
   ])
@@ -77,9 +77,9 @@ test('who is ahead of the running branch makes it begin again, once', async () =
   await lost.stop()
   expect(proposed).toEqual([])
   lost.heard(one, { since: { [first]: head + 3 } })
-  await vi.waitFor(() =>
-    expect(proposed).toMatchObject([{ lost: { [first]: [head + 1, head + 3] }, again: expect.any(String) }]),
-  )
+  await expect
+    .poll(() => proposed)
+    .toMatchObject([{ lost: { [first]: [head + 1, head + 3] }, again: expect.any(String) }])
   lost.heard(one, { since: { [first]: head + 3 } })
   await lost.stop()
   expect(proposed).toHaveLength(1)
@@ -99,6 +99,10 @@ test('a member believes a client that is ahead only after a read of the log that
   const { machine, proposed, make, staff, head, alerts } = heardBy()
   const reads: (() => void)[] = []
   const lost = make({ readIndex: () => new Promise((resolve) => reads.push(resolve)) })
+  const nextRead = async () => {
+    await expect.poll(() => reads.length).toBeGreaterThan(0)
+    return reads.shift()!
+  }
   const [one = 0] = staff
   const before = currentBranch(machine.db)
   const say = (id: string) => machine.apply([[commandTypes.message, 1, one, id, 'text', 0, null]])
@@ -107,14 +111,14 @@ test('a member believes a client that is ahead only after a read of the log that
   lost.heard(one, { since: { [first]: head + 1 }, lost: { [first]: [1, 2] } })
   lost.heard(one, { since: { [first]: head + 2 } })
   for (const id of ['a', 'b']) {
-    const read = await vi.waitUntil(() => reads.shift())
+    const read = await nextRead()
     say(id)
     read()
   }
   lost.heard(one, { since: { [first]: head + 5 } })
-  const read = await vi.waitUntil(() => reads.shift())
+  const read = await nextRead()
   read()
-  await vi.waitFor(() => expect(proposed).toMatchObject([{ lost: { [first]: [head + 3, head + 5] } }]))
+  await expect.poll(() => proposed).toMatchObject([{ lost: { [first]: [head + 3, head + 5] } }])
   expect(sharedWith(machine.db, before)?.(1)).toBe(head + 2)
 
   alerts.clear('state-went-back')
