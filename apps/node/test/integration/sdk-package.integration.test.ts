@@ -1,14 +1,14 @@
 /** The SDK as a programmer of a facility gets it: from the node, into an empty project, without internet. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
-import { cpSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { connect, type Message } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { eventually, sharedNode, startNode, testPassword } from '../harness.ts'
+import { eventually, type Person, sharedNode, startNode, testPassword } from '../harness.ts'
 import { repoRoot } from '../source-files.ts'
 
 const shared = sharedNode()
@@ -97,20 +97,52 @@ async function start(folder: string, command: string, args: string[]): Promise<C
   return child
 }
 
-test.each([
+/** The project of an example, as a program in a channel with somebody. */
+async function ponger(example: string) {
+  const { node } = shared
+  const folder = await project()
+  cpSync(join(examples, example), join(folder, example))
+  writeFileSync(join(folder, 'holdfast.py'), (await node.http().call('/sdk/holdfast.py')).body)
+  const anna = await node.newPerson({ name: `anna-${programs.length}` })
+  const channel = await node.newChannel([anna])
+  const name = `ponger-${programs.push(example)}`
+  writeFileSync(join(folder, 'token'), `${(await bot(channel, name)).token}\n`)
+  return { folder, anna, channel, name }
+}
+const pongers = [
   [process.execPath, 'bot.js'],
   [python, 'bot.py'],
-])(
+]
+
+test.each(pongers)(
+  'regression: %s %s answers what came while it was away, also from somebody new, and nothing from before it first ran',
+  async (command = '', example = '') => {
+    const { folder, anna, name } = await ponger(example)
+    const source = join(folder, example)
+    writeFileSync(source, readFileSync(source, 'utf8').replace(', begin="oldest"', ''))
+    const ping = async ({ api }: Person, text: string) => {
+      const { id: channel } = await api.channels.direct.mutate({ person: name })
+      await api.messages.post.mutate({ channel, text: `ping ${text}` })
+      return async () => {
+        const { entries } = await api.messages.page.query({ channel })
+        return entries.flatMap(({ body }) => /^pong (\w+)/.exec(body)?.[1] ?? [])
+      }
+    }
+    await ping(anna, 'before')
+    const first = await start(folder, command, [example])
+    await expect.poll(() => globSync(join(folder, 'bot.{json,state}'))).toHaveLength(1)
+    first.kill('SIGKILL')
+    const answers = [await ping(anna, 'away'), await ping(await shared.node.newPerson(), 'away')]
+    await start(folder, command, [example])
+    for (const each of answers) await expect.poll(each).toEqual(['away'])
+  },
+)
+
+test.each(pongers)(
   '%s %s answers each message once, through kills of the node and its own',
   async (command = '', example = '') => {
     const { node } = shared
-    const folder = await project()
-    cpSync(join(examples, example), join(folder, example))
-    writeFileSync(join(folder, 'holdfast.py'), (await node.http().call('/sdk/holdfast.py')).body)
-    const anna = await node.newPerson({ name: `anna-${programs.length}` })
-    const channel = await node.newChannel([anna])
-    programs.push(example)
-    writeFileSync(join(folder, 'token'), `${(await bot(channel, `ponger-${programs.length}`)).token}\n`)
+    const { folder, anna, channel } = await ponger(example)
     const first = await start(folder, command, [example])
     const client = node.sdk(anna)
     const ask = (from: number, to: number) =>

@@ -14,7 +14,8 @@ export interface ClientOptions extends ConnectionOptions {
   branch?: string
   /**
    * Where to begin in a channel that `since` does not name: with what comes from now on, behind this person's read
-   * mark, at the oldest entry kept, or behind the sequence that a function gives. Default: `now`.
+   * mark, at the oldest entry kept, or behind the sequence that a function gives. Default: `now`, with which a direct channel
+   * that appears after the first connection begins behind what the person's devices have received.
    */
   begin?: 'now' | 'unread' | 'oldest' | ((channel: ChannelState) => number)
   /** Only these channels (by id) are followed; all of the person's when absent. */

@@ -211,7 +211,7 @@ export class Client {
 
   /** The newest sequence the application has handled, by channel: what to give as `since` next time. */
   positions(): Record<string, number> {
-    return this.#feed.positions()
+    return { ...this.#places.unused, ...this.#feed.positions() }
   }
 
   /** Of an edge node that the client is connected to: how its line to the facility is. Null elsewhere. */
@@ -299,6 +299,7 @@ export class Client {
     this.#goTo(frame)
     const missing = this.#channels.reset(frame.channels)
     for (const channel of frame.channels) this.#follow(channel)
+    this.#places.begun()
     for (const id of missing) {
       this.#feed.unfollow(id, { resume: true })
       this.#emit('channel', { t: 'channel', change: 'removed', channel: { id } })

@@ -22,6 +22,9 @@ export class Places {
   readonly #begin: ClientOptions['begin']
   #since: Readonly<Record<string, number>>
   #branch: string | null
+  /** Whether a node has named the channels before, in this run or an earlier one. */
+  #hasBegun: boolean
+  readonly #started = new Set<string>()
   /** Another number when places may have been taken back. */
   past = 0
 
@@ -29,21 +32,38 @@ export class Places {
     this.#begin = options.begin
     this.#since = options.since ?? {}
     this.#branch = options.branch ?? null
+    this.#hasBegun = this.#branch !== null
   }
 
   get branch(): string | null {
     return this.#branch
   }
 
+  /** The places that were given for channels which no node has named yet: one that is behind, or an edge node, has only some. */
+  get unused(): Record<string, number> {
+    return Object.fromEntries(Object.entries(this.#since).filter(([id]) => !this.#started.has(id)))
+  }
+
   /** Where to begin in a channel. `anchored`: the application was there, and what comes behind it is new to it. */
   start(channel: ChannelState): { position: number; anchored: boolean } {
     const given = this.#since[channel.id]
+    if (given !== undefined) this.#started.add(channel.id)
     const begin = this.#begin ?? 'now'
+    // Somebody has begun to write to the person since, maybe while the client was away.
+    if (given === undefined && begin === 'now' && this.#hasBegun && channel.kind === 'direct') {
+      const { head, floor, delivered } = channel
+      return { position: Math.min(head, Math.max(floor - 1, delivered)), anchored: true }
+    }
     const begins = { now: channel.head, unread: channel.read, oldest: 0 }
     return {
       position: given ?? (typeof begin === 'function' ? begin(channel) : begins[begin]),
       anchored: given !== undefined || begin !== 'now',
     }
+  }
+
+  /** The channels of a `ready` have their places: `now` is over. */
+  begun(): void {
+    this.#hasBegun = true
   }
 
   /** Takes the branch from the node. Older nodes do not name one. */

@@ -191,7 +191,7 @@ class Client:
             self.nodes += [url for url in ready.get("nodes", []) if url not in self.nodes]
             me, channels = ready["person"]["id"], {channel["id"]: channel for channel in ready["channels"]}
             self._begin(ready, channels)
-            heads, asked = {id: channel["head"] for id, channel in channels.items()}, False
+            heads, asked, fresh = {id: channel["head"] for id, channel in channels.items()}, False, set()
             while True:
                 behind = [id for id, head in heads.items() if self._places[id] < head]
                 if behind and not asked:
@@ -209,7 +209,10 @@ class Client:
                     heads.pop(frame["channel"]["id"], None)
                 elif frame["t"] == "channel":
                     channels[frame["channel"]["id"]] = channel = frame["channel"]
-                    self._know(channel)
+                    if channel["id"] not in self._places:
+                        fresh.add(channel["id"])
+                        self._know(channel, has_begun=True)
+                        self._save()
                     heads[channel["id"]] = max(channel["head"], heads.get(channel["id"], 0))
                 elif frame["t"] == "resync":
                     link.send({"t": "sync", "since": {id: self._places[id] for id in heads}})
@@ -220,6 +223,9 @@ class Client:
                     if id not in heads:
                         continue
                     heads[id] = max(seq, heads[id])
+                    if id in fresh and frame["t"] == "entry":  # the head of a new channel may count what comes right after it
+                        self._places[id] = min(self._places[id], seq - 1)
+                    fresh.discard(id)
                     if seq != self._places[id] + 1:
                         continue
                     if all or (entry["kind"] == "text" and entry["from"] != me):
@@ -233,13 +239,18 @@ class Client:
         if self._branch not in (None, branch) and not ready.get("whole"):
             for id in self._places:
                 self._places[id] = min(self._places[id], channels.get(id, {}).get("shared", 0))
-        self._branch = branch
         for channel in channels.values():
-            self._know(channel)
+            self._know(channel, has_begun=self._branch is not None)
+        self._branch = branch
         self._save()
 
-    def _know(self, channel):
-        self._places.setdefault(channel["id"], channel["head"] if self._begins_now else channel["floor"] - 1)
+    def _know(self, channel, has_begun):
+        """A direct channel that is new to a program which has begun may have been written to while it was away."""
+        place = channel["floor"] - 1
+        if self._begins_now:
+            is_news = has_begun and channel["kind"] == "direct"
+            place = min(channel["head"], max(place, channel["delivered"])) if is_news else channel["head"]
+        self._places.setdefault(channel["id"], place)
 
     def _sender(self, node, entry):
         """Entries have the ids of people; the members of the channel have their names."""

@@ -5,6 +5,7 @@ import type { SocketLike } from '../client/socket.ts'
 import { connectWith } from './holdfast.ts'
 
 const channel = channelIdOf(1)
+const openSocket = (url: string) => new WebSocket(url) as unknown as SocketLike
 
 test('regression: a sender whose name could not be asked for has it with the next message', async () => {
   await using server = await TestServer.start(wellBehaved, 1)
@@ -17,7 +18,7 @@ test('regression: a sender whose name could not be asked for has it with the nex
     { url: server.url, token: 'token' },
     {
       fetch: () => (answers.shift() ?? (() => Promise.reject(new Error('asked again'))))(),
-      openSocket: (url) => new WebSocket(url) as unknown as SocketLike,
+      openSocket,
     },
   )
   const senders: string[] = []
@@ -30,4 +31,19 @@ test('regression: a sender whose name could not be asked for has it with the nex
   await done.promise
   await holdfast.close()
   expect(senders).toEqual(['p_00000000000000000002', 'ann', 'ann'])
+})
+
+test('regression: the place in a channel that a node does not name is kept for the next run', async () => {
+  await using server = await TestServer.start(wellBehaved, 1)
+  const elsewhere = channelIdOf(2)
+  let kept = JSON.stringify({ places: { [elsewhere]: 7 } })
+  const store = {
+    load: async () => kept,
+    save: async (text: string) => {
+      kept = text
+    },
+  }
+  const holdfast = await connectWith({ url: server.url, token: 'token', store }, { fetch, openSocket })
+  await holdfast.close()
+  expect(JSON.parse(kept).places).toEqual({ [channel]: 0, [elsewhere]: 7 })
 })

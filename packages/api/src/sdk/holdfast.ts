@@ -102,8 +102,11 @@ class ProgramClient implements Holdfast {
     this.#client.on('failure', this.#fail)
     this.#client.on('state', ({ error }) => {
       this.#error = error
+      // Where it begins in a channel is kept at once: a program may be killed before anything comes there.
+      this.#save()
       for (const watch of this.#watchers) watch(this.status)
     })
+    this.#client.on('channel', () => this.#save())
     this.#client.on('branch', () => {
       this.#handled = null
       this.#save()

@@ -1,9 +1,22 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
+import { WebSocketServer } from 'ws'
+
+/** What a program prints that is given the address of a server which stands in for a node. */
+async function run(source: string, server: Server): Promise<string> {
+  server.listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  onTestFinished(() => void server.close().closeAllConnections())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const args = ['-Bc', source, url, import.meta.dirname]
+  const running = promisify(execFile)('/usr/bin/python3', args)
+  onTestFinished(() => void running.child.kill())
+  return (await running).stdout
+}
 
 const program = `
 import sys; sys.path.insert(0, sys.argv[2])
@@ -29,11 +42,33 @@ test('regression: what a proxy says while its nodes restart ends no program in P
         .end()
     }
   })
-  server.listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  onTestFinished(() => void server.close().closeAllConnections())
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const args = ['-Bc', program, url, import.meta.dirname]
-  const { stdout } = await promisify(execFile)('/usr/bin/python3', args)
-  expect(stdout).toBe('7 f_1\n')
+  expect(await run(program, server)).toBe('7 f_1\n')
+})
+
+const listener = `
+import sys; sys.path.insert(0, sys.argv[2])
+from holdfast import Client
+client = Client(sys.argv[1], token="hfp_x")
+client.tls.wrap_socket = lambda plain, **_: plain  # the server of the test has no certificate
+for message in client.messages():
+    print(message.seq)
+    if message.text == "last":
+        break
+`
+
+test('regression: a program in Python gets the entry that came together with its channel', async () => {
+  const server = createServer((_, response) => response.end('{"result":{"data":[]}}'))
+  new WebSocketServer({ server }).on('connection', (socket) => {
+    const channel = { id: 'c_1', name: 'pumps', kind: 'group', head: 5, floor: 1, delivered: 0 }
+    const entry = { t: 'entry', channel: 'c_1', from: 'p_2', at: 0, kind: 'text' }
+    for (const frame of [
+      { t: 'hello' },
+      { t: 'ready', person: { id: 'p_1' }, branch: '0', channels: [] },
+      { t: 'channel', change: 'added', channel },
+      { ...entry, seq: 5, body: 'first' },
+      { ...entry, seq: 6, body: 'last' },
+    ])
+      socket.send(JSON.stringify(frame))
+  })
+  expect(await run(listener, server)).toBe('5\n6\n')
 })
