@@ -70,17 +70,18 @@ export async function login(given: LoginOptions): Promise<Login> {
   }
   const { deviceKey } = given
   if (!deviceKey) return { ...(await signIn(options, false)), device: null, binding: 'none' }
+  let shown: SignedIn | undefined
   if (options.enrolled) {
     try {
-      const bound = await signIn(options, true)
-      if (bound.session.deviceId !== null && bound.session.deviceStatus === 'approved')
-        return { ...bound, device: null, binding: 'bound' }
-      options.token = bound.token
+      shown = await signIn(options, true)
+      if (shown.session.deviceId !== null && shown.session.deviceStatus === 'approved')
+        return { ...shown, device: null, binding: 'bound' }
     } catch (error) {
       if (!(error instanceof HoldfastError) || !deviceRefusals.includes(error.code)) throw error
     }
   }
-  const unbound = await signIn(options, false)
+  // A session that was opened with the key ends with the device, also while that waits; another one would not.
+  const unbound = shown ?? (await signIn(options, false))
   const api = createApi({ urls: nodes, token: unbound.token, fetch: options.fetch })
   const device = await enrol(api, { ...options, deviceKey })
   if (device.status !== 'approved') return { ...unbound, device, binding: 'pending' }

@@ -1,11 +1,11 @@
 /** Signing in at a terminal, where the command asks. */
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { command, type Result } from '../../../test/command.ts'
-import { ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
+import { command, type Result, runCommand } from '../../../test/command.ts'
+import { eventually, ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
 
 const shared = sharedNode()
 let home: string
@@ -52,4 +52,65 @@ test('at a terminal it shows the fingerprint, asks, and never shows the password
   ])
   expect(done).toMatchObject({ code: 0, out: expect.stringContaining('Signed in') })
   expect(done.out).not.toContain(testPassword)
+})
+
+/** Signs in under a profile of the person's name, or the one given. */
+function login(name: string, profile = name): Promise<Result> {
+  const ca = join(home, 'ca.pem')
+  writeFileSync(ca, shared.node.ca)
+  const who = ['--user', name, '--profile', profile, '--password-file', '-']
+  return runCommand(['login', '--url', shared.node.url, '--ca', ca, ...who], {
+    input: testPassword,
+    env: { XDG_CONFIG_HOME: home },
+  })
+}
+
+test('regression: signing in again leaves no session that the profile has forgotten', async () => {
+  const { node } = shared
+  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
+  const others = async ({ api }: typeof anna) =>
+    (await api.auth.sessions.query()).filter(({ current }) => !current)
+  await login(anna.name)
+  expect(await login(anna.name)).toMatchObject({ code: 0, out: expect.stringContaining('waits') })
+  expect(await others(anna)).toHaveLength(1)
+
+  const [device] = await anna.api.devices.mine.query()
+  await node.owner.api.devices.approve.mutate({ id: device?.id ?? '' })
+  await login(anna.name)
+  expect(await login(anna.name)).toMatchObject({ code: 0, out: expect.stringContaining('is bound') })
+  expect(await others(anna)).toHaveLength(1)
+
+  expect(await login(ben.name, anna.name)).toMatchObject({ code: 0 })
+  expect(await others(anna)).toEqual([])
+  expect(await others(ben)).toHaveLength(1)
+})
+
+test('regression: who has to add a second factor is told, and until when', async () => {
+  const { node } = shared
+  const { name, api } = await node.newPerson({ role: 'auditor' })
+  expect((await login(name)).err).toBe('')
+  const { settings } = node.owner.api
+  const demand = async (auditor: 'factor' | 'passkey', factorGraceDays: number) => {
+    const { version } = await settings.get.query()
+    await settings.update.mutate({ version, factorRules: { auditor }, factorGraceDays })
+    await eventually(
+      'the demand',
+      async () => (await api.auth.me.query()).factorDue?.demand === auditor || null,
+    )
+  }
+  await demand('factor', 14)
+  expect((await login(name)).err).toMatch(/^Add a second factor by \d{4}-.*holdfast factor add/)
+  await demand('passkey', 0)
+  expect((await login(name)).err).toMatch(/^Add a passkey now; nothing else works.*My account/)
+})
+
+test('regression: revoking a device that waits ends the session of its second sign-in too', async () => {
+  const { node } = shared
+  const anna = await node.newPerson()
+  await login(anna.name)
+  await login(anna.name)
+  const [device] = await anna.api.devices.mine.query()
+  await node.owner.api.devices.revoke.mutate({ id: device?.id ?? '' })
+  const after = await runCommand(['who', '--profile', anna.name], { env: { XDG_CONFIG_HOME: home } })
+  expect(after).toMatchObject({ code: 1, err: expect.stringContaining('has ended') })
 })

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFile, rename } from 'node:fs/promises'
 import { arch, platform, release } from 'node:os'
+import type { Api, ApiOptions } from '@holdfast/api/client/api'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import type { Login } from '@holdfast/api/client/login'
 import type { NodeList } from '@holdfast/api/client/node-list'
@@ -95,6 +96,8 @@ async function login(flags: LoginFlags): Promise<void> {
       : undefined
   // The facility is its CA: any of its nodes knows the key of this device.
   const sameDevice = last?.ca.includes(ca) === true && last.user === plainName(name)
+  // Read now: somebody else's login puts another key in its place.
+  const lastKey = last?.bound ? await loadKey(flags.profile) : null
   const done = await signIn({
     urls: nodes,
     name,
@@ -116,11 +119,39 @@ async function login(flags: LoginFlags): Promise<void> {
     ...(done.session.isOfSite && sameDevice && formerOf(last)),
   }
   await saveProfile(flags.profile, profile)
+  if (last?.token && last.ca.includes(ca) && !done.session.isOfSite)
+    await endSession({ urls: nodes, fetch, token: last.token, ...(lastKey && { deviceKey: lastKey }) })
   if (done.session.mustChange) await chooseNewPassword({ profile, current: password, fetch, flags })
-  await showTrust(flags.profile, profile, fetch)
+  const api = await apiOf(flags.profile, profile, fetch)
+  await showTrust(api, ca)
   // Others have no connection for messages, and each try would be an event of the audit log.
   if (allowed('frame.sync', done.session.person.role)) await learnNodes(flags.profile, profile, nodes)
   tell(done, nodes.best, flags)
+  await tellFactorDue(api)
+}
+
+/** Ends the session that the profile had before: nobody could sign out of it later. */
+async function endSession(session: ApiOptions): Promise<void> {
+  const { createApi } = await import('@holdfast/api/client/api')
+  try {
+    await createApi({ ...session, quorumWaitMs: 0 }).auth.logout.mutate()
+  } catch (error) {
+    // Mostly it has ended already.
+    if (!(error instanceof HoldfastError)) throw error
+  }
+}
+
+/** Who never opens the browser would learn it only when nothing works any more. */
+async function tellFactorDue(api: Api): Promise<void> {
+  // The login is good without an answer.
+  const due = (await api.auth.me.query().catch(() => null))?.factorDue
+  if (due === undefined) return
+  const [what, how] =
+    due.demand === 'passkey'
+      ? ['a passkey', 'In the browser: Settings, My account.']
+      : ['a second factor', 'Run: holdfast factor add']
+  const when = due.isOver ? 'now;' : `by ${dateTime(due.until)}; then`
+  note(`Add ${what} ${when} nothing else works without it. ${how}`)
 }
 
 /** A session that is good at a site alone does not take the place of one that is good everywhere, and for longer. */
@@ -192,11 +223,14 @@ async function learnNodes(name: string, profile: Profile, nodes: NodeList): Prom
   }
 }
 
-/** While a new CA takes the place of another one, the nodes want to know who trusts it already. */
-async function showTrust(name: string, { urls, ca, token, bound }: Profile, fetch: NodeFetch): Promise<void> {
+async function apiOf(name: string, { urls, token, bound }: Profile, fetch: NodeFetch): Promise<Api> {
   const { createApi } = await import('@holdfast/api/client/api')
   const deviceKey = bound ? await loadKey(name) : null
-  const api = createApi({ urls, fetch, token: token ?? '', ...(deviceKey ? { deviceKey } : {}) }).ca
+  return createApi({ urls, fetch, token: token ?? '', ...(deviceKey ? { deviceKey } : {}) })
+}
+
+/** While a new CA takes the place of another one, the nodes want to know who trusts it already. */
+async function showTrust({ ca: api }: Api, ca: string): Promise<void> {
   try {
     const check = await api.check.query()
     if (check?.fingerprint === new X509Certificate(ca).fingerprint256) await api.confirm.mutate(check)
