@@ -64,6 +64,17 @@ test('whatever a command prints passes the same gate, with the colours of the pr
   expect(shown.stdout).toBe('\u001b[31m\\x1b[31mred \\x9b2J \\x202eback\u001b[39m\n')
 })
 
+test('regression: the line ends of a table for other programs are line ends on a terminal', () => {
+  const script = `process.stdout.isTTY = true
+    const { printExact } = await import(${JSON.stringify(new URL('./output.ts', import.meta.url).href)})
+    printExact(${JSON.stringify('a,b\r\nc\rd\r\n')})`
+  const shown = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
+    encoding: 'utf8',
+    env: {},
+  })
+  expect(shown.stdout).toBe('a,b\nc\\x0dd\n')
+})
+
 test('ages are in the largest unit that says something', () => {
   const now = 10 ** 12
   const ages = [0, 59, 60, 3599, 3600, 47 * 3600, 48 * 3600].map((seconds) => age(now - seconds * 1000, now))

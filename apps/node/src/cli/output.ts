@@ -16,7 +16,7 @@ export function forTerminal(text: string): string {
 
 /** Exact bytes for a file or a pipe; somebody who reads them on a terminal is protected. */
 export function printExact(text: string): void {
-  process.stdout.write(process.stdout.isTTY ? forTerminal(text) : text)
+  process.stdout.write(process.stdout.isTTY ? forTerminal(text.replaceAll('\r\n', '\n')) : text)
 }
 
 export function print(line: string): void {
