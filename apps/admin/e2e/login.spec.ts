@@ -19,6 +19,19 @@ test('signing in leads back to the page that was asked for', async ({ page, node
   await expect(page.getByRole('tab', { name: 'My account' })).toHaveAttribute('aria-selected', 'true')
 })
 
+test('the password is hidden, and open to pasting and to password managers', async ({ page, node }) => {
+  await page.goto(`${node.url}/login`)
+  const field = page.getByRole('textbox', { name: 'Password', exact: true })
+  await expect(field).toHaveAttribute('type', 'password')
+  await expect(field).toHaveAttribute('autocomplete', 'current-password')
+  const name = page.getByRole('textbox', { name: 'Login name' })
+  await name.fill('pasted')
+  await name.press('Control+a')
+  await name.press('Control+c')
+  await field.press('Control+v')
+  await expect(field).toHaveValue('pasted')
+})
+
 test('a login never leads to another host', async ({ page, node }) => {
   for (const next of [
     '//evil.example/',

@@ -25,6 +25,7 @@ describe('checkPassword', () => {
     'mein Fahrrad ist blau',
     'пароль из четырёх слов',
     'administrative duty roster 7',
+    'a long sentence about the tide, the fog and a ferry that is late again',
   ])('takes %s', (password) => {
     expect(verdict(password)).toBe('taken')
   })
