@@ -72,3 +72,28 @@ test('regression: a request that announces a trailer and has none is handed on w
   expect(await statusOf('GET /files/f_1', '\r\n')).toBe('200')
   expect(await statusOf('GET /trpc', 'Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n')).toBe('200')
 })
+
+test('regression: who is over a budget at home loses the connection to the edge node, so that asking again costs a new one', async () => {
+  const answering = createServer((request, response) => {
+    response.writeHead(request.url?.endsWith('over') ? 429 : 200).end()
+  })
+  answering.listen(0, '127.0.0.1')
+  await once(answering, 'listening')
+  onTestFinished(() => void answering.close().closeAllConnections())
+  const home = new HomeRequests({
+    connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
+    isOpen: () => true,
+    whenSilent: () => () => {},
+    onSignIn: async () => {},
+  })
+  await using server = await startHttp({ home })
+  const client = await server.connectTls()
+  const connectionAfter = async (path: string) => {
+    client.write(`HEAD ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`)
+    const [answer] = await once(client, 'data')
+    return /^connection: (\S+)/im.exec(String(answer))?.[1]
+  }
+  expect(await connectionAfter('/files/within')).toBe('keep-alive')
+  expect(await connectionAfter('/files/over')).toBe('close')
+  client.destroy()
+})

@@ -10,7 +10,7 @@ import {
 } from 'node:http'
 import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
 import type { SignedIn } from '../services/auth/site-sign-in.ts'
@@ -49,9 +49,9 @@ export class HomeRequests {
 
   /** Whether a request is handed on. Calls are answered here while the line is cut, if only to say so. */
   answers(path: string): boolean {
-    // What this machine's own programs ask is about this node.
-    if (path.startsWith(`${trpcPrefix}local.`)) return false
-    if (path.startsWith(trpcPrefix)) return this.#o.isOpen()
+    // What this machine's own programs ask is about this node. Nothing else gets past home in one batch with it.
+    if (path.startsWith(trpcPrefix))
+      return this.#o.isOpen() && !proceduresOf(path).every((procedure) => procedure.startsWith('local.'))
     return [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
   }
 
@@ -62,8 +62,7 @@ export class HomeRequests {
 
   /** Why a call is not carried out at an edge that is cut off; null: this edge can answer it. */
   refusalOf(path: string): HoldfastError | null {
-    const procedures = decodePath(path.slice(trpcPrefix.length)).split(',')
-    return procedures.every((procedure) => answeredAtEdge.has(procedure)) ? null : cutOff()
+    return proceduresOf(path).every((procedure) => answeredAtEdge.has(procedure)) ? null : cutOff()
   }
 
   /** @returns why home does not answer; null: the request is answered; undefined: it is to be answered here after all */
@@ -100,6 +99,8 @@ export class HomeRequests {
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
+    // As at home, another request then costs another connection, of which an address has few.
+    if (answer.statusCode === errorStatus['rate-limited']) response.setHeader('Connection', 'close')
     // With it the client would not wait for the end.
     if (question !== null) delete headers['content-length']
     response.writeHead(answer.statusCode ?? 502, headers)
@@ -142,6 +143,8 @@ export class HomeRequests {
     })
   }
 }
+
+const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefix.length)).split(',')
 
 /** Not `no-quorum`, which would say that nobody can write here. */
 const cutOff = () =>

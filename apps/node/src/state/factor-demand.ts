@@ -36,11 +36,15 @@ export function factorTime(
   return { factorAskedAt: askedAt, factorOverdue: until(directory, askedAt) <= at }
 }
 
-/** What the person still has to add; null: nothing, or they were not asked yet. */
-export function factorDue(directory: Directory, person: PersonRecord): FactorDue | null {
+/**
+ * What the person still has to add; null: nothing, or they were not asked yet.
+ * @param isAtEdge an edge node has no groups to find their rule by, and goes by what home has noted
+ */
+export function factorDue(directory: Directory, person: PersonRecord, isAtEdge = false): FactorDue | null {
   const { factorAskedAt, factorOverdue: isOver } = person
-  const demand = factorAskedAt === null ? null : lackingFactor(directory, person)
-  if (factorAskedAt === null || demand === null) return null
+  if (factorAskedAt === null) return null
+  const demand = lackingFactor(directory, person) ?? (isAtEdge ? 'factor' : null)
+  if (demand === null) return null
   return { demand, until: until(directory, factorAskedAt), isOver }
 }
 

@@ -95,6 +95,8 @@ export class FollowLog implements Log {
   readonly #sessions: SiteSessions
   /** Hashes of the tokens that this line has shown. */
   readonly #shown = new Set<string>()
+  /** How each of them has connected since a person or a setting changed last. */
+  readonly #admitted = new Set<string>()
   readonly #waiting: WaitingEntries
   readonly #underWay = new UnderWay((onSilence) => this.whenSilent(onSilence))
   /** Frames of a state that is not whole yet. */
@@ -261,10 +263,16 @@ export class FollowLog implements Log {
     return this.#line.silence.wait(onSilence)
   }
 
-  /** Somebody has signed in here, so this edge can speak for them. */
-  proven(voice: Voice): void {
+  /**
+   * Somebody has signed in here, so this edge can speak for them. Home hears a session again when it comes with another device, which
+   * it is to end with, and after a change for which home may have stopped to believe it. Not each time: that would fill a narrow line.
+   */
+  proven(voice: Voice, deviceId: string | null): void {
     this.#learn(voice)
     if (!this.#isLive) return
+    const how = `${voice.tokenHash} ${voice.proof !== null} ${deviceId}`
+    if (!this.#admitted.has(how)) this.#shown.delete(voice.tokenHash)
+    this.#admitted.add(how)
     // Home learns that the session is in use.
     this.#show(voice.personNo)
     this.#waiting.signedIn(voice.personNo)
@@ -372,6 +380,7 @@ export class FollowLog implements Log {
   async #take(frames: StateFrame[]): Promise<Effect[]> {
     const { index, effects, writers, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
+    if (effects.some(changesAccess)) this.#admitted.clear()
     this.#waiting.found(writers.map((personNo) => [personNo, 1]))
     if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
     if (hasStale) this.#line.cut()
@@ -427,6 +436,7 @@ export class FollowLog implements Log {
     this.#lineNo += 1
     this.#isLive = false
     this.#shown.clear()
+    this.#admitted.clear()
     this.#waiting.cut()
     this.#parts = []
     const unanswered = [...this.#questions.values()]
@@ -461,6 +471,9 @@ export class FollowLog implements Log {
     this.#sendMarks(await this.#store.ask('takeMoved', { isKept: false }).catch(() => []))
   }
 }
+
+const changesAccess = (effect: Effect): boolean =>
+  effect.e === 'changed' && (effect.kind === 'person' || effect.kind === 'setting')
 
 const usedUp = () =>
   new HoldfastError(

@@ -130,7 +130,7 @@ export class SessionGuard {
     const session = await this.sessionOf(token)
     const caller = await this.admit(session, { proof, remote, nonce })
     const personNo = this.directory.people.get(caller.personId)?.no ?? 0
-    this.home?.proven({ personNo, tokenHash: hashToken(token), proof, nonce })
+    this.home?.proven({ personNo, tokenHash: hashToken(token), proof, nonce }, caller.deviceId)
     return caller
   }
 
@@ -203,7 +203,7 @@ export class SessionGuard {
     )
       return { error: deviceRequired(), mayReturn: !open.talks }
     const person = directory.people.get(session.personId)
-    if (!open.factorDue?.isOver && person && factorDue(directory, person)?.isOver)
+    if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
       return { error: factorRequired(), mayReturn: !open.talks }
     if (person?.role !== open.role)
       return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
@@ -343,7 +343,7 @@ export class SessionGuard {
       throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
     this.demandNetwork(person, remote)
     this.use?.used(session)
-    const due = factorDue(this.directory, person)
+    const due = factorDue(this.directory, person, this.home !== null)
     const { can } = person
     const isProven =
       can === null &&

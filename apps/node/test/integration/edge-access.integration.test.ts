@@ -1,0 +1,76 @@
+/** What home decides about people holds at an edge node, too, and what they show there reaches home. */
+import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
+import { login } from '@holdfast/api/client/login'
+import { createNodeFetch } from '@holdfast/api/client/node'
+import { closeCodes } from '@holdfast/api/contract/frames'
+import { expect, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
+import { eventually, startNode, testPassword } from '../harness.ts'
+
+test('regression: a second factor that is asked of a group is asked at an edge node, which knows no groups', async () => {
+  await using home = await startNode()
+  const anna = await home.newPerson()
+  const channel = await home.newChannel([anna])
+  await using edge = await startEdge(home)
+  const talking = await edge.node.connect(anna)
+  const { groups, settings, messages } = home.owner.api
+  const crew = await groups.create.mutate({ name: 'crew', members: [anna.id] })
+  const { version } = await settings.get.query()
+  await settings.update.mutate({ version, factorRules: { [crew.id]: 'factor' }, factorGraceDays: 0 })
+  await eventually('the end of her time', async () => (await anna.api.auth.me.query()).factorDue?.isOver)
+  const owner = await edge.node.connect(home.owner)
+  await messages.post.mutate({ channel, text: 'later' })
+  await owner.next('entry', ({ body }) => body === 'later')
+  await expect(edge.node.connect(anna)).rejects.toThrow(/add one first/)
+  expect((await talking.closed).code).toBe(closeCodes.revoked)
+  expect(talking.all('entry').map(({ body }) => body)).not.toContain('later')
+})
+
+test('regression: somebody who has got another role goes on writing at an edge node', async () => {
+  await using home = await startNode()
+  const anna = await home.newPerson()
+  const channel = await home.newChannel([anna])
+  await using edge = await startEdge(home)
+  const before = await edge.node.connect(anna)
+  const { seq } = await before.say(channel, 'as a member')
+  await home.owner.api.people.setRole.mutate({ id: anna.id, role: 'operator' })
+  await before.closed
+  const after = await edge.node.connect(anna)
+  expect(await after.say(channel, 'as an operator')).toMatchObject({ seq: seq + 1 })
+})
+
+test('regression: a session ends with a device that it has shown at an edge node, also when it came there without one before', async () => {
+  await using home = await startNode({ policy: { deviceApproval: 'auto' } })
+  const anna = await home.newPerson()
+  const channel = await home.newChannel([anna])
+  const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: true }))
+  await login({
+    ...{ urls: [home.url], name: anna.name, password: testPassword, deviceKey },
+    fetch: createNodeFetch({ ca: home.ca }),
+    device: { name: 'tablet', platform: 'test' },
+  })
+  await using edge = await startEdge(home)
+  await (await edge.node.connect(anna)).say(channel, 'without a device')
+  const shown = await edge.node.raw()
+  const { nonce } = await shown.next('hello')
+  const proof = await deviceKey.proof({ htm: 'GET', htu: `${edge.node.url}/client/v1`, nonce })
+  shown.send({ t: 'auth', token: anna.token, proof })
+  const { device } = await shown.next('ready')
+  await shown.say(channel, 'on the tablet')
+  await home.owner.api.devices.revoke.mutate({ id: device ?? '' })
+  await expect(anna.api.auth.me.query()).rejects.toMatchObject({ code: 'session-ended' })
+})
+
+test('regression: home judges and audits a password also when it comes in one batch with a call for the edge node itself', async () => {
+  await using home = await startNode()
+  const { name } = await home.newPerson()
+  await using edge = await startEdge(home)
+  const { body } = await edge.node.http().call('/trpc/local.courierExport,auth.login?batch=1', {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ 0: {}, 1: { name, password: 'a guess' } }),
+  })
+  expect(JSON.parse(body)[1].error.data.holdfast).toBe('wrong-credentials')
+  const { rows } = await home.owner.api.audit.search.query({})
+  expect(rows.filter(({ action }) => action.includes('failed'))).toHaveLength(1)
+})
