@@ -57,7 +57,7 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           field={form.field('sessionDays')}
           label="A session lasts"
           unit="days"
-          help="Then everybody signs in again. Open sessions are not changed."
+          help="Then everybody signs in again. Fewer days also shorten open sessions."
         />
         <NumberField
           field={form.field('sessionIdleDays')}

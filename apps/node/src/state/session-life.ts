@@ -24,9 +24,10 @@ export function sessionLife(
  * a device may rest: its token alone is worth nothing.
  */
 export function lifeOf(
-  { createdAt, expiresAt, usedAt, deviceId }: SessionRecord,
-  { sessionIdleDays }: Pick<FacilitySettings, 'sessionIdleDays'>,
+  { createdAt, expiresAt: givenUntil, usedAt, deviceId }: SessionRecord,
+  { sessionDays, sessionIdleDays }: Pick<FacilitySettings, 'sessionDays' | 'sessionIdleDays'>,
 ): { createdAt: number; expiresAt: number } {
+  const expiresAt = Math.min(givenUntil, createdAt + sessionDays * dayMs)
   const since = Math.max(createdAt, usedAt)
   const idleUntil = since + sessionIdleDays * dayMs
   return deviceId !== null || expiresAt <= idleUntil

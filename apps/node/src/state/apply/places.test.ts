@@ -107,12 +107,21 @@ test('regression: recovery codes end with a demotion and with a password that so
 test('a session that nobody uses ends, one that is bound to a device does not', () => {
   const day = 86_400_000
   const life = { createdAt: 0, expiresAt: 30 * day, usedAt: 2 * day, deviceId: null }
-  const settings = { sessionIdleDays: 7 }
+  const settings = { sessionDays: 30, sessionIdleDays: 7 }
   const of = (more: object) =>
     lifeOf({ ...life, ...more } as Parameters<typeof lifeOf>[0], settings).expiresAt
   expect([of({}), of({ usedAt: 28 * day }), of({ deviceId: phone })].map((at) => at / day)).toEqual([
     9, 30, 30,
   ])
+})
+
+test('regression: a shorter policy holds for sessions that are open, a longer one does not', () => {
+  const day = 86_400_000
+  const open = { createdAt: 0, expiresAt: 30 * day, usedAt: 0, deviceId: phone } as Parameters<
+    typeof lifeOf
+  >[0]
+  const days = (sessionDays: number) => lifeOf(open, { sessionDays, sessionIdleDays: 7 }).expiresAt / day
+  expect([days(1), days(90)]).toEqual([1, 30])
 })
 
 test('while a node is older, commands do what they did in its version', () => {
