@@ -254,6 +254,11 @@ const known: Record<string, ActionWords> = {
     meaning:
       'Somebody else had set the password. Now it is known who has the account, and older messages are open to it again.',
   },
+  'person.ways-in-ended': {
+    title: 'Ways into an account ended',
+    meaning:
+      'Somebody else had set the password. Another one was chosen, which ends the devices, second factors and recovery codes that were added meanwhile.',
+  },
   'person.password': { title: 'Password set', meaning: 'A new password; all sessions of the person ended.' },
   'person.suspended': {
     title: 'Person suspended',

@@ -18,7 +18,7 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
   }),
   password: ({ by }) => ({
     title: 'Your password was set',
-    text: `${by} gave you a new password. All your sessions were ended. Older messages are closed until you sign in on a device that you had before, or another owner or security officer confirms that it is you.`,
+    text: `${by} gave you a new password. All your sessions were ended. Older messages are closed until you choose a password with a device or second factor that you had before, or another owner or security officer confirms that you chose it.`,
   }),
   'factor-added': ({ name, remote }) => ({
     title: 'New second factor',
@@ -33,6 +33,16 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
     text: isDone
       ? `${by} removed them; the password alone signs in as you. Add a new one.`
       : `${by} says that you lost them. If you did not, tell an owner or security officer; showing one at a sign-in ends the request.`,
+  }),
+  'ways-in-ended': ({ devices, factors, recoveryCodes }) => ({
+    title: 'Other ways into your account have ended',
+    text: `Your new password ended what was added after somebody else had set one: ${[
+      devices > 0 && 'devices',
+      factors > 0 && 'second factors',
+      recoveryCodes > 0 && 'recovery codes',
+    ]
+      .filter(Boolean)
+      .join(', ')}. If you added them, add them again. If not, tell an owner or security officer.`,
   }),
   recovery: ({ remote, codesLeft }) => ({
     title: 'A recovery code was used',

@@ -24,7 +24,7 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
       )}
       {isAsking && (
         <ConfirmDialog
-          title={`Does ${person.displayName} have this account?`}
+          title={`Did ${person.displayName} choose the present password?`}
           confirm="Open older messages"
           run={async () => {
             await api.people.confirm.mutate({ id: person.id })
@@ -32,8 +32,8 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
           }}
           onClose={() => setIsAsking(false)}
         >
-          Speak to the person first. Anybody who knew the new password could have signed in with it, and would
-          read everything that was said to {person.displayName} before.
+          Ask the person first. If they were told it, or it is refused, somebody else has the account and
+          would read everything that was said to {person.displayName} before.
         </ConfirmDialog>
       )}
     </>

@@ -127,12 +127,12 @@ export class TestMachine implements Disposable {
       person(5, 'dora', 'member'),
       control('person.suspend', { id: idOf('p', 5) }),
       // Somebody else may confirm who has dora's account.
-      [
+      ...['cara', 'dora'].map((name, n) => [
         commandTypes.control,
         'person.setPassword',
-        { id: idOf('p', 4), name: 'cara', remote: '' },
-        { id: idOf('p', 5), passwordHash: 'y', mustChange: true, keepSession: null },
-      ],
+        { id: idOf('p', 4 + n), name, remote: '' },
+        { id: idOf('p', 5), passwordHash: name, mustChange: false, keepSession: null },
+      ]),
       control('grant.create', {
         id: idOf('gr', 1),
         hash: 't1',

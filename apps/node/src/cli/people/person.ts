@@ -58,7 +58,7 @@ export function personCommand(): Command {
       provenCommand(
         named(
           'confirm',
-          'Say who has an account whose password somebody else has set; it reads older messages again.',
+          'After somebody else has set a password: say that the person chose the present one. The account reads older messages again.',
         ),
       ).action(change('confirmed', (api, id) => api.people.confirm.mutate({ id }))),
     )

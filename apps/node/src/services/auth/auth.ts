@@ -98,7 +98,8 @@ export class AuthService implements AuthApi {
         ...(factor === 'session' && caller && { after: caller.sessionId }),
       })
       const mustChange = this.o.directory.people.get(person.id)?.mustChange ?? false
-      if (this.o.passwords.needsRehash(hash))
+      // The same password again must not count as one that the person has chosen.
+      if (person.pastClosedAt === null && this.o.passwords.needsRehash(hash))
         await this.rehash({ person, hash, password: value.password, sessionId: session.sessionId })
       return { ...session, mustChange }
     }).catch((error: unknown) => {

@@ -8,7 +8,7 @@ import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { sessionLife } from '../session-life.ts'
 import { dropGivenPowers } from './given-powers.ts'
-import { openPastBy } from './past.ts'
+import { askForPassword, passwordChosen } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import { forgetBrowsers, noteShown, recovered, rememberPlace, removeSession } from './places.ts'
 
@@ -94,7 +94,7 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   if (s.factor === 'session' && before?.personId !== person.id) refuse('code-needed', codeNeeded)
   // It proves no more than the one before, or one could be opened by the other for ever.
   insertSession(applying, s, before ? (before.provenAt ?? before.createdAt) : null)
-  openPastBy(applying, person, s.deviceId ?? s.shownOn)
+  askForPassword(applying, person, s.deviceId ?? s.shownOn)
   if (!isPresent && person.failedLogins > 0) {
     applying.run('UPDATE person SET failedLogins = 0, lockedUntil = 0 WHERE id = ?', person.id)
     applying.changed('person', person.id)
@@ -141,7 +141,7 @@ const showSession: Handler<{ id: string; device: string }> = (applying, { id, de
   )
     refuse('not-found', 'You have no such session or device.')
   noteShown(applying, id, device)
-  openPastBy(applying, person, device)
+  askForPassword(applying, person, device)
 }
 
 /** Sessions that were in use since they were known to be. */
@@ -226,6 +226,7 @@ const recover: Handler<{
   )
   endSessions(applying, p.personId)
   dropGivenPowers(applying, person)
+  passwordChosen(applying, person, { sessionId: null, actor })
   forgetBrowsers(applying, p.personId)
   applying.changed('person', p.personId)
   insertSession(applying, p.session)

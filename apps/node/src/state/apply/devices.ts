@@ -6,7 +6,7 @@ import type { DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { personOf } from './people.ts'
-import { endSessionsOn, noteShown } from './places.ts'
+import { noteShown, revokeDevice } from './places.ts'
 
 /** Devices that one person may have enrolled and not revoked. */
 const maxDevicesPerPerson = 50
@@ -129,19 +129,7 @@ const revoke: Handler<{ id: string; reason: string }> = (applying, p, actor) => 
   const device = deviceOf(applying, p.id)
   demandRank(applying, device, actor)
   if (device.status === 'revoked') refuse('conflict', `The device ${device.name} is revoked already.`)
-  applying.run(
-    "UPDATE device SET status = 'revoked', decidedAt = ?, decidedBy = ? WHERE id = ?",
-    applying.at,
-    actor.name,
-    p.id,
-  )
-  endSessionsOn(applying, p.id)
-  applying.changed('device', p.id)
-  applying.audit(actor, {
-    action: 'device.revoked',
-    target: p.id,
-    detail: { name: device.name, person: device.personId, reason: p.reason },
-  })
+  revokeDevice(applying, device, { actor, reason: p.reason })
 }
 
 const update: Handler<{ id: string; name?: string; site?: string; tags?: string[] }> = (

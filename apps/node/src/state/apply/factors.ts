@@ -8,7 +8,6 @@ import { factorTime, lackingFactor } from '../factor-demand.ts'
 import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
-import { openPast } from './past.ts'
 import { endSessions, mayChange, personOf } from './people.ts'
 import { demandSession } from './places.ts'
 
@@ -76,12 +75,8 @@ const add: Handler<NewFactor & { keepSession: string }> = (applying, p, actor) =
   tell(applying, person.id, 'factor-added', { name: p.name, remote: actor.remote })
 }
 
-/**
- * Who shows a factor has not lost it, whatever the helpdesk was told; and they are the person who had it, though somebody else
- * has set the password since.
- */
-function knowPerson(applying: Applying, person: PersonRecord, factor: FactorRow): void {
-  if (person.pastClosedAt !== null && factor.createdAt < person.pastClosedAt) openPast(applying, person)
+/** Who shows a factor has not lost it, whatever the helpdesk was told. */
+function dropResetRequest(applying: Applying, person: PersonRecord): void {
   if (person.factorResetBy === null) return
   applying.run('UPDATE person SET factorResetBy = NULL WHERE id = ?', person.id)
   applying.changed('person', person.id)
@@ -110,7 +105,7 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
     applying.at,
     p.id,
   )
-  knowPerson(applying, personOf(applying, actor.id), factor)
+  dropResetRequest(applying, personOf(applying, actor.id))
   applying.audit(actor, {
     action: 'factor.used',
     target: actor.id,

@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandTypes } from '../commands.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
@@ -38,40 +39,174 @@ test('somebody else confirms who has the account, not who set the password', () 
   using machine = reset()
   const confirm = (actor: string) => machine.control('person.confirm', { id: anna }, by(actor))
   expect([confirm(anna), confirm(ben)]).toEqual([refused('forbidden'), refused('forbidden')])
+  // Regression: ben still knows the password.
+  expect(confirm(owner.id)).toEqual(refused('conflict'))
+  const choose = () =>
+    machine.control(
+      'person.setPassword',
+      { id: anna, passwordHash: 'z', mustChange: false, keepSession: null },
+      by(anna),
+    )
+  choose()
   expect(confirm(owner.id)).toEqual(done)
   expect(from(machine)).toBe(1)
   expect(confirm(owner.id)).toEqual(refused('conflict'))
 
   const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
   expect(machine.control('person.setPassword', password)).toEqual(done)
+  choose()
   expect(confirm(owner.id)).toEqual(refused('forbidden'))
   expect(confirm(second)).toEqual(done)
 })
 
-test('a device of before shows that it is the person; one of after does not', () => {
-  using machine = new TestMachine().setUp().populate()
-  const certificate = { pem: 'pem', serial: '1', expiresAt: 1 }
-  const enrol = (n: number, at: number) => {
-    const device = {
-      ...{ id: idOf('d', n), personId: anna, name: 'x', platform: 'x' },
-      ...{ thumbprint: `t${n}`, publicKey: 'k', certificate },
-    }
-    machine.apply([[commandTypes.control, 'device.enrol', by(anna), device]], at)
+type Hand = 'anna' | 'ben'
+const steps = ['signIn', 'choose', 'enrol', 'addFactor', 'makeCodes', 'recover', 'reset', 'confirm'] as const
+type Step = (typeof steps)[number]
+
+/** Anna's account, in which both act as the node would let them. Ben tells her every secret that he has; she tells him none. */
+class Account implements Disposable {
+  readonly machine = new TestMachine().setUp().populate()
+  /** Whose hand made a session, device, factor or code, by id. */
+  readonly #madeBy = new Map<string, Hand>()
+  readonly #laptop: string
+  #passwordBy: Hand = 'anna'
+  #count = 100
+
+  constructor(options: { hasFactor?: boolean } = {}) {
+    this.#laptop = this.#enrol('anna')
+    if (options.hasFactor) this.#addFactor('anna', '')
+    this.take('ben', 'reset')
   }
-  enrol(11, 20_000)
-  const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
-  machine.apply([[commandTypes.control, 'person.setPassword', by(ben), password]], 30_000)
-  enrol(12, 40_000)
-  const signIn = (n: number) => {
-    const session = {
-      ...{ id: idOf('s', n), personId: anna, tokenHash: `s${n}`, deviceId: idOf('d', n) },
-      ...{ userAgent: '', remote: '', expiresAt: 1e9 },
-    }
-    expect(machine.control('session.create', session, by(anna))).toEqual(done)
-    return from(machine)
+
+  get isOpen(): boolean {
+    return from(this.machine) === 1
   }
-  expect(signIn(12)).toBeGreaterThan(1)
-  expect(signIn(11)).toBe(1)
+
+  get mustChange(): boolean {
+    return this.machine.machine.directory.people.get(anna)?.mustChange === true
+  }
+
+  /** What lets ben in, now or after the next reset. */
+  get waysOfBen(): string[] {
+    const ways = [...this.#of('session'), ...this.#of('device'), ...this.#of('factor'), ...this.#of('code')]
+    return [
+      ...ways.filter((id) => this.#madeBy.get(id) === 'ben'),
+      ...(this.#passwordBy === 'ben' ? ['password'] : []),
+    ]
+  }
+
+  take(hand: Hand, step: Step, { atLaptop = false } = {}): void {
+    const own = (kind: 'session' | 'device' | 'code') =>
+      this.#of(kind).findLast((id) => this.#madeBy.get(id) === hand && id !== this.#laptop)
+    const [session, code] = [own('session'), own('code')]
+    const device = hand === 'anna' && atLaptop ? this.#laptop : (own('device') ?? null)
+    const password = { id: anna, passwordHash: 'y', keepSession: session ?? null, mustChange: false }
+    if (step === 'reset' && hand === 'ben') {
+      this.#do('person.setPassword', { ...password, keepSession: null }, ben)
+      this.#passwordBy = hand
+    } else if (step === 'confirm' && this.#passwordBy === 'anna')
+      this.#do('person.confirm', { id: anna }, owner.id)
+    else if (step === 'signIn' && this.#canSignIn(hand))
+      this.#do('session.create', { ...this.#session(hand, device), factor: 'code' })
+    else if (step === 'recover' && code !== undefined) {
+      const opened = this.#session(hand, null)
+      this.#do('auth.recover', { personId: anna, codeHash: code, passwordHash: 'r', session: opened })
+      this.#passwordBy = hand
+    } else if (session === undefined) return
+    else if (step === 'choose') {
+      this.#do('person.setPassword', password)
+      this.#passwordBy = hand
+    } else if (step === 'enrol') this.#enrol(hand, session)
+    else if (step === 'addFactor' && !this.mustChange) this.#addFactor(hand, session)
+    else if (step === 'makeCodes' && !this.mustChange)
+      this.#do('factor.renewRecoveryCodes', { codeHashes: [this.#id('rc', hand), this.#id('rc', hand)] })
+  }
+
+  [Symbol.dispose](): void {
+    this.machine[Symbol.dispose]()
+  }
+
+  #canSignIn(hand: Hand): boolean {
+    const factors = this.#of('factor').map((id) => this.#madeBy.get(id))
+    return hand === 'anna' || (this.#passwordBy === hand && (factors.length === 0 || factors.includes(hand)))
+  }
+
+  #of(kind: 'session' | 'device' | 'factor' | 'code'): string[] {
+    const rows = {
+      session: 'id FROM session WHERE',
+      device: "id FROM device WHERE status <> 'revoked' AND",
+      factor: 'id FROM factor WHERE',
+      code: 'hash FROM recovery_code WHERE usedAt IS NULL AND',
+    }
+    return this.machine.db
+      .prepare(`SELECT ${rows[kind]} personId = ? ORDER BY 1`)
+      .pluck()
+      .all(anna) as string[]
+  }
+
+  #session(hand: Hand, deviceId: string | null) {
+    const id = this.#id('s', hand)
+    return { id, personId: anna, tokenHash: id, deviceId, userAgent: '', remote: '', expiresAt: 1e9 }
+  }
+
+  #enrol(hand: Hand, session?: string): string {
+    const id = this.#id('d', hand)
+    const key = { thumbprint: id, publicKey: 'k', certificate: { pem: 'pem', serial: id, expiresAt: 1 } }
+    this.#do('device.enrol', { id, personId: anna, name: 'x', platform: 'x', ...key, session })
+    return id
+  }
+
+  #addFactor(hand: Hand, keepSession: string): void {
+    const secret = { key: 'k', credentialId: null, relyingParty: null, counter: 0, drift: 0 }
+    this.#do('factor.add', { id: this.#id('fa', hand), kind: 'code', name: 'app', ...secret, keepSession })
+  }
+
+  #id(prefix: string, hand: Hand): string {
+    const id = idOf(prefix, ++this.#count)
+    this.#madeBy.set(id, hand)
+    return id
+  }
+
+  #do(name: string, payload: unknown, actor = anna): void {
+    this.machine.apply([[commandTypes.control, name, by(actor), payload]], ++this.#count * 1000)
+  }
+}
+
+test('regression: whatever who set the password does in the account, they have no way in when its past opens', () => {
+  const step = fc.tuple(fc.constantFrom<Hand>('anna', 'ben'), fc.constantFrom(...steps), fc.boolean())
+  fc.assert(
+    fc.property(fc.boolean(), fc.array(step, { minLength: 20, maxLength: 60 }), (hasFactor, all) => {
+      using account = new Account({ hasFactor })
+      for (const [hand, each, atLaptop] of all) {
+        account.take(hand, each, { atLaptop })
+        if (account.isOpen) expect(account.waysOfBen).toEqual([])
+      }
+    }),
+  )
+})
+
+test('on a device of before the person chooses a password, which opens the past and ends what was added meanwhile', () => {
+  using account = new Account()
+  for (const step of ['signIn', 'choose', 'enrol', 'makeCodes', 'addFactor'] as const)
+    account.take('ben', step)
+  account.take('anna', 'signIn', { atLaptop: true })
+  expect([account.isOpen, account.mustChange, account.waysOfBen.length]).toEqual([false, true, 6])
+  account.take('anna', 'choose')
+  expect([account.isOpen, account.mustChange, account.waysOfBen]).toEqual([true, false, []])
+  const told = account.machine.db
+    .prepare("SELECT detail FROM notice WHERE kind = 'ways-in-ended'")
+    .pluck()
+    .all()
+  expect(told).toEqual([JSON.stringify({ devices: 1, factors: 1, recoveryCodes: 2 })])
+})
+
+test.each([true, false])('on a new device, which stays, it takes a factor of before: %s', (hasFactor) => {
+  using account = new Account({ hasFactor })
+  for (const step of ['signIn', 'enrol', 'choose'] as const) account.take('anna', step)
+  expect(account.isOpen).toBe(hasFactor)
+  expect(
+    account.machine.db.prepare("SELECT id FROM device WHERE personId = ? AND status = 'revoked'").all(anna),
+  ).toEqual([])
 })
 
 test('where nobody else could open it, the past stays open', () => {

@@ -1,7 +1,9 @@
 /**
- * Who sets a password for somebody else could sign in with it first, and choose another. Therefore what was said before is
- * closed to that account until it is known who has it: the person shows a device or a factor that they had before, or somebody
- * else who may appoint them confirms it. A recovery code shows nothing: those of before end with the password.
+ * Who sets a password for somebody else could sign in with it first, choose another, and hand that one on. Therefore what was said
+ * before is closed to that account until it is known who has it, and that nobody else has:
+ * 1. meanwhile each new password ends every other way in that was made since, so who chose the last one is alone in the account;
+ * 2. that is the person, if they chose it on a device or behind a factor that they had before, or if somebody else who may appoint
+ *    them confirms it. A recovery code shows nothing: those of before end with the password.
  * The same holds for who gives a service a password or a token, but for
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
@@ -9,6 +11,9 @@ import { mayConfirm } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { tell } from '../notices.ts'
+import { dropGivenPowers } from './given-powers.ts'
+import { revokeDevice, wasShownOn } from './places.ts'
 
 const confirmers = ({ directory }: Applying, person: PersonRecord, except: string | null): PersonRecord[] =>
   [...directory.people.values()].filter(
@@ -49,31 +54,76 @@ function pastOf(applying: Applying, { no, head }: ChannelRecord, person: PersonR
   return Math.min(head, applying.get<{ delivered: number }>(sql, no, person.no)?.delivered ?? head)
 }
 
-export function openPast(applying: Applying, person: PersonRecord): void {
-  if (person.pastClosedAt === null) return
+function openPast(applying: Applying, person: PersonRecord): void {
   applying.run('DELETE FROM closed_past WHERE personId = ?', person.id)
   applying.run('UPDATE person SET pastClosedAt = NULL, pastClosedBy = NULL WHERE id = ?', person.id)
   applying.changed('person', person.id)
   for (const { id } of [...applying.directory.channelsOf(person.no)]) applying.changed('channel', id)
 }
 
-/** The person has a session on a device: one that was approved before somebody else set the password shows that it is them. */
-export function openPastBy(
+function isFormerDevice(applying: Applying, { id, pastClosedAt }: PersonRecord, device: string): boolean {
+  const sql = "SELECT 1 FROM device WHERE id = ? AND personId = ? AND status = 'approved' AND decidedAt < ?"
+  return applying.get(sql, device, id, pastClosedAt) !== undefined
+}
+
+/** The person has a session on a device. On one of before they choose a password, since nobody knows who chose the present one. */
+export function askForPassword(
   applying: Applying,
   person: PersonRecord,
   device: string | null | undefined,
 ): void {
-  if (person.pastClosedAt === null || device == null) return
-  const sql = "SELECT 1 FROM device WHERE id = ? AND personId = ? AND status = 'approved' AND decidedAt < ?"
-  if (applying.get(sql, device, person.id, person.pastClosedAt) !== undefined) openPast(applying, person)
+  if (person.pastClosedAt === null || person.kind !== 'person' || device == null) return
+  if (!isFormerDevice(applying, person, device)) return
+  applying.run('UPDATE person SET mustChange = 1 WHERE id = ?', person.id)
+  applying.changed('person', person.id)
 }
 
-/** Somebody else says that it is the person who has the account. */
+/** The account has chosen a password, in the only session that it has now; null: it has none. */
+export function passwordChosen(
+  applying: Applying,
+  person: PersonRecord,
+  { sessionId, actor }: { sessionId: string | null; actor: Actor },
+): void {
+  const { id, pastClosedAt } = person
+  if (pastClosedAt === null) return
+  const session = applying.directory.sessions.get(sessionId ?? '')
+  const isHere = (device: string) =>
+    session !== undefined && (session.deviceId === device || wasShownOn(session, device))
+  const devices = [...applying.directory.devices.values()].filter(({ personId }) => personId === id)
+  const isNew = "SELECT 1 FROM device WHERE id = ? AND status <> 'revoked' AND enrolledAt >= ?"
+  const since = devices.filter((each) => !isHere(each.id) && applying.get(isNew, each.id, pastClosedAt))
+  for (const device of since)
+    revokeDevice(applying, device, { actor, reason: 'enrolled since somebody else set the password' })
+  const drop = (table: 'factor' | 'recovery_code') =>
+    applying.run(`DELETE FROM ${table} WHERE personId = ? AND createdAt >= ?`, id, pastClosedAt).changes
+  const ended = { devices: since.length, factors: drop('factor'), recoveryCodes: drop('recovery_code') }
+  dropGivenPowers(applying, person)
+  if (Object.values(ended).some((count) => count > 0)) {
+    applying.audit(actor, {
+      action: 'person.ways-in-ended',
+      target: id,
+      detail: { name: person.name, ...ended },
+    })
+    tell(applying, id, 'ways-in-ended', ended)
+  }
+  // With a factor of before, no session has been opened without it.
+  const isKnown =
+    applying.get('SELECT 1 FROM factor WHERE personId = ?', id) !== undefined ||
+    devices.some((device) => isHere(device.id) && isFormerDevice(applying, person, device.id))
+  if (isKnown) openPast(applying, person)
+}
+
+/** Somebody else says that it was the person who chose the password. */
 const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = applying.directory.people.get(id)
   if (person === undefined || person.pastClosedAt === null)
     return refuse('conflict', 'Nobody has set the password of this person since they were last known.')
   demandConfirmer(applying, person, actor)
+  if (person.mustChange)
+    refuse(
+      'conflict',
+      `${person.name} has to choose a password first: somebody else may know the present one.`,
+    )
   openPast(applying, person)
   applying.audit(actor, { action: 'person.confirmed', target: id, detail: { name: person.name } })
 }

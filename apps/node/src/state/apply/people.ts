@@ -13,7 +13,7 @@ import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
-import { closePast } from './past.ts'
+import { closePast, passwordChosen } from './past.ts'
 import { demandSession, forgetBrowsers, removeSession } from './places.ts'
 import { dropSetAside } from './set-aside.ts'
 
@@ -291,6 +291,7 @@ const setPassword: Handler<{
     tell(applying, p.id, 'password', { by: actor.name })
   }
   endSessions(applying, p.id, p.keepSession ?? undefined)
+  if (actor.id === p.id) passwordChosen(applying, person, { sessionId: p.keepSession, actor })
   applying.changed('person', p.id)
   applying.audit(actor, {
     action: 'person.password',

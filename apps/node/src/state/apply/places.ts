@@ -1,6 +1,7 @@
 /** Where sessions were opened and shown: what a person has signed in from, and what ends with a lost device. */
 import { type Applying, refuse } from '../applying.ts'
-import type { SessionRecord } from '../directory.ts'
+import type { Actor } from '../commands.ts'
+import type { DeviceRecord, SessionRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import type { SessionPayload } from './auth.ts'
@@ -104,4 +105,24 @@ export const wasShownOn = ({ shownOn }: Pick<SessionRecord, 'shownOn'>, deviceId
 export function endSessionsOn(applying: Applying, deviceId: string): void {
   for (const session of [...applying.directory.sessions.values()])
     if (session.deviceId === deviceId || wasShownOn(session, deviceId)) removeSession(applying, session.id)
+}
+
+export function revokeDevice(
+  applying: Applying,
+  device: DeviceRecord,
+  { actor, reason }: { actor: Actor; reason: string },
+): void {
+  applying.run(
+    "UPDATE device SET status = 'revoked', decidedAt = ?, decidedBy = ? WHERE id = ?",
+    applying.at,
+    actor.name,
+    device.id,
+  )
+  endSessionsOn(applying, device.id)
+  applying.changed('device', device.id)
+  applying.audit(actor, {
+    action: 'device.revoked',
+    target: device.id,
+    detail: { name: device.name, person: device.personId, reason },
+  })
 }
