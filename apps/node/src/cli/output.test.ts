@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
+import { printable } from '@holdfast/api/contract/printable'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { printable } from '../platform/printable.ts'
 import { moment, sequence } from './arguments.ts'
 import { colons } from './node/discover.ts'
 import { age, count, facts, forTerminal, jsonText, table } from './output.ts'
@@ -42,12 +42,12 @@ test('what other people write cannot drive the terminal', () => {
       },
     ),
   )
-  expect(printable('\u001b[2Jhi\u202e\n')).toBe('\\x1b[2Jhi\\x202e\n')
+  expect(printable('\u001b[2Jhi\u202e\n')).toBe('\\x1b[2Jhi\\u202e\n')
 })
 
 test('whatever a command prints passes the same gate, with the colours of the program alone', () => {
   const foreign = '\u001b[31mred \u009b2J \u202eback'
-  expect(forTerminal(`name: ${foreign}`)).toBe('name: \\x1b[31mred \\x9b2J \\x202eback')
+  expect(forTerminal(`name: ${foreign}`)).toBe('name: \\x1b[31mred \\x9b2J \\u202eback')
   expect(JSON.parse(jsonText({ foreign }))).toEqual({ foreign })
   expect(jsonText({ foreign })).toMatch(/^[\x20-\x7e]*$/)
   const shown = spawnSync(
@@ -61,7 +61,7 @@ test('whatever a command prints passes the same gate, with the colours of the pr
     ],
     { encoding: 'utf8', env: {} },
   )
-  expect(shown.stdout).toBe('\u001b[31m\\x1b[31mred \\x9b2J \\x202eback\u001b[39m\n')
+  expect(shown.stdout).toBe('\u001b[31m\\x1b[31mred \\x9b2J \\u202eback\u001b[39m\n')
 })
 
 test('regression: the line ends of a table for other programs are line ends on a terminal', () => {

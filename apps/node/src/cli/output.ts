@@ -2,9 +2,9 @@
 
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
+import { oneLine, printable, printableJson } from '@holdfast/api/contract/printable'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { readEnvironment } from '../config/env.ts'
-import { oneLine, printable, printableJson } from '../platform/printable.ts'
 
 /** Begins the program's own colours. Others cannot know it, so whatever they wrote is shown and never obeyed. */
 const ownEscape = `\u001b${randomUUID()}`

@@ -1,5 +1,5 @@
 /** What the console shows, as text: facts in, lines out. Facts from elsewhere cannot make a line of their own. */
-import { oneLine } from '../platform/printable.ts'
+import { oneLine } from '@holdfast/api/contract/printable'
 
 export interface MachineFacts {
   version: string

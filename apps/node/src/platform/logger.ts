@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
+import { printable, printableJson } from '@holdfast/api/contract/printable'
 import { type DestinationStream, pino, stdTimeFunctions } from 'pino'
-import { printable, printableJson } from './printable.ts'
 
 export type Logger = pino.Logger
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const

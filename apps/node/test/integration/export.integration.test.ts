@@ -46,6 +46,18 @@ test('an export has each message once, as it stands now, and says who took it', 
   expect(events[0]).toMatchObject({ actor: owner.id, target: channel, detail: { from: at, to: null } })
 })
 
+test('regression: no export drives a terminal or turns a line around, and JSON still has the text as it is', async () => {
+  const { node } = shared
+  const channel = await node.newChannel([])
+  const text = '\u001b[2J\u009b \u202eback\r\nnext'
+  await node.owner.api.messages.post.mutate({ channel, text })
+  const table = await take(node.owner, { channel, format: 'csv' })
+  expect(Papa.parse<string[]>(table).data[1]?.[3]).toBe('\\x1b[2J\\x9b \\u202eback\nnext')
+  const line = await take(node.owner, { channel, format: 'jsonl' })
+  expect(line).toMatch(/^[ -~]+\n$/)
+  expect(JSON.parse(line).text).toBe(text)
+})
+
 test('nobody exports what they do not read, whatever their role', async () => {
   const { node } = shared
   const [member, security] = [await node.newPerson(), await node.newPerson({ role: 'security' })]

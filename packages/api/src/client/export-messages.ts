@@ -3,6 +3,7 @@ import Papa from 'papaparse'
 import type { Entry } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
 import type { MessagesExport } from '../contract/messages.ts'
+import { printable, printableJson } from '../contract/printable.ts'
 import type { Api } from './api.ts'
 import { formulaSigns } from './formula.ts'
 
@@ -29,7 +30,9 @@ export async function* exportMessages(
     const rows = page.entries
       .filter(({ seq, kind, deleted }) => seq <= last && kind === 'text' && !deleted)
       .map((entry) => rowOf(entry, names))
-    const lines = isTable ? tableOf(rows) : rows.map((row) => `${JSON.stringify(row)}\n`).join('')
+    const lines = isTable
+      ? tableOf(rows)
+      : rows.map((row) => `${printableJson(JSON.stringify(row))}\n`).join('')
     if (rows.length > 0) yield { text: lines, messages: rows.length }
     after = page.entries.at(-1)?.seq ?? last
   }
@@ -57,6 +60,12 @@ const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>
   rows.length === 0
     ? ''
     : `${Papa.unparse(
-        rows.map((row) => columns.map((column) => (column === 'files' ? row.files.join('; ') : row[column]))),
+        rows
+          .map((row) => ({
+            ...row,
+            files: row.files.join('; '),
+            text: printable(row.text.replaceAll('\r\n', '\n')),
+          }))
+          .map((row) => columns.map((column) => row[column])),
         { escapeFormulae: formula },
       )}\r\n`
