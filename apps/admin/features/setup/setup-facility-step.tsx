@@ -61,7 +61,7 @@ export function SetupFacilityStep({ draft, onDraft }: StepProps) {
         <TextField
           field={form.field('publicNames')}
           label="Names and public addresses"
-          help="Only if people reach the nodes by them. The facility’s certificates can be for these, its domain and private addresses, and for nothing else."
+          help="Only if people reach the nodes by them. The facility’s certificates can be for these, its domain, the nodes’ addresses and private ones, and for nothing else."
           placeholder="chat.example.org, 192.0.2.7"
         />
       </ExpandableSection>

@@ -22,6 +22,7 @@ test('a login that is used while the CA is replaced goes on with the new one', a
   const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
   const who = ['--url', node.url, '--user', ownerName, '--password-file', password]
   expect(await holdfast('login', ...who, '--ca', ca, '--no-device')).toMatchObject({ code: 0 })
+  await holdfast('login', ...who, '--ca', ca, '--no-device', '--profile', 'leaving')
   const { api } = node.owner
   const channel = await node.newChannel([])
 
@@ -34,6 +35,8 @@ test('a login that is used while the CA is replaced goes on with the new one', a
     const [peer] = await discover({ interfaces: ['lo'], mdns: false, ports: { beacon }, until })
     return colons(peer?.caFingerprint) === fingerprint
   })
+  // Regression: it was told to sign in again.
+  expect(await holdfast('logout', '--profile', 'leaving')).toMatchObject({ code: 0, err: '' })
   const left = async () =>
     (await api.ca.status.query()).former?.laggards.filter(({ userAgent }) =>
       userAgent.startsWith('holdfast-cli'),

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { Api } from '@holdfast/api/client/api'
 import type { createNodeFetch } from '@holdfast/api/client/node'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { loadProfile, type Profile, saveProfile } from './profile.ts'
 
 const pemPattern = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g
@@ -32,7 +33,11 @@ export async function followCa(name: string, known: Profile, { shown, url, fetch
   const newCa = offered.toString()
   await change(name, known, { ca: `${known.ca.trimEnd()}\n${newCa}`, newCa })
   // The nodes count those who still need the one before.
-  const check = await api.ca.check.query()
+  const check = await api.ca.check.query().catch((error: unknown) => {
+    // The command may have signed out.
+    if (error instanceof HoldfastError && error.code === 'session-ended') return null
+    throw error
+  })
   if (check?.fingerprint === offered.fingerprint256) await api.ca.confirm.mutate(check)
 }
 

@@ -89,7 +89,7 @@ function tell(view: CaView, { json }: RemoteFlags): void {
     ['CA fingerprint', fingerprint],
     ['Domain', domain ?? 'none'],
     ['Also signs for', publicNames === null ? 'everything' : publicNames.join(', ') || 'nothing public'],
-    ['The CA before', former === null ? 'is of no use' : `stays good until ${dateTime(former.endsAt)}`],
+    ['The CA before', former === null ? 'none in use' : `stays good until ${dateTime(former.endsAt)}`],
   ])
   for (const line of lines) print(line)
   if (former === null) return

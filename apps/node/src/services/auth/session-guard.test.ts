@@ -7,7 +7,8 @@ import { Proposer } from '../../log/proposer.ts'
 import { StageTimes } from '../../log/stage-times.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { commandKinds } from '../../state/command-fixture.ts'
-import { idOf, TestMachine } from '../../state/machine-fixture.ts'
+import { commandTypes } from '../../state/commands.ts'
+import { idOf, owner, TestMachine } from '../../state/machine-fixture.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
 import { DpopVerifier } from '../../trust/dpop.ts'
 import { newSessionToken } from '../../trust/tokens.ts'
@@ -64,8 +65,8 @@ test.each([
     remote: '',
     expiresAt: 1e15,
   }
-  machine.control('session.create', session)
   const clock = new TestClock()
+  machine.apply([[commandTypes.control, 'session.create', owner, session]], clock.now())
   const logger = createLogger({ level: 'silent' })
   const dpop = new SlowVerifier(clock, () => null)
   const security = new SecurityEvents({ proposer: new Proposer(directLog(machine)), logger, clock })
