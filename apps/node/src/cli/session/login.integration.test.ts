@@ -55,11 +55,11 @@ test('at a terminal it shows the fingerprint, asks, and never shows the password
 })
 
 /** Signs in under a profile of the person's name, or the one given. */
-function login(name: string, profile = name): Promise<Result> {
+function login(name: string, profile = name, ...more: string[]): Promise<Result> {
   const ca = join(home, 'ca.pem')
   writeFileSync(ca, shared.node.ca)
   const who = ['--user', name, '--profile', profile, '--password-file', '-']
-  return runCommand(['login', '--url', shared.node.url, '--ca', ca, ...who], {
+  return runCommand(['login', '--url', shared.node.url, '--ca', ca, ...who, ...more], {
     input: testPassword,
     env: { XDG_CONFIG_HOME: home },
   })
@@ -113,4 +113,37 @@ test('regression: revoking a device that waits ends the session of its second si
   await node.owner.api.devices.revoke.mutate({ id: device?.id ?? '' })
   const after = await runCommand(['who', '--profile', anna.name], { env: { XDG_CONFIG_HOME: home } })
   expect(after).toMatchObject({ code: 1, err: expect.stringContaining('has ended') })
+})
+
+test('regression: the helpdesk that hands on a password of its own choice is out before older messages open', async () => {
+  const { node } = shared
+  const [anna, helpdesk] = [await node.newPerson(), await node.newPerson({ role: 'helpdesk' })]
+  const { id: channel } = await node.owner.api.channels.direct.mutate({ person: anna.id })
+  await node.owner.api.messages.post.mutate({ channel, text: 'for anna alone' })
+  await login(anna.name)
+  const [device] = await anna.api.devices.mine.query()
+  await node.owner.api.devices.approve.mutate({ id: device?.id ?? '' })
+
+  const [given, own] = [`${testPassword} given`, `${testPassword} own`]
+  await helpdesk.api.people.setPassword.mutate({ id: anna.id, password: given })
+  const { api: inside } = await node.signIn(anna.name, given)
+  await inside.auth.changePassword.mutate({ current: given, next: testPassword })
+  const [code = ''] = (await inside.auth.renewRecoveryCodes.mutate({ password: testPassword })).recoveryCodes
+
+  expect(await login(anna.name)).toMatchObject({ err: expect.stringContaining('must choose a new password') })
+  await expect(inside.messages.page.query({ channel })).rejects.toMatchObject({
+    code: 'must-change-password',
+  })
+  writeFileSync(join(home, 'own'), own)
+  expect(await login(anna.name, anna.name, '--new-password-file', join(home, 'own'))).toMatchObject({
+    code: 0,
+  })
+  const found = await runCommand(['tail', channel, '--no-follow', '--profile', anna.name], {
+    env: { XDG_CONFIG_HOME: home },
+  })
+  expect(found.out).toContain('for anna alone')
+  await expect(inside.messages.page.query({ channel })).rejects.toMatchObject({ code: 'session-ended' })
+  await expect(
+    node.api().auth.recover.mutate({ name: anna.name, code, newPassword: given }),
+  ).rejects.toMatchObject({ code: 'wrong-credentials' })
 })
