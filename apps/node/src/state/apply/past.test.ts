@@ -63,7 +63,7 @@ type Hand = 'anna' | 'ben'
 const steps = ['signIn', 'choose', 'enrol', 'addFactor', 'makeCodes', 'recover', 'reset', 'confirm'] as const
 type Step = (typeof steps)[number]
 
-/** Anna's account, in which both act as the node would let them. Ben tells her every secret that he has; she tells him none. */
+/** Anna's account, in which both act as the node would let them. Anna is told all secrets of Ben, and tells none. */
 class Account implements Disposable {
   readonly machine = new TestMachine().setUp().populate()
   /** Whose hand made a session, device, factor or code, by id. */
