@@ -92,6 +92,6 @@ export class SessionFrames {
 
 function closeCodeOf(code: ErrorCode): number {
   if (code === 'device-revoked' || code === 'session-ended') return 4403
-  if (code === 'too-many') return 4429
+  if (code === 'too-many' || code === 'rate-limited') return 4429
   return 4401
 }

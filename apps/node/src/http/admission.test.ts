@@ -1,13 +1,16 @@
 import { EventEmitter } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { shares } from '@holdfast/api/contract/budgets'
+import { Socket } from 'node:net'
+import { rates, shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { afterEach, expect, test, vi } from 'vitest'
 import { createLogger } from '../platform/logger.ts'
+import { throughEdge } from '../platform/networks.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { Admission } from './admission.ts'
 import { httpBounds } from './bounds.ts'
+import { tellAddress } from './client-address.ts'
 import { testCaller } from './http-fixture.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -45,4 +48,27 @@ test('an address has only so many connections that say nothing', () => {
   expect(admission.holdSilent('10.0.0.2')).not.toBeNull()
   held[0]?.()
   expect(admission.holdSilent('10.0.0.1')).not.toBeNull()
+})
+
+test('regression: clients of an edge node that runs on this machine have the budgets of their addresses', () => {
+  const clock = new TestClock()
+  const budgets = new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 })
+  const admission = new Admission({ budgets, clock, countsAddresses: true })
+  const isCounted = (client: string, remote: string) => {
+    const socket = new Socket()
+    tellAddress(socket, throughEdge(client, { remote, name: 'pier' }))
+    const response = Object.assign(new EventEmitter(), { socket: null, setHeader: () => {} })
+    const before = budgets.exceeded.requests
+    try {
+      for (let i = 0; i < 2 * rates.requests.burst; i++)
+        admission.takeOpen({ socket } as IncomingMessage, response as unknown as ServerResponse)
+    } catch {
+      // It is over the budget.
+    }
+    return budgets.exceeded.requests > before
+  }
+  expect(isCounted('10.0.0.1', '127.0.0.1')).toBe(true)
+  expect(isCounted('', '127.0.0.1')).toBe(true)
+  expect(isCounted('127.0.0.1', '10.0.0.2')).toBe(true)
+  expect(isCounted('127.0.0.1', '127.0.0.1')).toBe(false)
 })

@@ -8,17 +8,16 @@ import { type ShareName, shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../platform/clock.ts'
-import type { Budgets } from '../services/budgets/budgets.ts'
+import { isLoopback } from '../platform/networks.ts'
+import { type Budgets, everybody } from '../services/budgets/budgets.ts'
 import { addressKey } from '../trust/rate-limit.ts'
 import { whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
 import { Exchanges } from './exchanges.ts'
-import { isLoopback } from './request.ts'
 
 /** An answer's bytes that count as one more call. */
 const callBytes = 16 * 1024
-export const everybody = 'everybody'
 
 export interface AdmissionOptions {
   budgets: Budgets

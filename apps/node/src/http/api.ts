@@ -2,7 +2,6 @@
  * The API for programs in any language: `POST /api/v1/AREA.PROCEDURE` with the input as JSON answers the result as JSON. It is the
  * same that the browser and the command call, with the same checks; `/api/v1/openapi.json` describes it.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { appRouter } from '@holdfast/api/router'
@@ -14,6 +13,7 @@ import type { Admission } from './admission.ts'
 import { methodAllowed } from './answers.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
+import type { Routed } from './onward.ts'
 import { isForeign } from './other-pages.ts'
 import { answerCall, fieldsOf } from './plain-call.ts'
 import { decodePath, headerToken } from './request.ts'
@@ -28,7 +28,7 @@ const tooLarge = () =>
 export async function handleApi(
   dependencies: HttpDependencies,
   admission: Admission,
-  { request, response, path }: { request: IncomingMessage; response: ServerResponse; path: string },
+  { request, response, path, onward }: Routed,
 ): Promise<void> {
   const name = decodePath(path.slice(apiPrefix.length))
   if (name === 'openapi.json' && request.method !== 'POST') {
@@ -40,6 +40,7 @@ export async function handleApi(
   await answerCall(admission, {
     request,
     response,
+    onward,
     tooLarge,
     maxBytes: limits.httpBodyBytes,
     caller: async () => {

@@ -5,7 +5,7 @@
 import type { IncomingMessage } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { Networks } from '../platform/networks.ts'
+import { isLoopback, Networks } from '../platform/networks.ts'
 import {
   addressIn,
   headerBytes,
@@ -92,7 +92,7 @@ export class Proxies {
     if (!this.#trusts(handedOn.get(below(socket)) ?? socket.remoteAddress)) return
     const chain = forwarded.split(',')
     const client = chain.map((each) => plainAddress(each.trim())).findLast((each) => !this.#trusts(each))
-    if (client !== undefined && isIP(client) !== 0 && !isOwn(client)) told.set(below(socket), client)
+    if (client !== undefined && isIP(client) !== 0 && !isLoopback(client)) told.set(below(socket), client)
   }
 
   #trusts(address: string | undefined): boolean {
@@ -100,11 +100,9 @@ export class Proxies {
   }
 }
 
-const isOwn = (address: string): boolean => address === '::1' || address.startsWith('127.')
-
 function handOn(socket: Socket, address: string | null): void {
   // One that names this machine itself would get what only this machine may have.
-  if (address === null || isOwn(address)) return
+  if (address === null || isLoopback(address)) return
   told.set(socket, address)
   handedOn.set(socket, address)
 }

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net'
+import { isLoopback } from '../platform/networks.ts'
 import { addressKey } from '../trust/rate-limit.ts'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
-import { isLoopback } from './request.ts'
 
 /** Counts the TCP connections, all and per address (IPv6: per /64), and refuses those over the bound. */
 export class Connections {

@@ -2,10 +2,10 @@ import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { FairQueue } from '../platform/fair-queue.ts'
+import { isLoopback } from '../platform/networks.ts'
 import { addressKey } from '../trust/rate-limit.ts'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
-import { isLoopback } from './request.ts'
 
 interface Begun {
   address: string

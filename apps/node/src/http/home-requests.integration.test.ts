@@ -3,9 +3,21 @@ import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
+import { Budgets } from '../services/budgets/budgets.ts'
+import { LineStrangers } from '../services/budgets/line-strangers.ts'
 import { HomeRequests } from './home-requests.ts'
-import { startHttp } from './http-fixture.ts'
+import { startHttp, testToken } from './http-fixture.ts'
+
+const strangers = new LineStrangers({
+  budgets: new Budgets({ clock: systemClock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 }),
+  countsAddresses: true,
+  hourBytes: () => null,
+})
+const headers = { authorization: `Bearer ${testToken}` }
+/** The headers of a browser with a session. */
+const signedIn = `Host: localhost\r\nOrigin: https://localhost\r\nCookie: __Host-holdfast=${testToken}`
 
 test('regression: a call that an edge node does not hand on is refused as every call is, so that its program reads why', async () => {
   const busy = new HoldfastError('busy', 'The line has carried what it may in an hour.', { retryAfterMs: 5 })
@@ -13,14 +25,15 @@ test('regression: a call that an edge node does not hand on is refused as every 
     connect: () => {
       throw busy
     },
+    strangers,
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},
   })
   await using server = await startHttp({ home })
-  const file = await server.call('/files/f_1')
+  const file = await server.call('/files/f_1', { headers })
   expect([file.status, file.headers['holdfast-error']]).toEqual([503, 'busy'])
-  const { status, body } = await server.mutate('people.list', {})
+  const { status, body } = await server.mutate('people.list', {}, headers)
   expect([status, JSON.parse(body).error]).toEqual([
     503,
     expect.objectContaining({ message: busy.message, data: expect.objectContaining({ holdfast: 'busy' }) }),
@@ -35,6 +48,7 @@ test('regression: a client of an edge node that leaves in the middle of an answe
   const { port } = answering.address() as AddressInfo
   const home = new HomeRequests({
     connect: () => connect(port, '127.0.0.1'),
+    strangers,
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},
@@ -43,7 +57,7 @@ test('regression: a client of an edge node that leaves in the middle of an answe
   const error = vi.spyOn(logger, 'error')
   const server = await startHttp({ home, logger })
   const client = await server.connectTls()
-  client.write('GET /files/f_1 HTTP/1.1\r\nHost: localhost\r\n\r\n')
+  client.write(`GET /files/f_1 HTTP/1.1\r\n${signedIn}\r\n\r\n`)
   await once(client, 'data')
   client.destroy()
   await server[Symbol.asyncDispose]()
@@ -57,6 +71,7 @@ test('regression: a request that announces a trailer and has none is handed on w
   onTestFinished(() => void answering.close().closeAllConnections())
   const home = new HomeRequests({
     connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
+    strangers,
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},
@@ -64,7 +79,7 @@ test('regression: a request that announces a trailer and has none is handed on w
   await using server = await startHttp({ home })
   const statusOf = async (line: string, rest: string) => {
     const client = await server.connectTls()
-    client.write(`${line} HTTP/1.1\r\nHost: localhost\r\nTrailer: x\r\n${rest}`)
+    client.write(`${line} HTTP/1.1\r\n${signedIn}\r\nTrailer: x\r\n${rest}`)
     const [answer] = await once(client, 'data')
     client.destroy()
     return String(answer).split(' ')[1]
@@ -82,6 +97,7 @@ test('regression: who is over a budget at home loses the connection to the edge 
   onTestFinished(() => void answering.close().closeAllConnections())
   const home = new HomeRequests({
     connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
+    strangers,
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},
@@ -89,7 +105,7 @@ test('regression: who is over a budget at home loses the connection to the edge 
   await using server = await startHttp({ home })
   const client = await server.connectTls()
   const connectionAfter = async (path: string) => {
-    client.write(`HEAD ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`)
+    client.write(`HEAD ${path} HTTP/1.1\r\n${signedIn}\r\n\r\n`)
     const [answer] = await once(client, 'data')
     return /^connection: (\S+)/im.exec(String(answer))?.[1]
   }

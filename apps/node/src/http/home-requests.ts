@@ -1,25 +1,22 @@
 /**
- * Requests that an edge node hands on to home within its line, as they came and with the credentials of their senders: home checks these,
+ * Requests that an edge node has admitted (onward.ts) and hands on to home within its line, as they came and with the credentials of their senders: home checks these,
  * and the edge is not believed. While the line is cut, the edge answers what can be read from its copy, and says of the rest that it has to wait.
  */
-import {
-  type ClientRequest,
-  request as httpRequest,
-  type IncomingMessage,
-  type ServerResponse,
-} from 'node:http'
+import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
 import type { SignedIn } from '../services/auth/site-sign-in.ts'
-import { answerRaw } from './answers.ts'
+import type { LineStrangers, Question } from '../services/budgets/line-strangers.ts'
+import { answerRaw, whenOver } from './answers.ts'
 import { apiPrefix } from './api.ts'
 import { clientAddress } from './client-address.ts'
 import { downloadPrefix } from './downloads.ts'
 import { filesPrefix } from './file-transfers.ts'
 import { hooksPrefix } from './hooks.ts'
+import type { Admitted, Onward } from './onward.ts'
 import { putThrough } from './put-through.ts'
 import { decodePath, onwardHeaders, pathOf } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
@@ -28,7 +25,20 @@ const signInPath = `${trpcPrefix}auth.login`
 /** A request to sign in, and its answer, are far smaller. */
 const signInBytes = 64 * 1024
 
+/** What a stream takes on the line beside its content: its frames, each in a TLS record. */
+const streamBytes = 300
+/** What an answer takes at least. */
+const answerHeadBytes = 1024
+
+/** A request that home has begun to answer. */
+interface Sent {
+  answer: IncomingMessage
+  /** The text of a request to sign in; null: it is another one. */
+  question: (() => string) | null
+}
+
 export interface HomeRequestsOptions {
+  strangers: LineStrangers
   /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
   connect: (about: { from: string; isFile: boolean }) => Duplex | null
   /** Whether the line is there. */
@@ -39,7 +49,7 @@ export interface HomeRequestsOptions {
   onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
 }
 
-export class HomeRequests {
+export class HomeRequests implements Onward {
   readonly #o: HomeRequestsOptions
   readonly #uploading = new WeakSet<Duplex>()
 
@@ -52,7 +62,7 @@ export class HomeRequests {
     // What this machine's own programs ask is about this node. Nothing else gets past home in one batch with it.
     if (path.startsWith(trpcPrefix))
       return this.#o.isOpen() && !proceduresOf(path).every((procedure) => procedure.startsWith('local.'))
-    return [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
+    return isForSessions(path)
   }
 
   /** Whether a file goes home over a connection. That may take long; home cuts it when nothing comes any more. */
@@ -65,37 +75,82 @@ export class HomeRequests {
     return proceduresOf(path).every((procedure) => answeredAtEdge.has(procedure)) ? null : cutOff()
   }
 
-  /** @returns why home does not answer; null: the request is answered; undefined: it is to be answered here after all */
-  async handOn(
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): Promise<HoldfastError | null | undefined> {
+  /** A good token without its proof, or from the wrong place: home has the last word, and the audit log. */
+  judges({ code }: HoldfastError): boolean {
+    return code === 'proof-invalid' || code === 'forbidden'
+  }
+
+  async handOn(admitted: Admitted): Promise<HoldfastError | null | undefined> {
+    const { request, openBody } = admitted
     const path = pathOf(request)
     const isKnownHere =
       request.method === 'GET' && path.startsWith(trpcPrefix) && this.refusalOf(path) === null
-    let asked: ClientRequest
     try {
-      asked = this.#ask(request)
+      if (openBody === null) {
+        await this.#answer(admitted, await this.#send(admitted, isKnownHere))
+        return null
+      }
+      // The little that a stranger may use of an hour is for signing in.
+      if (isKnownHere && this.#o.strangers.isBounded) return undefined
+      await this.#handOnOpen({ ...admitted, openBody }, isKnownHere)
+      return null
     } catch (error) {
       if (error instanceof HoldfastError) return isKnownHere ? undefined : error
       throw error
     }
-    const question = path === signInPath ? gather(request) : null
-    response.once('close', () => {
-      if (!response.writableFinished) asked.destroy()
+  }
+
+  /** Without a session a request waits for its turn, and is counted unless home knows who sent it. @throws HoldfastError */
+  async #handOnOpen(admitted: Admitted & { openBody: Buffer }, isKnownHere: boolean): Promise<void> {
+    const { request, response, openBody } = admitted
+    const path = pathOf(request)
+    const isCall = path.startsWith(trpcPrefix)
+    const isPage = !isCall && !isForSessions(path)
+    using question = await this.#o.strangers.ask(clientAddress(request.socket), {
+      bytes: Math.max(answerHeadBytes, headBytes(request) + openBody.length),
+      mayBeLarge: isPage,
     })
+    // Nothing has gone over the line.
+    if (response.closed) return question.forgive()
+    const sent = await this.#send(admitted, isKnownHere)
+    const { answer } = sent
+    const isAccepted = isForSessions(path) && (answer.statusCode ?? 502) < 300
+    if (isAccepted) question.forgive()
+    else countAnswer(answer, question)
+    question[Symbol.dispose]()
+    if (await this.#answer(admitted, sent)) question.forgive()
+  }
+
+  /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
+  async #send({ request, response, openBody }: Admitted, isKnownHere: boolean): Promise<Sent> {
+    const path = pathOf(request)
+    const asked = this.#ask(request)
+    const question = path === signInPath ? (openBody ? () => String(openBody) : gather(request)) : null
+    const endWithClient = () =>
+      whenOver(response, () => {
+        if (!response.writableFinished) asked.destroy()
+      })
+    if (openBody === null) endWithClient()
     const { socket } = request
     if (path.startsWith(filesPrefix)) this.#uploading.add(socket)
     const endWait = isKnownHere ? this.#o.whenSilent(() => asked.destroy()) : null
     const answer = await new Promise<IncomingMessage | null>((resolve) => {
       asked.once('response', resolve)
       asked.once('error', () => resolve(null))
-      if (isKnownHere) asked.end()
+      if (openBody !== null) asked.end(openBody)
+      else if (isKnownHere) asked.end()
       else request.pipe(asked)
     })
+    // Not before: a stranger who leaves at once would get any number of questions on their way.
+    if (openBody !== null) endWithClient()
     endWait?.()
     this.#uploading.delete(socket)
-    if (answer === null) return isKnownHere ? undefined : cutOff()
+    if (answer === null) throw cutOff()
+    return { answer, question }
+  }
+
+  /** @returns whether somebody has signed in by it */
+  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<boolean> {
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
@@ -109,10 +164,10 @@ export class HomeRequests {
     const signedIn = question && said && signInOf(question(), said())
     if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()
-    return null
+    return Boolean(signedIn)
   }
 
-  /** Subscriptions of the pages. */
+  /** Subscriptions of the pages, of somebody with a session. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', ignore)
     let asked: ClientRequest
@@ -142,6 +197,24 @@ export class HomeRequests {
       headers: { ...onwardHeaders(request), connection },
     })
   }
+}
+
+/** Whether a path is served to nobody without a session. */
+const isForSessions = (path: string): boolean =>
+  [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
+
+/** About what the line and the headers of a request or an answer take. */
+const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
+  rawHeaders.reduce((sum, text) => sum + text.length + 2, streamBytes + url.length)
+
+/** At once if its length is told, otherwise as it comes. */
+function countAnswer(answer: IncomingMessage, question: Question): void {
+  let bytes = headBytes(answer)
+  question.takes(bytes + Number(answer.headers['content-length'] ?? 0))
+  answer.on('data', ({ length }: Buffer) => {
+    bytes += length
+    question.takes(bytes)
+  })
 }
 
 const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefix.length)).split(',')

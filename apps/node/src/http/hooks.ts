@@ -5,7 +5,7 @@
  * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, and the answer
  * says where.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -16,6 +16,7 @@ import type { Admission } from './admission.ts'
 import { methodAllowed } from './answers.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
+import type { Routed } from './onward.ts'
 import { answerCall, fieldsOf } from './plain-call.ts'
 import { decodePath, headerToken, originOf } from './request.ts'
 
@@ -24,13 +25,14 @@ export const hooksPrefix = '/hooks/'
 export async function handleHook(
   dependencies: HttpDependencies,
   admission: Admission,
-  { request, response, path }: { request: IncomingMessage; response: ServerResponse; path: string },
+  { request, response, path, onward }: Routed,
 ): Promise<void> {
   if (!methodAllowed(request, response, ['POST'])) return
   const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
   await answerCall(admission, {
     request,
     response,
+    onward,
     tooLarge,
     maxBytes: limits.frameBytes,
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),

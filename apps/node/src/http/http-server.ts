@@ -25,6 +25,7 @@ import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
 import { handleHook, hooksPrefix } from './hooks.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
+import { handOn, handOnTransfer, onwardOf } from './onward.ts'
 import { answerPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
 import { pathOf } from './request.ts'
@@ -250,25 +251,18 @@ export class HttpServer implements AsyncDisposable {
     if (!isCall(request, path)) this.#admission.takeOpen(request, response)
     if (isApi && answerPage(this.#dependencies, request, response)) return
     const { home, others } = this.#dependencies
-    const service = others?.of(path)
-    /** Why nobody answered elsewhere; undefined: it is answered here. */
-    let refusal: HoldfastError | null | undefined
-    if (service instanceof HoldfastError) refusal = service
-    else if (service) refusal = await others?.handOn(service, request, response)
-    else if (home?.answers(path)) refusal = await home.handOn(request, response)
-    if (refusal === null) return
+    const found = onwardOf(this.#dependencies, path)
+    const [refusal, onward] = found instanceof HoldfastError ? [found, null] : [null, found]
+    const call = { request, response, path, onward }
     if (path.startsWith(trpcPrefix)) {
-      if (methodAllowed(request, response, ['GET', 'POST'])) {
-        const call = { request, response, path, refusal: refusal ?? null }
-        await handleTrpc(this.#dependencies, this.#admission, call)
-      }
+      if (methodAllowed(request, response, ['GET', 'POST']))
+        await handleTrpc(this.#dependencies, this.#admission, { ...call, refusal })
       return
     }
     if (refusal) throw refusal
-    if (path.startsWith(hooksPrefix))
-      return handleHook(this.#dependencies, this.#admission, { request, response, path })
-    if (path.startsWith(apiPrefix))
-      return handleApi(this.#dependencies, this.#admission, { request, response, path })
+    if (path.startsWith(hooksPrefix)) return handleHook(this.#dependencies, this.#admission, call)
+    if (path.startsWith(apiPrefix)) return handleApi(this.#dependencies, this.#admission, call)
+    if (onward) return handOnTransfer(this.#dependencies, onward, call)
     if (path === clientPath || path === trpcSocketPath) {
       response.setHeader('Upgrade', 'websocket')
       answer(response, { status: 426, body: 'Connect here with a WebSocket.\n' })
@@ -276,13 +270,8 @@ export class HttpServer implements AsyncDisposable {
     }
     if (path.startsWith(filesPrefix)) return this.#transfers.handle(request, response, path)
     const endpoint = this.#endpoint(path)
-    if (endpoint === null && this.#ui === null) {
-      const away = await (others?.hasUi
-        ? others.handOn('ui', request, response)
-        : home?.handOn(request, response))
-      if (away === null) return
-      if (away) throw away
-    }
+    const pages = endpoint === null && this.#ui === null ? (others?.pages ?? home) : undefined
+    if (pages && (!methodAllowed(request, response, ['GET']) || (await handOn(pages, call, null)))) return
     if (endpoint === null) return serveUi(this.#ui, request, response, path)
     if (methodAllowed(request, response, ['GET'])) await endpoint(request, response)
   }

@@ -8,11 +8,15 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Admission } from './admission.ts'
 import { answerJson, sayWhen } from './answers.ts'
+import { handOn, type Onward } from './onward.ts'
+import { readBody } from './request.ts'
 import { answerEarly } from './unread-bodies.ts'
 
 export interface PlainCall {
   request: IncomingMessage
   response: ServerResponse
+  /** Who does the work, if not this process. */
+  onward: Onward | null
   maxBytes: number
   /** The refusal of a body that is over it. */
   tooLarge: () => HoldfastError
@@ -22,7 +26,7 @@ export interface PlainCall {
 }
 
 export async function answerCall(admission: Admission, call: PlainCall): Promise<void> {
-  const { request, response, maxBytes } = call
+  const { request, response, onward, maxBytes } = call
   let caller: Caller | null = null
   try {
     const found = await call.caller().catch(asRefusal)
@@ -32,8 +36,11 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     // What is not read takes nothing of what there is for all.
     const isRead = caller !== null && !isTooLarge
     admission.takeCalls(request, response, { caller, calls: 1, bodyBytes: isRead ? bytes : 0 })
-    if (found instanceof HoldfastError) throw found
+    const isRefused = found instanceof HoldfastError
+    if (isRefused && !onward?.judges(found)) throw found
     if (isTooLarge) throw call.tooLarge()
+    if (onward && (await handOn(onward, { request, response }, caller))) return
+    if (isRefused) throw found
     answerJson(response, await call.work(found, await textOf(call)))
   } catch (thrown) {
     const error = asRefusal(thrown)
@@ -58,15 +65,7 @@ function asRefusal(error: unknown): HoldfastError {
 }
 
 async function textOf({ request, maxBytes, tooLarge }: PlainCall): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  // A refusal in the middle still has to be answered.
-  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    bytes += (chunk as Buffer).length
-    if (bytes > maxBytes) throw tooLarge()
-    chunks.push(chunk as Buffer)
-  }
-  const text = Buffer.concat(chunks)
+  const text = await readBody(request, { maxBytes, tooLarge })
   if (!isUtf8(text)) throw new HoldfastError('bad-request', 'The text has to be UTF-8.')
   // Some systems mark the beginning of a text.
   return text.toString().replace(/^\ufeff/, '')

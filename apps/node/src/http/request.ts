@@ -1,6 +1,7 @@
 /** What a request says about itself: its path, who sent it, with which credentials, and from which pages. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Origin } from '@holdfast/api/contract/calls'
+import type { HoldfastError } from '@holdfast/api/contract/errors'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
 
@@ -10,10 +11,6 @@ const cookieName = '__Host-holdfast'
 const browserCookieName = '__Host-holdfast-browser'
 /** The longest that browsers keep a cookie (RFC 6265bis, section 5.5). */
 const browserCookieSeconds = 400 * 86_400
-
-export function isLoopback(address: string): boolean {
-  return address === '::1' || address.startsWith('127.')
-}
 
 export function originOf(request: IncomingMessage): Origin {
   // Node takes bytes above ASCII for Latin-1, and some of them for control characters.
@@ -103,4 +100,20 @@ export function decodePath(path: string): string {
   } catch {
     return ''
   }
+}
+
+/** The whole body. @throws HoldfastError what `tooLarge` gives */
+export async function readBody(
+  request: IncomingMessage,
+  { maxBytes, tooLarge }: { maxBytes: number; tooLarge: () => HoldfastError },
+): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  // A refusal in the middle still has to be answered.
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    bytes += (chunk as Buffer).length
+    if (bytes > maxBytes) throw tooLarge()
+    chunks.push(chunk as Buffer)
+  }
+  return Buffer.concat(chunks)
 }

@@ -5,6 +5,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import type { Onward } from './onward.ts'
 import { ServiceRequests } from './service-requests.ts'
 
 test('regression: what a client asked that left while the process of a service began, is not handed on without end', async () => {
@@ -19,7 +20,7 @@ test('regression: what a client asked that left while the process of a service b
   await new Promise<void>((resolve) => node.listen(0, '127.0.0.1', resolve))
   const [asked, begun] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   const requests = new ServiceRequests({
-    services: new Map(),
+    services: new Map([['messages', 'messaging']]),
     processes: {
       others: ['messaging'],
       reach: async () => {
@@ -29,9 +30,10 @@ test('regression: what a client asked that left while the process of a service b
       },
     },
   })
+  const onward = requests.of('/trpc/messages.post') as Onward
   const done = new Promise((resolve) =>
     node.on('request', (request: IncomingMessage, response: ServerResponse) =>
-      resolve(requests.handOn('messaging', request, response)),
+      resolve(onward.handOn({ request, response, openBody: null })),
     ),
   )
   const arrived = once(node, 'connection') as Promise<[Socket]>

@@ -1,15 +1,9 @@
 /**
- * Requests for a service that another process of this node has. They are handed on as they came, with the credentials of their senders,
+ * Requests for a service that another process of this node has. Once admitted (onward.ts), they are handed on as they came, with the credentials of their senders,
  * over a socket that only this node's processes can open: without TLS, and with the client's address in `X-Forwarded-For`.
  */
 import { rmSync } from 'node:fs'
-import {
-  Agent,
-  type ClientRequest,
-  request as httpRequest,
-  type IncomingMessage,
-  type ServerResponse,
-} from 'node:http'
+import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import type { Server as HttpsServer } from 'node:https'
 import { createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -22,6 +16,7 @@ import { apiPrefix } from './api.ts'
 import { believe, clientAddress } from './client-address.ts'
 import { filesPrefix } from './file-transfers.ts'
 import { hooksPrefix } from './hooks.ts'
+import type { Admitted, Onward } from './onward.ts'
 import { putThrough } from './put-through.ts'
 import { decodePath, onwardHeaders } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
@@ -41,9 +36,9 @@ export class ServiceRequests {
     this.#o = options
   }
 
-  /** Whether another process has the pages of the browser. */
-  get hasUi(): boolean {
-    return this.#o.processes.others.includes('ui')
+  /** The other process that has the pages of the browser; null: none has. */
+  get pages(): Onward | null {
+    return this.#o.processes.others.includes('ui') ? this.#onward('ui') : null
   }
 
   /** Whether another process takes the connections of clients. */
@@ -52,20 +47,21 @@ export class ServiceRequests {
   }
 
   /**
-   * Which service of another process answers a path; null: none, or it is a page. A batch for several is refused, since the proof of a device
+   * Which other process answers a path; null: none, or it is a page. A batch for several is refused, since the proof of a device
    * is good for the whole request only.
    */
-  of(path: string): Service | HoldfastError | null {
+  of(path: string): Onward | HoldfastError | null {
     const [service = null, ...more] = new Set(areasOf(path).map((area) => this.#o.services.get(area)))
-    return more.length === 0 ? service : mixed()
+    return more.length > 0 ? mixed() : service && this.#onward(service)
+  }
+
+  /** All processes know the same sessions. */
+  #onward(service: Service): Onward {
+    return { handOn: (admitted) => this.#handOn(service, admitted), judges: () => false }
   }
 
   /** @returns why nobody answers; null: the request is answered */
-  async handOn(
-    service: Service,
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): Promise<HoldfastError | null> {
+  async #handOn(service: Service, { request, response, openBody }: Admitted): Promise<HoldfastError | null> {
     const socketPath = await this.#o.processes.reach(service)
     if (socketPath === null) return away(service)
     const asked = this.#ask(socketPath, request)
@@ -76,7 +72,8 @@ export class ServiceRequests {
     const answer = await new Promise<IncomingMessage | null>((resolve) => {
       asked.once('response', resolve)
       asked.once('error', () => resolve(null))
-      request.pipe(asked)
+      if (openBody === null) request.pipe(asked)
+      else asked.end(openBody)
     })
     if (answer === null) return away(service)
     response.writeHead(answer.statusCode ?? 502, answer.headers)

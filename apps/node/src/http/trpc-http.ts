@@ -3,6 +3,7 @@ import { shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { allowed } from '@holdfast/api/contract/policy'
 import { appRouter } from '@holdfast/api/router'
 import { toTrpcError } from '@holdfast/api/router/trpc'
 import { getTRPCErrorFromUnknown, getTRPCErrorShape, TRPCError } from '@trpc/server'
@@ -12,6 +13,7 @@ import { answer, answerJson, sayWhen } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
+import { handOn, type Onward, type Routed } from './onward.ts'
 import { isForeign } from './other-pages.ts'
 import { decodePath } from './request.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
@@ -25,10 +27,10 @@ const procedures = appRouter._def.procedures as unknown as Readonly<
 >
 
 /**
- * Answers a tRPC request; `path` is the request's path without query. Never rejects.
+ * Answers a tRPC request. Never rejects.
  *
  * 1. The session is looked up · 2. it says whose budget this uses, and how large a body may be · 3. only then is the body
- * read and the procedure called.
+ * read and the procedure called, here or elsewhere.
  */
 export async function handleTrpc(
   dependencies: HttpDependencies,
@@ -37,12 +39,10 @@ export async function handleTrpc(
     request,
     response,
     path,
+    onward,
     refusal: refused,
-  }: {
-    request: IncomingMessage
-    response: ServerResponse
-    path: string
-    /** Why nobody here answers it. */
+  }: Routed & {
+    /** Why nobody answers it. */
     refusal: HoldfastError | null
   },
 ): Promise<void> {
@@ -60,7 +60,8 @@ export async function handleTrpc(
   let maxBytes = bodyBound(null, true)
   let refusal: TRPCError | null = null
   try {
-    const fault = refused ?? faultOf(dependencies, request) ?? dependencies.home?.refusalOf(path) ?? null
+    const cutOff = onward === null ? dependencies.home?.refusalOf(path) : null
+    const fault = refused ?? faultOf(dependencies, request) ?? cutOff ?? null
     if (fault === null) called = await findCaller(dependencies, request)
     if (response.closed) return
     maxBytes = bodyBound(called.caller, dependencies.isSetUp() || !('restore' in dependencies.services))
@@ -73,6 +74,12 @@ export async function handleTrpc(
     })
     if (fault !== null) throw fault
     if (isTooLarge) throw called.refusal ?? tooLarge(maxBytes)
+    if (
+      onward &&
+      goesOn(onward, names, called) &&
+      (await handOn(onward, { request, response }, called.caller))
+    )
+      return
   } catch (error) {
     if (error instanceof HoldfastError) {
       sayWhen(response, error)
@@ -121,6 +128,12 @@ function refuse(
   const isBatch = /[?&]batch=1(&|$)/.test(request.url ?? '') && names.length <= httpBounds.batchCalls
   const one = of(names.length === 1 ? names[0] : undefined)
   answerJson(response, isBatch ? names.map(of) : one, one.error.data.httpStatus)
+}
+
+/** Calls that all need a session are refused here when there is none. One that is not known here may need none in a newer version. */
+function goesOn(onward: Onward, names: readonly string[], { caller, refusal }: Called): boolean {
+  if (caller !== null || (refusal !== null && onward.judges(refusal))) return true
+  return names.some((name) => allowed(name, null) || !Object.hasOwn(procedures, name))
 }
 
 /** Whether one of these procedures is a subscription. */

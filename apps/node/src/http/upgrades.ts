@@ -88,7 +88,7 @@ export class Upgrades {
   /** Handles the server's `upgrade` event. */
   handle(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const path = pathOf(request)
-    const { acceptEdge, home, others } = this.#dependencies
+    const { acceptEdge, others } = this.#dependencies
     const closed = this.#dependencies.closed()
     if (this.#stopping) {
       answerRaw(socket, 503, 'The node is stopping.')
@@ -110,8 +110,6 @@ export class Upgrades {
       this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
     } else if (closed !== null) {
       answerRaw(socket, 503, closed)
-    } else if (home !== undefined) {
-      home.upgrade(request, socket, head)
     } else {
       void this.#upgradeTrpc(request, socket, head)
     }
@@ -156,7 +154,9 @@ export class Upgrades {
       else if (this.#stopping) answerRaw(socket, 503, 'The node is stopping.')
       else {
         socket.once('close', this.trpc.hold(caller))
-        this.#acceptTrpc(request, socket, head, caller)
+        const { home } = this.#dependencies
+        if (home === undefined) this.#acceptTrpc(request, socket, head, caller)
+        else home.upgrade(request, socket, head)
       }
     } catch (error) {
       if (error instanceof HoldfastError) {

@@ -32,3 +32,11 @@ export function addressesOf(remote: string): [known: string, told?: string, edge
   const [, known, told, edge] = /^(\S*) for (.*) at (\S+)$/.exec(remote) ?? []
   return known === undefined ? [remote] : [known, told, edge]
 }
+
+/** Whether somebody is on this machine. A client of an edge node that runs here is not, unless it runs here too. */
+export function isLoopback(remote: string): boolean {
+  const isOwn = (address: string) => address === '::1' || address.startsWith('127.')
+  if (!remote.includes(' ')) return isOwn(remote)
+  const [known, told = ''] = addressesOf(remote)
+  return isOwn(known) && isOwn(told)
+}

@@ -62,6 +62,7 @@ export async function edge(
   const line = linePart(shared)
   const requests = new HomeRequests({
     connect: (about) => log.stream(about),
+    strangers: shared.strangers,
     isOpen: () => log.state.isLive,
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : (signedIn) => keepSignIn(core, log, signedIn),

@@ -90,6 +90,20 @@ export const rates = {
     unit: 'new connections',
     why: 'A TLS handshake costs the node a millisecond.',
   },
+  lineHour: {
+    of: 'address',
+    burst: 50,
+    perSecond: 0.014,
+    unit: 'thousandths of the text that the line of an edge node may carry in an hour, for requests without a session and unknown tokens',
+    why: 'One machine that has not signed in gets a tenth of an hour. A sign-in that succeeds and a token that is good do not count.',
+  },
+  allLineHour: {
+    of: 'everybody',
+    burst: 200,
+    perSecond: 0.055,
+    unit: 'thousandths of the same',
+    why: 'Three fifths of an hour stay for those who have signed in, however many addresses ask.',
+  },
 } as const satisfies Record<string, Rate>
 
 export const shares = {
@@ -164,6 +178,18 @@ export const shares = {
     atOnce: 8,
     unit: 'lines of edge nodes that have not shown yet whose they are',
     why: 'A node takes 50 in all; an edge node shows it at once.',
+  },
+  lineQuestions: {
+    of: 'address',
+    atOnce: 1000,
+    unit: 'requests without a session and unknown tokens that wait at an edge node for its line; 4 are under way',
+    why: 'More under way would fill a narrow line.',
+  },
+  allLineQuestions: {
+    of: 'everybody',
+    atOnce: 10_000,
+    unit: 'of the same; 32 are under way',
+    why: 'All clients of a gateway that is gone come to another one at once.',
   },
   setAside: {
     of: 'person',

@@ -1,5 +1,5 @@
 import type { EdgeCertificate, EdgeCertify } from '@holdfast/api/contract/edges'
-import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { type ErrorCode, HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { Logger } from '../../platform/logger.ts'
 import { ThreadCalls } from '../../platform/thread-calls.ts'
 import { threadUrl } from '../../platform/thread-url.ts'
@@ -158,6 +158,11 @@ export class FollowLog implements Log {
     }
   }
 
+  /** Bytes of text that the line may carry in an hour; null: it has no bound. */
+  get hourBytes(): number | null {
+    return this.#line.usage.allowedBytes('text')
+  }
+
   onCommit(listener: (commit: Commit) => void): void {
     this.#listener = listener
   }
@@ -235,7 +240,7 @@ export class FollowLog implements Log {
   /** Asks for the session of a token that was shown here. @returns whether home has answered */
   async find(tokenHash: string): Promise<boolean> {
     const answer = await this.#ask((n) => ({ t: 'show', n, tokenHash, proof: null, nonce: '' }))
-    return answer !== null && !(isRefusal(answer) && answer[1] === 'no-quorum')
+    return answer !== null && !(isRefusal(answer) && (isTransient(answer[1]) || answer[1] === 'disk-full'))
   }
 
   /**

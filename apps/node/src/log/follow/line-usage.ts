@@ -33,8 +33,14 @@ export class LineUsage {
 
   /** Whether a class has had what it may have in an hour. */
   isUsedUp(kind: LineClass): boolean {
-    const allowed = kind === 'urgent' ? null : this.#settings().hourlyKb[kind]
-    return allowed !== null && this.lastHour()[kind] >= allowed * 1024
+    const allowed = this.allowedBytes(kind)
+    return allowed !== null && this.lastHour()[kind] >= allowed
+  }
+
+  /** What a class may have in an hour; null: it has no bound. */
+  allowedBytes(kind: LineClass): number | null {
+    const kb = kind === 'urgent' ? null : this.#settings().hourlyKb[kind]
+    return kb === null ? null : kb * 1024
   }
 
   #minute(): number {

@@ -3,7 +3,6 @@ import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Home } from '../../data/standing.ts'
 import type { FacilityTime } from '../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
@@ -13,6 +12,7 @@ import type { DpopExpectation, DpopVerifier } from '../../trust/dpop.ts'
 import { hashToken, isSessionToken, looksLikeProgramToken } from '../../trust/tokens.ts'
 import type { SecurityEvents } from '../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
+import type { HomeSessions } from './home-sessions.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import type { SessionUse } from './session-use.ts'
 
@@ -81,7 +81,7 @@ export class SessionGuard {
   private readonly restoredAt: () => number | null
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
-  private readonly home: Home | null
+  private readonly home: HomeSessions | null
   private catchingUp: Promise<boolean> | null = null
 
   constructor(options: {
@@ -98,7 +98,7 @@ export class SessionGuard {
     /** Proofs that could not be stored. */
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
-    home?: Home | null
+    home?: HomeSessions | null
   }) {
     this.home = options.home ?? null
     this.use = options.use
@@ -113,7 +113,7 @@ export class SessionGuard {
 
   /** @throws HoldfastError `session-ended`, `proof-invalid`, `device-revoked` */
   async authenticate(credentials: HttpCredentials, origin: Pick<Origin, 'remote'>): Promise<Caller> {
-    const session = await this.sessionOf(credentials.token)
+    const session = await this.sessionOf(credentials.token, origin.remote)
     const { token, method, path, proof } = credentials
     let { deviceId } = session
     if (deviceId !== null)
@@ -127,7 +127,7 @@ export class SessionGuard {
    * @throws HoldfastError as `authenticate`, and `device-required` when policy demands an approved device
    */
   async authenticateSocket({ token, proof, nonce, remote }: SocketCredentials): Promise<Caller> {
-    const session = await this.sessionOf(token)
+    const session = await this.sessionOf(token, remote)
     const caller = await this.admit(session, { proof, remote, nonce })
     const personNo = this.directory.people.get(caller.personId)?.no ?? 0
     this.home?.proven({ personNo, tokenHash: hashToken(token), proof, nonce }, caller.deviceId)
@@ -231,18 +231,26 @@ export class SessionGuard {
   }
 
   /** A session that another node has just opened may not be known here yet, so the newest is waited for before refusing. */
-  private async sessionOf(token: string): Promise<SessionRecord> {
+  private async sessionOf(token: string, remote: string): Promise<SessionRecord> {
     const unknown = () => (looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt()))
     if (!isSessionToken(token)) throw unknown()
-    return await this.find(hashToken(token), unknown)
+    return await this.find(hashToken(token), unknown, remote)
   }
 
-  /** The live session of a token, by its hash. @throws HoldfastError */
-  async find(tokenHash: string, unknown = () => unknownSession(this.restoredAt())): Promise<SessionRecord> {
+  /**
+   * The live session of a token, by its hash.
+   * @param remote whose budget it uses at an edge node when home has to be asked
+   * @throws HoldfastError
+   */
+  async find(
+    tokenHash: string,
+    unknown = () => unknownSession(this.restoredAt()),
+    remote = '',
+  ): Promise<SessionRecord> {
     const find = () => this.directory.sessionsByHash.get(tokenHash)
     let session = find()
     if (session === undefined) {
-      const certain = await (this.home?.find(tokenHash) ?? this.newest())
+      const certain = await (this.home?.find(tokenHash, remote) ?? this.newest())
       session = find()
       if (session === undefined && !certain)
         throw new HoldfastError(

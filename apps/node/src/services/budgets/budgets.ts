@@ -8,6 +8,8 @@ import { RateLimiter } from '../../trust/rate-limit.ts'
 
 /** Bytes that count as one more frame. */
 export const bytesPerFrame = 16 * 1024
+/** The holder of what is there for all together. */
+export const everybody = 'everybody'
 /** What the budget `steps` counts. */
 const stepsOf = { frame: 1, call: 4 } as const
 /** The shortest rest: what gathers meanwhile is stored in one transaction. */
@@ -53,6 +55,11 @@ export class Budgets {
   /** Spends what was used already. Milliseconds until the holder is within the budget again; 0: it is. */
   spend(name: RateName, holder: string, cost = 1): number {
     return this.#rates[name].charge(holder, cost / this.#factor(name, holder))
+  }
+
+  /** Takes back what was spent. */
+  giveBack(name: RateName, holder: string, cost: number): void {
+    this.#rates[name].giveBack(holder, cost / this.#factor(name, holder))
   }
 
   /** Something of a person was carried out. Milliseconds until the next may be; 0: at once. Nothing is wrong then, so the log is not told. */

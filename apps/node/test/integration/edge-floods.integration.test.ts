@@ -1,0 +1,84 @@
+/** Those who have not signed in do not use up the line of an edge node. These tests count its bytes. */
+import { randomBytes } from 'node:crypto'
+import { closeCodes } from '@holdfast/api/contract/frames'
+import { expect, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
+import { startNode, testPassword } from '../harness.ts'
+import { RawClient } from '../raw-client.ts'
+
+const hourKb = 300
+const hourBytes = hourKb * 1024
+const madeUpToken = () => randomBytes(32).toString('base64url')
+
+/** A site whose line has a bound, and whose clients come from the address that they name. */
+async function startSite() {
+  await using stack = new AsyncDisposableStack()
+  const home = stack.use(await startNode())
+  const anna = await home.newPerson()
+  const channel = await home.newChannel([anna])
+  const edge = stack.use(await startEdge(home, { env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } }))
+  await home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text: hourKb } } })
+  const client = await edge.node.connect(anna)
+  // Its answer comes behind the bound.
+  await client.say(channel, 'before')
+  const http = edge.node.http()
+  const post = async (from: string, path: string, input: object, more: Record<string, string> = {}) => {
+    const headers = { 'content-type': 'application/json', 'x-forwarded-for': from, ...more }
+    const body = JSON.stringify(input)
+    // A body that is refused may be cut.
+    return (await http.call(`/trpc/${path}`, { method: 'POST', headers, body }).catch(() => null))?.status
+  }
+  const signIn = (from: string) => post(from, 'auth.login', { name: anna.name, password: testPassword })
+  const before = edge.line.bytes
+  const lineBytes = () => edge.line.bytes - before
+  return Object.assign(stack.move(), { home, edge, anna, channel, client, post, signIn, lineBytes })
+}
+
+test('regression: strangers leave most of an hour to members, and one of them keeps nobody else from signing in', async () => {
+  await using site = await startSite()
+  const { post, lineBytes, client, channel, anna } = site
+  for (let i = 0; i < 3; i++) await post('10.0.0.9', 'auth.login', { name: 'a'.repeat(900_000) })
+  expect(lineBytes()).toBeLessThan(8 * 1024)
+
+  const flood = async (from: string) => {
+    const statuses = []
+    for (let i = 0; i < 30; i++) statuses.push(await post(from, 'auth.login', { name: 'a'.repeat(7000) }))
+    return statuses
+  }
+  expect(await flood('10.0.0.9')).toContain(429)
+  expect(lineBytes()).toBeLessThan(hourBytes / 8)
+  // More than a stranger's part: a sign-in that succeeds does not count.
+  for (let i = 0; i < 20; i++) expect(await site.signIn('10.0.0.8')).toBe(200)
+
+  const before = lineBytes()
+  for (let i = 0; i < 12; i++) await flood(`10.0.1.${i}`)
+  expect(lineBytes() - before).toBeLessThan(hourBytes / 4)
+  expect(await client.say(channel, 'after')).toMatchObject({ t: 'ack' })
+  const authorization = `Bearer ${anna.token}`
+  expect(await post('10.0.0.9', 'messages.post', { channel, text: 'too' }, { authorization })).toBe(200)
+})
+
+test('regression: home is asked about only so many made-up tokens of one address', async () => {
+  await using site = await startSite()
+  const { home, edge, post, lineBytes } = site
+  const closeOf = async (from: string) => {
+    const client = await RawClient.open(edge.node.port, edge.node.ca, {
+      headers: { 'x-forwarded-for': from },
+    })
+    await client.next('hello')
+    client.send({ t: 'auth', token: madeUpToken() })
+    return (await client.closed).code
+  }
+  const statusOf = (from: string, token = madeUpToken()) =>
+    post(from, 'auth.logout', {}, { authorization: `Bearer ${token}` })
+  const [codes, statuses] = [[], []] as [number[], (number | undefined)[]]
+  for (let i = 0; i < 200; i++) codes.push(await closeOf('10.0.0.9'))
+  for (let i = 0; i < 200; i++) statuses.push(await statusOf('10.0.0.8'))
+  expect(new Set(codes)).toEqual(new Set([closeCodes.revoked, closeCodes.tooMany]))
+  expect(new Set(statuses)).toEqual(new Set([401, 429]))
+  expect(lineBytes()).toBeLessThan(hourBytes / 8)
+  expect(await edge.node.metrics(home.owner)).toMatch(/budget="lineHour"\} [1-9]/)
+
+  const { token } = await home.newPerson()
+  expect(await statusOf('10.0.0.7', token)).toBe(200)
+})
