@@ -104,6 +104,19 @@ test('regression: recovery codes end with a demotion and with a password that so
   expect(codes()).toEqual(['c2'])
 })
 
+test('regression: a session outlives any number of edge nodes, and remembers those that there are', () => {
+  using machine = new TestMachine().setUp().populate()
+  const shown = open(machine)
+  const ids = Array.from({ length: 240 }, (_, n) => idOf('e', n + 1))
+  const [gone, kept] = [ids.slice(0, 120), ids.slice(120)]
+  for (const id of ids) {
+    machine.control('edge.invite', { id, name: id, hash: id, channels: null, days: null, lifeMs: 1e9 })
+    machine.control('edge.shown', { edge: id, session: shown })
+    if (gone.includes(id)) machine.control('edge.remove', { id, isLost: false })
+  }
+  expect(machine.machine.directory.sessions.get(shown)?.shownOn).toBe(`${kept.join(' ')} `)
+})
+
 test('a session that nobody uses ends, one that is bound to a device does not', () => {
   const day = 86_400_000
   const life = { createdAt: 0, expiresAt: 30 * day, usedAt: 2 * day, deviceId: null }

@@ -8,7 +8,7 @@ import type { SessionPayload } from './auth.ts'
 
 /** Browsers remembered for one person; the one that was quiet longest is forgotten. */
 const maxBrowsersPerPerson = 50
-/** Devices and edge nodes of one session. With more it ends: one that it forgot could be revoked in vain. */
+/** Devices of one session. With more it ends: one that it forgot could be revoked in vain. */
 const maxShown = 100
 
 /** Stands among the devices of a session that a recovery code opened. */
@@ -89,8 +89,12 @@ const sessionsOf = ({ directory }: Applying, { id, personId }: SessionPayload): 
 export function noteShown(applying: Applying, sessionId: string, deviceId: string): void {
   const session = applying.directory.sessions.get(sessionId)
   if (session === undefined || wasShownOn(session, deviceId)) return
-  const shown = [...session.shownOn.trim().split(' '), deviceId].filter((id) => id !== '')
-  if (shown.length > maxShown) {
+  // Gateways come and go for years, and the token of a program outlives them.
+  const { edges } = applying.directory
+  const shown = [...session.shownOn.trim().split(' '), deviceId].filter((id) =>
+    id.startsWith('e_') ? edges.has(id) : id !== '',
+  )
+  if (shown.filter((id) => !edges.has(id)).length > maxShown) {
     removeSession(applying, sessionId)
     return
   }
