@@ -115,6 +115,20 @@ test('regression: revoking a device that waits ends the session of its second si
   expect(after).toMatchObject({ code: 1, err: expect.stringContaining('has ended') })
 })
 
+test('regression: on a device that was revoked the command says how to get in again', async () => {
+  const anna = await shared.node.newPerson()
+  await login(anna.name)
+  const [device] = await anna.api.devices.mine.query()
+  await shared.node.owner.api.devices.revoke.mutate({ id: device?.id ?? '' })
+  const { err } = await login(anna.name)
+  expect(err).toContain('delete its key')
+  rmSync(/delete its key (\S+)/.exec(err)?.[1] ?? '')
+  expect(await login(anna.name)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('waits for approval'),
+  })
+})
+
 test('regression: the helpdesk that hands on a password of its own choice is out before older messages open', async () => {
   const { node } = shared
   const [anna, helpdesk] = [await node.newPerson(), await node.newPerson({ role: 'helpdesk' })]

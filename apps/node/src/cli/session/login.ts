@@ -270,7 +270,14 @@ async function signIn(options: {
   // they are in.
   const place = options.enrolled ? key : await placeOfNewKey(flags.profile)
   const deviceKey = (await loadKeyFile(place)) ?? (await createKeyFile(place))
-  const done = await signInWith({ ...rest, deviceKey, device })
+  const done = await signInWith({ ...rest, deviceKey, device }).catch((cause: unknown) => {
+    if (!(cause instanceof HoldfastError) || cause.code !== 'device-revoked') throw cause
+    throw new HoldfastError(
+      cause.code,
+      `This device was revoked. To enrol it as a new one, delete its key ${key} and sign in again.`,
+      { cause },
+    )
+  })
   if (place !== key) await rename(place, key)
   return done
 }
