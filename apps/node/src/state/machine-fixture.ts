@@ -176,6 +176,19 @@ export class TestMachine implements Disposable {
     return this
   }
 
+  /** Id of a session of the person; if there is none, one is put there without a command. */
+  sessionOf(personId: string, id = idOf('s', 900 + this.machine.directory.sessions.size)): string {
+    const open = [...this.machine.directory.sessions.values()].find((each) => each.personId === personId)
+    if (open !== undefined) return open.id
+    this.db
+      .prepare(
+        "INSERT INTO session (id, personId, tokenHash, userAgent, remote, createdAt, expiresAt) VALUES (?, ?, ?, '', '', 0, 1e15)",
+      )
+      .run(id, personId, id)
+    this.machine.directory.refresh('session', id)
+    return id
+  }
+
   /** Another node still runs a version that judges by the rules of the first release. */
   withOlderNode(): this {
     this.db.exec("UPDATE node SET version = '0.1.1'")

@@ -18,7 +18,7 @@ import type { Proposer } from '../../log/proposer.ts'
 import { isWithoutMajority } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { codeNeeded, type ShownFactor, wrongPassword } from '../../state/apply/auth.ts'
+import { codeNeeded, type ShownFactor, unknownPasskey, wrongPassword } from '../../state/apply/auth.ts'
 import { type Actor, callerActor } from '../../state/commands.ts'
 import type { DeviceRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
@@ -472,7 +472,6 @@ const notKnownHere = () =>
     'This site is cut off from home, and does not know this name with this password. Members can sign in who did so here before; staff and everybody else when the line is back.',
   )
 const wrongRecovery = 'Name or recovery code is wrong, or the code was used before.'
-const unknownPasskey = 'Nobody here has this passkey any more; sign in another way.'
 const wrongFactor = {
   passkey: () => 'This passkey belongs to somebody else.',
   ticket: () => 'The passkey was shown too long ago, or by somebody else; show it again.',

@@ -39,6 +39,7 @@ export class FactorNodes implements Disposable {
   constructor(count: number) {
     this.#nodes = Array.from({ length: count }, (_, node) => {
       const machine = new TestMachine().setUp()
+      machine.sessionOf(ownerId, ownerCaller.sessionId)
       return { machine, applied: 0, factors: this.#serve(machine, node) }
     })
   }

@@ -127,7 +127,7 @@ test('regression: a ticket is good as long as its passkey is', async () => {
   using nodes = await withApp()
   const machine = nodes.machine(0)
   const passkey = { id: idOf('fa', 1), kind: 'passkey', name: 'key', key: 'k', credentialId: 'cred' }
-  const place = { relyingParty: 'localhost', counter: 0, drift: 0, keepSession: '' }
+  const place = { relyingParty: 'localhost', counter: 0, drift: 0, keepSession: ownerCaller.sessionId }
   expect(machine.control('factor.add', { ...passkey, ...place })).toEqual({ value: null })
   const proof = { kind: 'ticket', ticket: await nodes.at(0).ticketFor('cred') } as const
   expect(await nodes.at(0).ownerOf(proof)).toMatchObject({ id: ownerId })

@@ -35,6 +35,7 @@ export interface SessionPayload {
 export type ShownFactor = FactorProof['kind'] | 'session'
 
 export const wrongPassword = 'Name or password is wrong.'
+export const unknownPasskey = 'Nobody here has this passkey any more; sign in another way.'
 export const codeNeeded = 'Enter the code of your app as well.'
 
 /** Sessions that one person may have; the oldest goes when another comes. */
@@ -90,6 +91,9 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
     refuse('wrong-credentials', wrongPassword)
   // The node that asked may not have known yet that there is a factor.
   if (person.factors.length > 0 && s.factor === undefined) refuse('code-needed', codeNeeded)
+  // The passkey was checked a moment ago, and may have been removed since.
+  if ((s.factor === 'passkey' || s.factor === 'ticket') && !person.factors.includes('passkey'))
+    refuse('wrong-credentials', unknownPasskey)
   const before = applying.directory.sessions.get(s.after ?? '')
   if (s.factor === 'session' && before?.personId !== person.id) refuse('code-needed', codeNeeded)
   // It proves no more than the one before, or one could be opened by the other for ever.

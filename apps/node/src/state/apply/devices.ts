@@ -6,7 +6,7 @@ import type { DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { personOf } from './people.ts'
-import { noteShown, revokeDevice } from './places.ts'
+import { demandSession, noteShown, revokeDevice } from './places.ts'
 
 /** Devices that one person may have enrolled and not revoked. */
 const maxDevicesPerPerson = 50
@@ -35,6 +35,7 @@ interface EnrolPayload {
 
 const enrol: Handler<EnrolPayload> = (applying, p, actor) => {
   const person = personOf(applying, p.personId)
+  demandSession(applying, p.session)
   if (applying.directory.devicesByThumbprint.has(p.thumbprint))
     refuse('conflict', 'A device with this key is enrolled already.')
   const mine = [...applying.directory.devices.values()].filter(

@@ -18,7 +18,9 @@ function add(machine: TestMachine, kind: FactorKind, actor = annaActor): string 
   const credentialId = kind === 'passkey' ? id : null
   const passkey = { credentialId, relyingParty: kind === 'passkey' ? 'hall.internal' : null }
   const factor = { id, kind, name: kind, key: 'key', counter: 0, drift: 0, ...passkey }
-  expect(machine.control('factor.add', { ...factor, keepSession: '' }, actor)).toEqual({ value: null })
+  expect(
+    machine.control('factor.add', { ...factor, keepSession: machine.sessionOf(actor.id) }, actor),
+  ).toEqual({ value: null })
   return id
 }
 
@@ -115,7 +117,8 @@ test('who shows a factor keeps it, whatever the helpdesk was told', () => {
 
 test('nobody removes their last way in, and a password only with a passkey and recovery codes', () => {
   using machine = new TestMachine().setUp().populate()
-  const drop = () => machine.control('factor.dropPassword', { keepSession: '' }, annaActor)
+  const drop = () =>
+    machine.control('factor.dropPassword', { keepSession: machine.sessionOf(anna) }, annaActor)
   const refused = (text: string) => ({ refused: ['conflict', expect.stringContaining(text)] })
   add(machine, 'code')
   expect(drop()).toMatchObject(refused('recovery codes'))
@@ -132,7 +135,9 @@ test('regression: the past of somebody who had only a passkey is closed to who s
   using machine = new TestMachine().setUp().populate()
   add(machine, 'passkey')
   machine.control('factor.renewRecoveryCodes', { codeHashes: ['c1'] }, annaActor)
-  expect(machine.control('factor.dropPassword', { keepSession: '' }, annaActor)).toEqual({ value: null })
+  expect(machine.control('factor.dropPassword', { keepSession: machine.sessionOf(anna) }, annaActor)).toEqual(
+    { value: null },
+  )
   machine.control('factor.reset', { id: anna })
   machine.control('person.setPassword', { id: anna, passwordHash: 'y', mustChange: true, keepSession: null })
   expect(personIn(machine).pastClosedAt).not.toBeNull()

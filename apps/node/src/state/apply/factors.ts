@@ -44,6 +44,7 @@ function ownFactor(applying: Applying, id: string, actor: Actor): FactorRow {
 /** Sessions opened without this kind of factor end: somebody may have opened them who knows the password alone. */
 const add: Handler<NewFactor & { keepSession: string }> = (applying, p, actor) => {
   const person = personOf(applying, actor.id)
+  demandSession(applying, p.keepSession)
   const known = applying.all<{ credentialId: string | null }>(
     'SELECT credentialId FROM factor WHERE personId = ?',
     person.id,
@@ -173,6 +174,7 @@ const hasWayIn = (applying: Applying, id: string): boolean =>
 /** From now on a passkey is the only way in, and a recovery code the way back when it is lost. */
 const dropPassword: Handler<{ keepSession: string }> = (applying, { keepSession }, actor) => {
   const person = personOf(applying, actor.id)
+  demandSession(applying, keepSession)
   if (codesLeft(applying, person.id) === 0)
     refuse(
       'conflict',

@@ -118,6 +118,7 @@ export function applyDelete(applying: Applying, command: DeleteCommand): Stored 
   if (earlier) return earlier
   const row = changeable(applying, channel, target)
   admitChange('delete', row.sender, by)
+  admitRewrite(target, by)
   const stored = append(applying, {
     channel,
     person,

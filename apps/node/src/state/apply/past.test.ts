@@ -74,7 +74,7 @@ class Account implements Disposable {
 
   constructor(options: { hasFactor?: boolean } = {}) {
     this.#laptop = this.#enrol('anna')
-    if (options.hasFactor) this.#addFactor('anna', '')
+    if (options.hasFactor) this.#addFactor('anna', this.machine.sessionOf(anna))
     this.take('ben', 'reset')
   }
 
@@ -217,4 +217,48 @@ test('where nobody else could open it, the past stays open', () => {
   const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
   expect(machine.control('person.setPassword', password)).toEqual(done)
   expect(from(machine)).toBe(1)
+})
+
+test('regression: what was on its way to the log when the password was chosen leaves no way in', () => {
+  using machine = reset()
+  const session = machine.sessionOf(anna)
+  const key = { kind: 'passkey', name: 'key', key: 'k', relyingParty: 'localhost', counter: 0, drift: 0 }
+  const passkey = (n: number) => ({ ...key, id: idOf('fa', n), credentialId: `c${n}`, keepSession: session })
+  expect(machine.control('factor.add', passkey(1), by(anna))).toEqual(done)
+  const chosen = { id: anna, passwordHash: 'z', mustChange: false, keepSession: null }
+  expect(machine.control('person.setPassword', chosen, by(anna))).toEqual(done)
+
+  const device = {
+    id: idOf('d', 9),
+    personId: anna,
+    name: 'x',
+    platform: 'x',
+    thumbprint: 'x',
+    publicKey: 'k',
+  }
+  const opened = {
+    id: idOf('s', 9),
+    personId: anna,
+    tokenHash: 'x',
+    deviceId: null,
+    userAgent: '',
+    remote: '',
+  }
+  const late = [
+    ['session.create', { ...opened, expiresAt: 1e9, factor: 'passkey' }, 'wrong-credentials'],
+    ['session.create', { ...opened, expiresAt: 1e9, factor: 'ticket' }, 'wrong-credentials'],
+    ['device.enrol', { ...device, certificate: null, session }, 'session-ended'],
+    ['factor.dropPassword', { keepSession: session }, 'session-ended'],
+    ['factor.add', passkey(2), 'session-ended'],
+  ] as const
+  for (const [name, payload, code] of late)
+    expect.soft(machine.control(name, payload, by(anna)), name).toEqual(refused(code))
+})
+
+test('regression: a message that is closed cannot be deleted, which would tell the audit log its hash', () => {
+  using machine = new TestMachine().setUp().populate()
+  const [seq] = machine.apply([[commandTypes.message, 1, 2, 'code', '4711', 0, null]]).outcomes
+  const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
+  expect(machine.control('person.setPassword', password, by(ben))).toEqual(done)
+  expect(machine.apply([[commandTypes.delete, 1, 2, 'gone', seq]]).outcomes).toEqual([refused('not-found')])
 })

@@ -19,7 +19,7 @@ export function removeSession(applying: Applying, id: string): void {
   applying.changed('session', id)
 }
 
-/** What waited for the hash of a password must not undo what has ended its session meanwhile, such as a new password. */
+/** What was on its way to the log must not undo what has ended its session meanwhile, such as a new password. */
 export function demandSession({ directory }: Applying, id: string | null | undefined): void {
   if (id != null && presentRulesHold(directory) && !directory.sessions.has(id))
     refuse('session-ended', 'This session has ended; sign in again.')
