@@ -18,7 +18,7 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
   }),
   password: ({ by }) => ({
     title: 'Your password was set',
-    text: `${by} gave you a new password. All your sessions were ended. Older messages are closed until you choose a password with a device or second factor that you had before, or another owner or security officer confirms that you chose it.`,
+    text: `${by} gave you a new password. All your sessions were ended. Older messages are closed until you choose a password with a device or second factor that you had before, or an owner confirms that you chose it.`,
   }),
   'factor-added': ({ name, remote }) => ({
     title: 'New second factor',

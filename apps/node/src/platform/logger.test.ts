@@ -45,7 +45,10 @@ test('a readable line is one line, with fields behind the message and a stack be
   logger.info({ port: 7443 }, 'listening')
   expect(lines[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO {2}listening port=7443\n$/)
   logger.error({ err: new Error('broken') }, 'failed')
-  expect(lines[1]).toMatch(/ERROR failed\nError: broken\n/)
+  expect(lines[1]).toMatch(/ERROR failed\n {2}Error: broken\n/)
+  // Regression: what others wrote could begin a line.
+  logger.warn({ name: 'a\nb', err: new Error('c\nd') }, 'e\nf')
+  expect(lines[2]).not.toMatch(/\n\S/)
 })
 
 test('lines below the level are not written', () => {

@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs'
-import { printable, printableJson } from '@holdfast/api/contract/printable'
+import { oneLine, printable, printableJson } from '@holdfast/api/contract/printable'
 import { type DestinationStream, pino, stdTimeFunctions } from 'pino'
 
 export type Logger = pino.Logger
@@ -73,5 +73,5 @@ function readableLine(json: string): string {
     .join('')
   const error = line.err as { stack?: string; message?: string } | undefined
   const stack = error ? `\n${error.stack ?? error.message}` : ''
-  return `${printable(`${time} ${level} ${String(line.msg ?? '')}${extra}${stack}`)}\n`
+  return `${oneLine(`${time} ${level} ${String(line.msg ?? '')}${extra}`)}${printable(stack).replaceAll('\n', '\n  ')}\n`
 }

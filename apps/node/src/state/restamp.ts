@@ -14,7 +14,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   {
     table: 'person',
     kind: 'person',
-    columns: ['createdAt', 'updatedAt', 'lastSeenAt', 'factorAskedAt', 'pastClosedAt'],
+    columns: ['createdAt', 'updatedAt', 'lastSeenAt', 'factorAskedAt', 'pastClosedAt', 'heldSince'],
   },
   { table: 'device', kind: 'device', columns: ['enrolledAt', 'decidedAt', 'lastSeenAt'] },
   { table: 'session', kind: 'session', columns: ['createdAt', 'provenAt', 'usedAt'] },

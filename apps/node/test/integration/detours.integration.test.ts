@@ -3,8 +3,9 @@ import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { expect, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
-import { type Person, sharedNode, testPassword } from '../harness.ts'
+import { eventually, type Person, sharedNode, testPassword } from '../harness.ts'
 
 const shared = sharedNode()
 const forbidden = expect.objectContaining({ code: 'forbidden' })
@@ -101,6 +102,42 @@ test('a password that helpdesk sets opens no direct message, not even after choo
   const { channels } = await (await node.raw()).authenticate(again.token)
   expect(channels).toContainEqual(expect.objectContaining({ id, floor: seq + 1 }))
   await expect(helpdesk.api.people.confirm.mutate({ id: anna.id })).rejects.toEqual(forbidden)
-  await officer.api.people.confirm.mutate({ id: anna.id })
+  // Regression: the account of the helpdesk may be in the officer's hands.
+  await expect(officer.api.people.confirm.mutate({ id: anna.id })).rejects.toEqual(forbidden)
+  await node.owner.api.people.confirm.mutate({ id: anna.id })
   expect(await bodies(again, id)).toEqual(['for anna alone'])
+})
+
+test('regression: what waited at a site when the password was set is closed like the rest, at home and there', async () => {
+  const { node } = shared
+  const [helpdesk, anna] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
+  const channel = await node.newChannel([anna])
+  await using edge = await startEdge(node)
+  const client = await edge.node.connect(anna)
+  const cuts = () => edge.node.log.split('is cut').length
+  const cut = async () => {
+    const before = cuts()
+    edge.line.cut()
+    await eventually('the line is cut', async () => cuts() > before)
+  }
+  await client.say(channel, 'stored')
+  await cut()
+  await new Promise((resolve) => {
+    const writer = edge.node.sdk(anna)
+    writer.on('pending', resolve)
+    writer.send(channel, 'waits').catch(() => {})
+  })
+  const [given, chosen] = [`${testPassword} given`, `${testPassword} chosen`]
+  await helpdesk.api.people.setPassword.mutate({ id: anna.id, password: given })
+  const entered = await node.signIn(anna.name, given)
+  await entered.api.auth.changePassword.mutate({ current: given, next: chosen })
+  edge.line.repair()
+  const events = () => node.owner.api.audit.search.query({ action: 'message.set-aside' })
+  await eventually('it is set aside', async () => (await events()).rows.length > 0)
+  expect(await entered.api.messages.setAside.query()).toEqual([])
+  await (await edge.node.connect(entered)).say(channel, 'here')
+  await cut()
+  expect(await edge.node.api(entered.token).messages.setAside.query()).toEqual([])
+  await node.owner.api.people.confirm.mutate({ id: anna.id })
+  expect(await entered.api.messages.setAside.query()).toMatchObject([{ body: 'waits' }])
 })

@@ -50,6 +50,7 @@ export const columns = {
     'factorOverdue',
     'can',
     'networks',
+    'pastClosedAt',
   ],
   device: [
     'id',

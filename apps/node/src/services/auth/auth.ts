@@ -99,7 +99,7 @@ export class AuthService implements AuthApi {
       })
       const mustChange = this.o.directory.people.get(person.id)?.mustChange ?? false
       // The same password again must not count as one that the person has chosen.
-      if (person.pastClosedAt === null && this.o.passwords.needsRehash(hash))
+      if (person.pastClosedAt === null && !mustChange && this.o.passwords.needsRehash(hash))
         await this.rehash({ person, hash, password: value.password, sessionId: session.sessionId })
       return { ...session, mustChange }
     }).catch((error: unknown) => {

@@ -239,9 +239,12 @@ export class MessagesService {
   }
 
   private rowsSetAside(caller: Caller): SetAsideRow[] {
-    return this.options.db
-      .prepare('SELECT * FROM set_aside WHERE personId = ? ORDER BY at LIMIT ?')
-      .all(caller.personId, limits.listRows) as SetAsideRow[]
+    const { db, directory } = this.options
+    // They are closed with the other older messages.
+    const closedAt = directory.people.get(caller.personId)?.pastClosedAt ?? -1
+    return db
+      .prepare('SELECT * FROM set_aside WHERE personId = ? AND at > ? ORDER BY at LIMIT ?')
+      .all(caller.personId, closedAt, limits.listRows) as SetAsideRow[]
   }
 
   /** @param reference id or name */

@@ -68,11 +68,22 @@ class Account implements Disposable {
   readonly machine = new TestMachine().setUp().populate()
   /** Whose hand made a session, device, factor or code, by id. */
   readonly #madeBy = new Map<string, Hand>()
-  readonly #laptop: string
+  readonly #laptop: string | null
   #passwordBy: Hand = 'anna'
   #count = 100
 
-  constructor(options: { hasFactor?: boolean } = {}) {
+  /** Whether her first choice of a password was asked of her, or made while older messages were closed. */
+  wasAsked: boolean | undefined
+
+  /** @param options.isNew Ben has just added her, with a first password */
+  constructor(options: { hasFactor?: boolean; isNew?: boolean } = {}) {
+    if (options.isNew) {
+      this.machine.db.prepare('UPDATE person SET mustChange = 1 WHERE id = ?').run(anna)
+      this.machine.machine.directory.refresh('person', anna)
+      this.#passwordBy = 'ben'
+      this.#laptop = null
+      return
+    }
     this.#laptop = this.#enrol('anna')
     if (options.hasFactor) this.#addFactor('anna', this.machine.sessionOf(anna))
     this.take('ben', 'reset')
@@ -114,6 +125,7 @@ class Account implements Disposable {
       this.#passwordBy = hand
     } else if (session === undefined) return
     else if (step === 'choose') {
+      if (hand === 'anna') this.wasAsked ??= this.mustChange || !this.isOpen
       this.#do('person.setPassword', password)
       this.#passwordBy = hand
     } else if (step === 'enrol') this.#enrol(hand, session)
@@ -181,6 +193,35 @@ test('regression: whatever who set the password does in the account, they have n
         account.take(hand, each, { atLaptop })
         if (account.isOpen) expect(account.waysOfBen).toEqual([])
       }
+    }),
+  )
+})
+
+test('regression: a device that somebody enrolled before the account was hers never lets them in with the past open', () => {
+  const handOver: [Hand, Step][] = [
+    ['anna', 'signIn'],
+    ['anna', 'choose'],
+  ]
+  const takeBack: [Hand, Step][] = [
+    ['ben', 'reset'],
+    ['ben', 'signIn'],
+    ['ben', 'choose'],
+  ]
+  const some = (hands: Hand[], ...of: Step[]) =>
+    fc.array(fc.tuple(fc.constantFrom(...hands), fc.constantFrom(...of)), { maxLength: 8, size: 'max' })
+  const before = some(['ben'], 'signIn', 'choose', 'enrol', 'reset')
+  const after = some(['anna', 'ben'], 'signIn', 'choose', 'enrol', 'confirm', 'reset')
+  fc.assert(
+    fc.property(before, after, (first, later) => {
+      using account = new Account({ isNew: true })
+      const enters: [Hand, Step][] = [
+        ['ben', 'signIn'],
+        ['ben', 'enrol'],
+      ]
+      for (const [hand, step] of [...enters, ...first, ...handOver, ...later, ...takeBack])
+        account.take(hand, step)
+      // Otherwise nothing tells the two apart: docs/concepts/threat-model.md.
+      if (account.wasAsked) expect(account.isOpen).toBe(false)
     }),
   )
 })

@@ -3,15 +3,17 @@
  * before is closed to that account until it is known who has it, and that nobody else has:
  * 1. meanwhile each new password ends every other way in that was made since, so who chose the last one is alone in the account;
  * 2. that is the person, if they chose it on a device or behind a factor that they had before, or if somebody else who may appoint
- *    them confirms it. A recovery code shows nothing: those of before end with the password.
+ *    them confirms it. A recovery code shows nothing: those of before end with the password;
+ * 3. when the account may have changed hands, as a new one does, the devices that it had until then show nothing any more.
  * The same holds for who gives a service a password or a token, but for
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
 import { mayConfirm } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import type { ChannelRecord, DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
+import { presentRulesHold } from '../present-rules.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { revokeDevice, wasShownOn } from './places.ts'
 
@@ -29,6 +31,8 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
   if (applying.get(unused, person.id) !== undefined) return
   if (person.kind === 'service' && applying.directory.people.get(actor.id)?.role === 'owner') return
   if (confirmers(applying, person, actor.id).length === 0) return
+  // Somebody has chosen a password since it was closed, and what they got is closed now, too.
+  if (person.pastClosedAt !== null && !person.mustChange) changeHands(applying, person, person.pastClosedAt)
   const channels = [...applying.directory.channelsOf(person.no)].filter(({ kind }) => kind !== 'open')
   for (const channel of channels)
     applying.run(
@@ -61,9 +65,14 @@ function openPast(applying: Applying, person: PersonRecord): void {
   for (const { id } of [...applying.directory.channelsOf(person.no)]) applying.changed('channel', id)
 }
 
-function isFormerDevice(applying: Applying, { id, pastClosedAt }: PersonRecord, device: string): boolean {
-  const sql = "SELECT 1 FROM device WHERE id = ? AND personId = ? AND status = 'approved' AND decidedAt < ?"
-  return applying.get(sql, device, id, pastClosedAt) !== undefined
+function changeHands(applying: Applying, { id }: PersonRecord, since: number): void {
+  applying.run('UPDATE person SET heldSince = ? WHERE id = ?', since, id)
+}
+
+function isFormerDevice(applying: Applying, { id }: PersonRecord, device: string): boolean {
+  const sql = `SELECT 1 FROM device d JOIN person p ON p.id = d.personId WHERE d.id = ? AND p.id = ?
+    AND d.status = 'approved' AND d.decidedAt < p.pastClosedAt AND d.enrolledAt >= coalesce(p.heldSince, 0)`
+  return applying.get(sql, device, id) !== undefined
 }
 
 /** The person has a session on a device. On one of before they choose a password, since nobody knows who chose the present one. */
@@ -78,39 +87,50 @@ export function askForPassword(
   applying.changed('person', person.id)
 }
 
-/** The account has chosen a password, in the only session that it has now; null: it has none. */
+/** The account has chosen a password, in the only session that it has now; null: it has none. `person` is as it was before. */
 export function passwordChosen(
   applying: Applying,
   person: PersonRecord,
   { sessionId, actor }: { sessionId: string | null; actor: Actor },
 ): void {
-  const { id, pastClosedAt } = person
-  if (pastClosedAt === null) return
-  const session = applying.directory.sessions.get(sessionId ?? '')
-  const isHere = (device: string) =>
-    session !== undefined && (session.deviceId === device || wasShownOn(session, device))
-  const devices = [...applying.directory.devices.values()].filter(({ personId }) => personId === id)
+  const { directory } = applying
+  const session = directory.sessions.get(sessionId ?? '')
+  const devices = [...directory.devices.values()].filter(({ personId }) => personId === person.id)
+  const isHere = ({ id }: DeviceRecord) =>
+    session !== undefined && (session.deviceId === id || wasShownOn(session, id))
+  const others = devices.filter((each) => !isHere(each))
+  if (person.pastClosedAt !== null) {
+    endWaysIn(applying, person, { since: person.pastClosedAt, devices: others, actor })
+    // With a factor of before, no session has been opened without it.
+    const isKnown =
+      applying.get('SELECT 1 FROM factor WHERE personId = ?', person.id) !== undefined ||
+      devices.some((each) => isHere(each) && isFormerDevice(applying, person, each.id))
+    if (isKnown) openPast(applying, person)
+  } else if (person.mustChange && presentRulesHold(directory)) {
+    const since = session?.createdAt ?? applying.at
+    endWaysIn(applying, person, { since, devices: others, actor })
+    changeHands(applying, person, since)
+  }
+}
+
+/** Ends the factors, the recovery codes and those of these devices that were added since a time. */
+function endWaysIn(
+  applying: Applying,
+  person: PersonRecord,
+  { since, devices, actor }: { since: number; devices: DeviceRecord[]; actor: Actor },
+): void {
+  const { id, name } = person
   const isNew = "SELECT 1 FROM device WHERE id = ? AND status <> 'revoked' AND enrolledAt >= ?"
-  const since = devices.filter((each) => !isHere(each.id) && applying.get(isNew, each.id, pastClosedAt))
-  for (const device of since)
+  const added = devices.filter((each) => applying.get(isNew, each.id, since))
+  for (const device of added)
     revokeDevice(applying, device, { actor, reason: 'enrolled since somebody else set the password' })
   const drop = (table: 'factor' | 'recovery_code') =>
-    applying.run(`DELETE FROM ${table} WHERE personId = ? AND createdAt >= ?`, id, pastClosedAt).changes
-  const ended = { devices: since.length, factors: drop('factor'), recoveryCodes: drop('recovery_code') }
+    applying.run(`DELETE FROM ${table} WHERE personId = ? AND createdAt >= ?`, id, since).changes
+  const ended = { devices: added.length, factors: drop('factor'), recoveryCodes: drop('recovery_code') }
   dropGivenPowers(applying, person)
-  if (Object.values(ended).some((count) => count > 0)) {
-    applying.audit(actor, {
-      action: 'person.ways-in-ended',
-      target: id,
-      detail: { name: person.name, ...ended },
-    })
-    tell(applying, id, 'ways-in-ended', ended)
-  }
-  // With a factor of before, no session has been opened without it.
-  const isKnown =
-    applying.get('SELECT 1 FROM factor WHERE personId = ?', id) !== undefined ||
-    devices.some((device) => isHere(device.id) && isFormerDevice(applying, person, device.id))
-  if (isKnown) openPast(applying, person)
+  if (Object.values(ended).every((count) => count === 0)) return
+  applying.audit(actor, { action: 'person.ways-in-ended', target: id, detail: { name, ...ended } })
+  tell(applying, id, 'ways-in-ended', ended)
 }
 
 /** Somebody else says that it was the person who chose the password. */
@@ -124,6 +144,7 @@ const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
       'conflict',
       `${person.name} has to choose a password first: somebody else may know the present one.`,
     )
+  changeHands(applying, person, person.pastClosedAt)
   openPast(applying, person)
   applying.audit(actor, { action: 'person.confirmed', target: id, detail: { name: person.name } })
 }
@@ -131,6 +152,10 @@ const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
 function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor): void {
   const all = confirmers(applying, person, null)
   if (!all.some((each) => each.id === id)) refuse('forbidden', `You may not confirm who ${person.name} is.`)
+  const isOwner = (who: string | null) => applying.directory.people.get(who ?? '')?.role === 'owner'
+  // A security officer can enter the account of every role below an owner's, and would be their own second person.
+  if (!isOwner(id) && !isOwner(person.pastClosedBy))
+    refuse('forbidden', `An owner has to confirm who ${person.name} is, since no owner has set the password.`)
   if (person.pastClosedBy === id && all.length > 1)
     refuse('forbidden', 'You set the password; somebody else has to confirm who has it.')
 }
