@@ -9,6 +9,7 @@ export const attacks = {
   frames: { by: 'member', does: 'asks for presence and types on 16 connections, and reads nothing' },
   answers: { by: 'member', does: 'asks for the largest answers on 300 connections, and reads nothing' },
   calls: { by: 'member', does: 'makes 10 calls in a request on 16 connections, without a pause' },
+  chunks: { by: 'member', does: 'sends calls in chunks of one byte on 900 connections, without an end' },
   handshakes: { by: 'stranger', does: 'opens and closes TLS connections, 32 at a time' },
   bodies: { by: 'stranger', does: 'sends 1 MB on each of 900 connections, without the last byte' },
   logins: { by: 'stranger', does: 'guesses names and passwords on 32 connections' },

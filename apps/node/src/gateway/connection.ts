@@ -10,6 +10,8 @@ export interface SocketMeta {
   userAgent: string
   /** Session token of the browser's cookie, when the page came from this node. */
   cookieToken: string | null
+  /** Is told who has signed in. */
+  signedIn: (personId: string) => void
 }
 
 /** The part of a TLS socket that holds writes back, so that several frames leave in one record, and tells when they left. */
@@ -137,6 +139,7 @@ export class Connection {
   /** The client has signed in: its messages may be as large as the protocol allows. */
   admit(): void {
     takeUpTo(this.socket, limits.frameBytes)
+    this.meta.signedIn(this.personId)
   }
 
   /** Resolves when the socket has room again, or is closed. */

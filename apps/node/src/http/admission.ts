@@ -14,6 +14,7 @@ import { whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
 import { Exchanges } from './exchanges.ts'
+import { countForPerson } from './open-connections.ts'
 import { isLoopback } from './request.ts'
 
 /** An answer's bytes that count as one more call. */
@@ -94,6 +95,7 @@ export class Admission {
     if (caller === null) this.takeOpen(request, response)
     else {
       const { personId } = caller
+      countForPerson(request.socket, personId)
       this.#demandRead(personId)
       hold('openCalls', personId, calls)
       hold('receivedBytes', personId, bodyBytes)

@@ -6,6 +6,14 @@ export const httpBounds = {
   headersCount: 100,
   /** Requests that wait behind another on one connection; with more it is cut. Browsers send none so. */
   pipelinedRequests: 8,
+  /** Headers and bodies of those, without the last one. */
+  pipelinedBytes: 8 * 1024,
+  /** Pieces of a body that are handed on as they come; later ones are joined until they have `joinedBytes`. */
+  unjoinedPieces: 16,
+  joinedBytes: 4096,
+  /** A body may have so many pieces, and one more for each `tinyPieceBytes` of it; with more its connection is cut. */
+  tinyPieces: 1024,
+  tinyPieceBytes: 16,
   /** Calls in one tRPC request. They are carried out in one go, so that everybody else waits for all of them. */
   batchCalls: 10,
   /**
@@ -27,6 +35,10 @@ export const httpBounds = {
   lingerMs: 2_000,
   /** How often connections are looked over for the header and request timeouts. */
   timeoutCheckMs: 5_000,
+  /** Where `maxConnectionsPerAddress` is raised, this part of them may be without a session. */
+  openConnectionsPart: 0.2,
+  /** How often idle connections are looked for while others of their address wait. */
+  idleCheckMs: 100,
   /** TLS handshakes of one address at a time; more connections wait. */
   handshakesPerAddress: 4,
   /** Time between two of them while more wait: a hundred a second at most. */

@@ -28,7 +28,7 @@ const ofThisNode = new WeakSet<object>()
 export const believe = (socket: Socket): void => void ofThisNode.add(socket)
 
 /** A TLS socket keeps the one below it here. */
-const below = (socket: Socket): object => (socket as Socket & { _parent?: Socket })._parent ?? socket
+export const below = (socket: object): object => (socket as { _parent?: Socket })._parent ?? socket
 
 /** Says whose a connection is that came within another one. */
 export const tellAddress = (connection: Duplex, address: string): void => void told.set(connection, address)

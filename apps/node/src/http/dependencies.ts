@@ -72,6 +72,8 @@ export interface ClientMeta {
   userAgent: string
   /** The session token of a browser's cookie; null elsewhere and for a foreign origin. */
   cookieToken: string | null
+  /** To be called when somebody has signed in: the connection then counts for them, and not for its address. */
+  signedIn: (personId: string) => void
 }
 
 /** The backups of this node, as files. */

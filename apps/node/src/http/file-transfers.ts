@@ -21,6 +21,7 @@ import type { HttpDependencies } from './dependencies.ts'
 import { rangeOf } from './downloads.ts'
 import { notServed } from './errors.ts'
 import { inertPolicy } from './headers.ts'
+import { countForPerson } from './open-connections.ts'
 import { decodePath } from './request.ts'
 import { admitCaller } from './trpc-context.ts'
 import { answerEarly } from './unread-bodies.ts'
@@ -74,6 +75,7 @@ export class FileTransfers {
         isUpload ? 'files.upload' : 'files.download',
       )
       isSignedIn = true
+      countForPerson(request.socket, caller.personId)
       whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
       if (isUpload && isOtherVersion(request)) return refuseVersion(response)
       const running = { caller, request, response }

@@ -1,11 +1,13 @@
 /** What somebody sends at full speed beside the calls and messages that budgets count. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
+import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { rates } from '@holdfast/api/contract/budgets'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { httpBounds } from './bounds.ts'
 import {
   asScraper,
   browser,
@@ -134,4 +136,63 @@ test('regression: of many calls in a row on one connection at most the first is 
   socket.write(call().repeat(50) + call('Connection: close'))
   await readAll(socket)
   expect(list.mock.calls.length).toBeLessThanOrEqual(1)
+})
+
+/** Sends this on a connection until that ends; gives the requests that the node made of it. */
+async function parsed(server: TestServer, text: string): Promise<IncomingMessage[]> {
+  const requests: IncomingMessage[] = []
+  const note = (message: unknown) => requests.push((message as { request: IncomingMessage }).request)
+  subscribe('http.server.request.start', note)
+  const socket = await server.connectTls()
+  socket.end(text)
+  await readAll(socket)
+  unsubscribe('http.server.request.start', note)
+  return requests
+}
+
+test.each([
+  ['small ones', head('GET /healthz'), httpBounds.pipelinedRequests + 2],
+  ['without a host', 'GET / HTTP/1.1\r\n\r\n', httpBounds.pipelinedRequests + 2],
+  ['with an expectation', head('GET /healthz', 'Expect: nothing'), httpBounds.pipelinedRequests + 2],
+  ['with long headers', head('GET /healthz', `X-Long: ${'x'.repeat(15_000)}`), 3],
+  ['with bodies', head('GET /healthz', 'Content-Length: 15000') + 'x'.repeat(15_000), 3],
+])('regression: of requests in a row, %s, few are parsed', async (_, again, most) => {
+  const never = { presence: { list: () => new Promise(() => {}) } }
+  await using server = await startHttp({ services: never as unknown as Services })
+  const first = head('GET /trpc/presence.list', `Authorization: Bearer ${testToken}`)
+  const requests = await parsed(server, first + again.repeat(200_000 / again.length))
+  expect(requests.length).toBeLessThanOrEqual(most)
+})
+
+test('a request without a host is refused', async () => {
+  await using server = await startHttp()
+  const socket = await server.connectTls()
+  socket.write('GET /healthz HTTP/1.1\r\n\r\n')
+  expect(await readAll(socket)).toMatch(/^HTTP\/1\.1 400 /)
+})
+
+const chunkedLogin = (...headers: string[]): string =>
+  head('POST /trpc/auth.login', 'Content-Type: application/json', 'Transfer-Encoding: chunked', ...headers)
+
+const chunksOf = (text: string, bytes: number): string =>
+  `${text.replaceAll(new RegExp(`.{1,${bytes}}`, 'g'), (part) => `${part.length.toString(16)}\r\n${part}\r\n`)}0\r\n\r\n`
+
+test('regression: a body in tiny chunks is cut; a short one is taken, and a long one in small chunks', async () => {
+  await using server = await startHttp()
+  const statusOf = async (bodyBytes: number, chunkBytes: number) => {
+    const body = JSON.stringify({ name: 'ada', password: 'correct-horse' }).padStart(bodyBytes)
+    const socket = await server.connectTls()
+    socket.write(
+      chunkedLogin(`Authorization: Bearer ${testToken}`, 'Connection: close') + chunksOf(body, chunkBytes),
+    )
+    return (await readAll(socket)).split(' ')[1] ?? 'cut'
+  }
+  const statuses = [await statusOf(100_000, 1), await statusOf(1000, 1), await statusOf(500_000, 20)]
+  expect(statuses).toEqual(['cut', '200', '200'])
+})
+
+test('regression: of a stranger’s body without a length little is read', async () => {
+  await using server = await startHttp()
+  const start = `${chunkedLogin()}${(2 * floodBytes).toString(16)}\r\n${'x'.repeat(floodBytes)}`
+  expect(await unbounded(server, { chunked: { start, again: 'x' } })).toEqual([])
 })

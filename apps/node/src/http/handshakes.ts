@@ -33,8 +33,8 @@ export class Handshakes {
   /** One function for all sockets. */
   readonly #closed: (this: Socket) => void
 
-  /** Takes over the connections that `server` begins with; `takes` says whether a connection is taken at all. */
-  static lead(server: Server, takes: (socket: Socket) => boolean): void {
+  /** Takes over the connections that `server` begins with; `takes` says when a connection is taken, if at all. */
+  static lead(server: Server, takes: (socket: Socket, goOn: () => void) => void): void {
     const listeners = server.listeners('connection')
     server.removeAllListeners('connection')
     // Nothing is read before a connection's turn. The property is that of net's option of the same name, and TLS reads it too.
@@ -45,9 +45,7 @@ export class Handshakes {
       for (const listener of listeners) listener.call(server, socket)
       pausing.pauseOnConnect = true
     })
-    server.on('connection', (socket: Socket) => {
-      if (takes(socket)) handshakes.add(socket)
-    })
+    server.on('connection', (socket: Socket) => takes(socket, () => handshakes.add(socket)))
     server.on('secureConnection', (socket: TLSSocket & { _parent?: Socket }) => {
       if (socket._parent) handshakes.end(socket._parent)
     })

@@ -10,6 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { Admission } from './admission.ts'
 import { answer, answerRaw, answerRefusal, methodAllowed } from './answers.ts'
 import { apiPrefix, handleApi } from './api.ts'
+import { JoinedRequest } from './body-pieces.ts'
 import { httpBounds } from './bounds.ts'
 import { caFile } from './ca-files.ts'
 import { Proxies, tellAddress } from './client-address.ts'
@@ -25,6 +26,7 @@ import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
 import { handleHook, hooksPrefix } from './hooks.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
+import { OpenConnections } from './open-connections.ts'
 import { answerPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
 import { pathOf } from './request.ts'
@@ -41,6 +43,7 @@ import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
 export class HttpServer implements AsyncDisposable {
   readonly #dependencies: HttpDependencies
   readonly #connections: Connections
+  readonly #open: OpenConnections
   readonly #admission: Admission
   readonly #counters = new HttpCounters()
   readonly #upgrades: Upgrades
@@ -68,6 +71,7 @@ export class HttpServer implements AsyncDisposable {
       maxConnectionsPerAddress,
       this.#admission.takeConnection,
     )
+    this.#open = new OpenConnections({ budgets, clock, maxConnectionsPerAddress })
     this.#upgrades = new Upgrades(dependencies)
     this.#proxies = new Proxies({
       trusted: dependencies.config.trustedProxies,
@@ -175,25 +179,35 @@ export class HttpServer implements AsyncDisposable {
         keepAliveTimeout: httpBounds.keepAliveMs,
         connectionsCheckingInterval: Math.min(httpBounds.timeoutCheckMs, config.headersTimeoutMs),
         maxHeaderSize: httpBounds.headerBytes,
+        IncomingMessage: JoinedRequest,
+        // Node would answer by itself, past every bound.
+        requireHostHeader: false,
       })
     } catch (error) {
       throw new CertificateError(error)
     }
     server.maxHeadersCount = httpBounds.headersCount
     server.maxConnections = config.maxConnections
-    Handshakes.lead(server, (socket) => this.#connections.take(socket))
+    Handshakes.lead(server, (socket, goOn) => {
+      if (this.#connections.take(socket)) this.#open.add(socket, goOn)
+    })
+    server.on('secureConnection', (socket) => this.#open.secured(socket))
     server.on('drop', () => {
       this.#connections.refused++
     })
     server.on('tlsClientError', sayHttps)
     server.on('clientError', (error, socket) => this.#clientFailed(error, socket as Socket))
-    server.on('request', (request, response) =>
+    const take = (request: IncomingMessage, response: ServerResponse) =>
       inOrder(response, () => {
+        this.#open.use(request.socket, response)
         this.#proxies.heard(request)
         void this.#handle(request, response)
-      }),
-    )
+      })
+    server.on('request', take)
+    // An expectation that is not known may be ignored (RFC 9110, section 10.1.1).
+    server.on('checkExpectation', take)
     server.on('upgrade', (request, socket, head) => {
+      this.#open.use(socket)
       this.#proxies.heard(request)
       this.#upgrades.handle(request, socket, head)
     })
@@ -221,6 +235,10 @@ export class HttpServer implements AsyncDisposable {
     this.#counters.count(response)
     watchBody(response)
     try {
+      if (request.httpVersion === '1.1' && request.headers.host === undefined) {
+        response.setHeader('Connection', 'close')
+        throw new HoldfastError('bad-request', 'A request needs the header Host.')
+      }
       await this.#route(request, response, pathOf(request))
     } catch (error) {
       if (error instanceof HoldfastError && !response.headersSent) return answerRefusal(response, error)

@@ -15,7 +15,7 @@ import { keptOut } from './errors.ts'
 import { isForeign } from './other-pages.ts'
 import { decodePath } from './request.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
-import { dropBody } from './unread-bodies.ts'
+import { dropBody, pauseBeyond } from './unread-bodies.ts'
 
 export const trpcPrefix = '/trpc/'
 
@@ -96,6 +96,7 @@ export async function handleTrpc(
     refuse(request, response, { names, error: refusal })
     return
   }
+  if (request.headers['transfer-encoding'] !== undefined) pauseBeyond(request, maxBytes)
   await nodeHTTPRequestHandler({
     router: appRouter,
     req: request,

@@ -46,3 +46,13 @@ export function answerEarly(
   response.req.once('end', () => response.end())
   dropBody(response.req, isSignedIn)
 }
+
+/** Stops to read a body that is over its bound. tRPC only stops to listen, and megabytes would be parsed until its answer has left. */
+export function pauseBeyond(request: IncomingMessage, maxBytes: number): void {
+  let bytes = 0
+  const count = ({ length }: Buffer) => {
+    bytes += length
+    if (bytes > maxBytes) request.off('data', count).pause()
+  }
+  request.on('data', count)
+}

@@ -11,6 +11,7 @@ import { guardSocket } from '../platform/socket-guard.ts'
 import { answerRaw } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
+import { countForPerson } from './open-connections.ts'
 import { isForeign } from './other-pages.ts'
 import { cookieToken, originOf, pathOf, provenance } from './request.ts'
 import { credentialsOf, findCaller } from './trpc-context.ts'
@@ -135,6 +136,7 @@ export class Upgrades {
         remote,
         userAgent,
         cookieToken: fromOwnPage ? cookieToken(request) : null,
+        signedIn: countForPerson.bind(null, request.socket),
       })
     } catch (error) {
       this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be taken')
@@ -156,6 +158,7 @@ export class Upgrades {
       else if (this.#stopping) answerRaw(socket, 503, 'The node is stopping.')
       else {
         socket.once('close', this.trpc.hold(caller))
+        countForPerson(socket, caller.personId)
         this.#acceptTrpc(request, socket, head, caller)
       }
     } catch (error) {

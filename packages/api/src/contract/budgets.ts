@@ -153,6 +153,18 @@ export const shares = {
     unit: 'open pages with live data',
     why: 'The node serves 512; the last 32 are kept for staff.',
   },
+  openConnections: {
+    of: 'address',
+    atOnce: 200,
+    unit: 'connections on which nobody has signed in; more wait, and idle ones are closed for them',
+    why: 'One that sends fast takes 300 KB of memory. A higher `maxConnectionsPerAddress` raises it to a fifth of that.',
+  },
+  signedInConnections: {
+    of: 'person',
+    atOnce: 80,
+    unit: 'connections with a session; more count as `openConnections` of their address',
+    why: 'The same.',
+  },
   silentConnections: {
     of: 'address',
     atOnce: 1000,
