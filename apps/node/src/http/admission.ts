@@ -16,6 +16,7 @@ import { clientAddress } from './client-address.ts'
 import { Exchanges } from './exchanges.ts'
 import { countForPerson } from './open-connections.ts'
 import { isLoopback } from './request.ts'
+import { whenReceived } from './unread-bodies.ts'
 
 /** An answer's bytes that count as one more call. */
 const callBytes = 16 * 1024
@@ -90,7 +91,7 @@ export class Admission {
   ): void {
     const { budgets } = this.#o
     const hold = (name: ShareName, holder: string, amount: number) => {
-      if (amount > 0) whenOver(response, budgets.hold(name, holder, amount))
+      if (amount > 0) whenReceived(response, budgets.hold(name, holder, amount))
     }
     if (caller === null) this.takeOpen(request, response)
     else {

@@ -2,9 +2,11 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
+import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { rates, shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, test } from 'vitest'
@@ -224,4 +226,26 @@ test('regression: calls that break off are no faults of the node, and fill no lo
   }
   await sleep(100)
   expect(errors).toEqual([])
+})
+
+test('regression: a call that is refused before its body has come counts until that is over', async () => {
+  await using server = await startHttp({ services: { security: { refused() {} } } as unknown as Services })
+  const { cookie, origin } = signIn(server, 'mallory')
+  const bodyBytes = limits.httpBodyBytes
+  const headers = `Cookie: ${cookie}\r\nOrigin: ${origin}\r\nContent-Type: application/json\r\nContent-Length: ${bodyBytes}`
+  const sockets: Socket[] = []
+  const begin = async () => {
+    const socket = await server.connectTls()
+    sockets.push(socket)
+    socket.write(
+      `POST /trpc/channels.create HTTP/1.1\r\nHost: localhost:${server.port}\r\n${headers}\r\n\r\n{`,
+    )
+    return String((await once(socket, 'data'))[0]).split(' ')[1]
+  }
+  const count = shares.receivedBytes.atOnce / bodyBytes
+  const statuses = await Promise.all(Array.from({ length: count }, begin))
+  expect([...statuses, await begin()]).toEqual([...Array(count).fill('403'), '429'])
+  for (const socket of sockets) socket.destroy()
+  await expect.poll(begin).toBe('403')
+  for (const socket of sockets) socket.destroy()
 })

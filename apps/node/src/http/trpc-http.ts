@@ -85,7 +85,8 @@ export async function handleTrpc(
   await turnOf(dependencies, called.caller, request)
   if (response.closed) return
   response.prependListener('finish', () => {
-    if (!request.complete) dropBody(request, called.caller !== null)
+    // tRPC may refuse a call before it has its body, and would go on gathering that.
+    if (!request.complete) dropBody(request.removeAllListeners('data'), called.caller !== null)
   })
   const onError = ({ error, path: procedure }: { error: TRPCError; path?: string | undefined }) => {
     if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return

@@ -4,6 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { shares } from '@holdfast/api/contract/budgets'
+import { whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 
 /**
@@ -19,11 +20,24 @@ export function dropBody(request: IncomingMessage, isSignedIn: boolean): void {
   request.resume()
   // Node leaves a body alone only when more was asked for than it had gathered.
   while (request.read() !== null);
-  const timer = setTimeout(
-    () => request.complete || request.destroy(),
-    isSignedIn ? httpBounds.refusedBodyMs : httpBounds.lingerMs,
-  ).unref()
-  request.once('close', () => clearTimeout(timer))
+  const end = () => request.complete || request.destroy()
+  const timer = setTimeout(end, isSignedIn ? httpBounds.refusedBodyMs : httpBounds.lingerMs).unref()
+  // After its answer Node does not tell a request that its connection has ended.
+  const { socket } = request
+  socket.once('close', end)
+  request.once('close', () => {
+    clearTimeout(timer)
+    socket.off('close', end)
+  })
+}
+
+/** Calls `done` when the answer is over and the body too: what has come of it stays in memory so long. */
+export function whenReceived(response: ServerResponse, done: () => void): void {
+  const { req: request } = response
+  whenOver(response, () => {
+    if (request.complete || request.destroyed) done()
+    else request.once('close', done)
+  })
 }
 
 /** A body that nobody reads when its answer is over counts as a stranger's. */
