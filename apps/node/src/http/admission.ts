@@ -15,6 +15,8 @@ import { whenOver } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import { clientAddress } from './client-address.ts'
 import { Exchanges } from './exchanges.ts'
+import { countForPerson } from './open-connections.ts'
+import { whenReceived } from './unread-bodies.ts'
 
 /** An answer's bytes that count as one more call. */
 const callBytes = 16 * 1024
@@ -88,11 +90,12 @@ export class Admission {
   ): void {
     const { budgets } = this.#o
     const hold = (name: ShareName, holder: string, amount: number) => {
-      if (amount > 0) whenOver(response, budgets.hold(name, holder, amount))
+      if (amount > 0) whenReceived(response, budgets.hold(name, holder, amount))
     }
     if (caller === null) this.takeOpen(request, response)
     else {
       const { personId } = caller
+      countForPerson(request.socket, personId)
       this.#demandRead(personId)
       hold('openCalls', personId, calls)
       hold('receivedBytes', personId, bodyBytes)

@@ -8,6 +8,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { whenOver } from './answers.ts'
 import type { HttpDependencies } from './dependencies.ts'
+import { countForPerson } from './open-connections.ts'
 import { readBody } from './request.ts'
 import { findCaller } from './trpc-context.ts'
 
@@ -72,8 +73,10 @@ export async function handOnTransfer(
   exchange: Exchange,
 ): Promise<void> {
   const { caller, refusal } = await findCaller(dependencies, exchange.request)
-  if (caller !== null) whenOver(exchange.response, dependencies.budgets.hold('transfers', caller.personId))
-  else if (refusal === null) throw new HoldfastError('unauthenticated', 'Sign in first.')
+  if (caller !== null) {
+    countForPerson(exchange.request.socket, caller.personId)
+    whenOver(exchange.response, dependencies.budgets.hold('transfers', caller.personId))
+  } else if (refusal === null) throw new HoldfastError('unauthenticated', 'Sign in first.')
   else if (!onward.judges(refusal)) throw refusal
   await handOn(onward, exchange, caller)
 }

@@ -17,7 +17,7 @@ import { handOn, type Onward, type Routed } from './onward.ts'
 import { isForeign } from './other-pages.ts'
 import { decodePath } from './request.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
-import { dropBody } from './unread-bodies.ts'
+import { dropBody, pauseBeyond } from './unread-bodies.ts'
 
 export const trpcPrefix = '/trpc/'
 
@@ -92,7 +92,8 @@ export async function handleTrpc(
   await turnOf(dependencies, called.caller, request)
   if (response.closed) return
   response.prependListener('finish', () => {
-    if (!request.complete) dropBody(request, called.caller !== null)
+    // tRPC may refuse a call before it has its body, and would go on gathering that.
+    if (!request.complete) dropBody(request.removeAllListeners('data'), called.caller !== null)
   })
   const onError = ({ error, path: procedure }: { error: TRPCError; path?: string | undefined }) => {
     if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return
@@ -103,6 +104,7 @@ export async function handleTrpc(
     refuse(request, response, { names, error: refusal })
     return
   }
+  if (request.headers['transfer-encoding'] !== undefined) pauseBeyond(request, maxBytes)
   await nodeHTTPRequestHandler({
     router: appRouter,
     req: request,

@@ -11,6 +11,7 @@ import { guardSocket } from '../platform/socket-guard.ts'
 import { answerRaw } from './answers.ts'
 import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
+import { countForPerson } from './open-connections.ts'
 import { isForeign } from './other-pages.ts'
 import { cookieToken, originOf, pathOf, provenance } from './request.ts'
 import { credentialsOf, findCaller } from './trpc-context.ts'
@@ -133,6 +134,7 @@ export class Upgrades {
         remote,
         userAgent,
         cookieToken: fromOwnPage ? cookieToken(request) : null,
+        signedIn: countForPerson.bind(null, request.socket),
       })
     } catch (error) {
       this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be taken')
@@ -154,6 +156,7 @@ export class Upgrades {
       else if (this.#stopping) answerRaw(socket, 503, 'The node is stopping.')
       else {
         socket.once('close', this.trpc.hold(caller))
+        countForPerson(socket, caller.personId)
         const { home } = this.#dependencies
         if (home === undefined) this.#acceptTrpc(request, socket, head, caller)
         else home.upgrade(request, socket, head)
