@@ -5,6 +5,7 @@ import { connect, type TLSSocket } from 'node:tls'
 import { shares } from '@holdfast/api/contract/budgets'
 import { expect, onTestFinished, test } from 'vitest'
 import { startNode, type TestNode } from '../../test/harness.ts'
+import { Daemon } from '../../test/node-process.ts'
 
 const { atOnce } = shares.openConnections
 /** PROXY protocol, version 2: from 10.1.2.3. */
@@ -51,21 +52,41 @@ test('regression: of many connections without a session few are read at a time, 
   expect((await answers).map((answer) => answer.split(' ')[1])).toEqual(late.map(() => '413'))
 })
 
-test('connections on which somebody has signed in leave their address its share', async () => {
-  await using node = await start()
-  const { token } = node.owner
+const upgrade = head(
+  'GET /client/v1',
+  ...['Upgrade: websocket', 'Connection: Upgrade', 'Sec-WebSocket-Version: 13'],
+  'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==',
+)
+
+async function signInClient(node: TestNode, token: string): Promise<void> {
   const auth = Buffer.from(JSON.stringify({ t: 'auth', token }))
-  const upgrade = ['Upgrade: websocket', 'Connection: Upgrade', 'Sec-WebSocket-Version: 13']
   const client = open(node)
   let heard = ''
   client.on('data', (chunk) => {
     heard += chunk
   })
-  await ask(client, head('GET /client/v1', ...upgrade, 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA=='))
+  await ask(client, upgrade)
   client.write(Buffer.concat([Buffer.from([0x81, 0x80 + auth.length, 0, 0, 0, 0]), auth]))
   await expect.poll(() => heard).toContain('"ready"')
+}
+
+test('connections on which somebody has signed in leave their address its share', async () => {
+  await using node = await start()
+  const { token } = node.owner
+  await signInClient(node, token)
   for (const path of ['/trpc/auth.me', '/files/none'])
     await ask(open(node), head(`GET ${path}`, `Authorization: Bearer ${token}`))
+  await Promise.all(Array.from({ length: atOnce }, () => ask(open(node), head('GET /healthz'))))
+  expect(await waited(node)).toBe(0)
+})
+
+test('so do clients that have signed in at another process', async () => {
+  const env = { HOLDFAST_SERVICES: 'log,auth,audit' }
+  await using node = await startNode({ flags: ['--trusted-proxies', '127.0.0.1'], env })
+  const messaging = new Daemon(node.dataDir, ['--port', '0'], { env: { HOLDFAST_SERVICES: 'messaging' } })
+  await using _ = { [Symbol.asyncDispose]: async () => void (await messaging.end('SIGKILL')) }
+  await messaging.started()
+  await signInClient(node, node.owner.token)
   await Promise.all(Array.from({ length: atOnce }, () => ask(open(node), head('GET /healthz'))))
   expect(await waited(node)).toBe(0)
 })

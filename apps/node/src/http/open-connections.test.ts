@@ -1,12 +1,13 @@
 import { EventEmitter } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { PassThrough } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createLogger } from '../platform/logger.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
 import { httpBounds } from './bounds.ts'
-import { countForPerson, OpenConnections } from './open-connections.ts'
+import { countElsewhere, countForPerson, OpenConnections } from './open-connections.ts'
 import { FakeSocket } from './socket-fixture.ts'
 
 beforeEach(() => void vi.useFakeTimers())
@@ -81,4 +82,17 @@ test('many people share an address, and one of them frees no more places than th
   begun[0]!.destroy()
   countForPerson(begun.at(-1)!, 'mallory')
   expect(begun.length).toBe(atOnce + shares.signedInConnections.atOnce + 1)
+})
+
+test('regression: a client that is put through keeps its place until it is let in there', () => {
+  const { begun, add } = start()
+  const [client] = add(atOnce + 1)
+  const line = new PassThrough()
+  countElsewhere(client!, line, Buffer.from('{"t":"hello"}'))
+  const says = (text: string) => {
+    line.emit('data', Buffer.from(text))
+    return begun.length - atOnce
+  }
+  const echo = JSON.stringify({ t: 'pong', id: '{"t":"ready"' })
+  expect([says(echo), says('{"t":"re'), says('ady","person"')]).toEqual([0, 0, 1])
 })

@@ -7,6 +7,7 @@
  */
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import type { Readable } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
 import type { Clock } from '../platform/clock.ts'
 import { isLoopback } from '../platform/networks.ts'
@@ -53,9 +54,20 @@ export function countForPerson(connection: object, personId: string): void {
   place.free()
 }
 
-/** Frees the place of a connection that is counted where it is handed to. */
-export function countElsewhere(connection: object): void {
-  places.get(below(connection))?.free()
+/** How the frame begins by which the client protocol lets somebody in. Within a text its quotes would be escaped. */
+const ready = '{"t":"ready"'
+
+/** Step 4 for a client that is put through to another process, which counts it for its person once it has said `ready` on `line`. */
+export function countElsewhere(connection: object, line: Readable, first: Buffer): void {
+  let tail = first.toString('latin1')
+  const look = (chunk: Buffer) => {
+    const text = tail + chunk.toString('latin1')
+    tail = text.slice(-ready.length)
+    if (!text.includes(ready)) return
+    line.off('data', look)
+    places.get(below(connection))?.free()
+  }
+  line.on('data', look)
 }
 
 export class OpenConnections {

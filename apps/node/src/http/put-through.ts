@@ -1,11 +1,9 @@
 import type { ClientRequest } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { countElsewhere } from './open-connections.ts'
 
 /** Connects a client's socket to the server that `asked` goes to, once that has accepted the WebSocket. */
 export function putThrough(asked: ClientRequest, socket: Duplex, head: Buffer): void {
   asked.once('upgrade', ({ rawHeaders }, line, first) => {
-    countElsewhere(socket)
     const headers = rawHeaders.flatMap((name, i) => (i % 2 === 0 ? [`${name}: ${rawHeaders[i + 1]}`] : []))
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers.join('\r\n')}\r\n\r\n`)
     line.on('error', () => {})

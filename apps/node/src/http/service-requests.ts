@@ -17,6 +17,7 @@ import { believe, clientAddress } from './client-address.ts'
 import { filesPrefix } from './file-transfers.ts'
 import { hooksPrefix } from './hooks.ts'
 import type { Admitted, Onward } from './onward.ts'
+import { countElsewhere } from './open-connections.ts'
 import { putThrough } from './put-through.ts'
 import { decodePath, onwardHeaders } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
@@ -91,6 +92,7 @@ export class ServiceRequests {
     asked.once('error', () => answerRaw(socket, 503, away('messaging').message))
     asked.once('response', ({ statusCode = 502 }) => answerRaw(socket, statusCode, 'It was refused.'))
     putThrough(asked, socket, head)
+    asked.once('upgrade', (_, line, first) => countElsewhere(socket, line, first))
     asked.end()
     return null
   }
