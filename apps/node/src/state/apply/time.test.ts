@@ -78,5 +78,5 @@ test('every column of the state that holds a time is known to the way back, or s
     )
     .pluck()
     .all() as string[]
-  expect(columns.filter((name) => /\.at$|At$|Until$/.test(name)).toSorted()).toEqual(known.toSorted())
+  expect(columns.filter((name) => /\.at$|At$|Since$|Until$/.test(name)).toSorted()).toEqual(known.toSorted())
 })
