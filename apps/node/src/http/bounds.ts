@@ -41,7 +41,10 @@ export const httpBounds = {
   idleCheckMs: 100,
   /** TLS handshakes of one address at a time; more connections wait. */
   handshakesPerAddress: 4,
-  /** Time between two of them while more wait: a hundred a second at most. */
+  /** For each connection that is cut no handshake of its address begins for so long; so many such pauses add up. */
+  cutPauseMs: 1_000,
+  cutPauses: 30,
+  /** Time between two handshakes while more wait: a hundred a second at most. */
   handshakeRestMs: 10,
   /** Connections the kernel may hold ready before the process takes them; a reconnect storm fills it. */
   backlog: 4096,

@@ -24,7 +24,8 @@ function start() {
     return socket
   }
   const end = (socket: FakeSocket | undefined) => handshakes.end(socket as unknown as Socket)
-  return { begun, add, end }
+  const wasCut = (address: string) => handshakes.wasCut(new FakeSocket(address) as unknown as Socket)
+  return { begun, add, end, wasCut }
 }
 
 test('one handshake begins in a round, and who has one does not wait for who has hundreds', async () => {
@@ -94,4 +95,17 @@ test('an address with many waiting rests after each handshake, and others do not
   expect(begun.length).toBe(atOnce + 2)
   for (let i = 0; i < atOnce; i++) await round()
   expect(begun.length).toBe(2 * atOnce + 1)
+})
+
+test('regression: an address pauses for each connection that was cut, and nobody else does', async () => {
+  const { begun, add, wasCut } = start()
+  for (const address of ['10.0.0.1', '10.0.0.1', '127.0.0.1']) wasCut(address)
+  const [paused, ...others] = ['10.0.0.1', '10.0.0.2', '127.0.0.1'].map(add)
+  const after = async (ms: number) => {
+    vi.advanceTimersByTime(ms)
+    for (let i = 0; i < 3; i++) await round()
+    return begun
+  }
+  expect(await after(httpBounds.cutPauseMs)).toEqual(others)
+  expect(await after(httpBounds.cutPauseMs)).toEqual([...others, paused])
 })

@@ -14,6 +14,8 @@ interface Begun {
   count: number
   /** Those of its places that are free, and are given one after the other. */
   resting: number
+  /** Connections that were cut, for each of which none begins for a while. */
+  cuts: number
 }
 
 /**
@@ -22,7 +24,7 @@ interface Begun {
  *
  * 1. An address has few handshakes at a time, so that a client which is slow on purpose holds up its own address only · 2. one
  * begins in each round of the event loop · 3. while more of an address wait, they begin one by one with a rest between them: a message
- * then meets one handshake at most.
+ * then meets one handshake at most · 4. a connection that was cut has cost several ms, and its address pauses for it.
  */
 export class Handshakes {
   readonly #begin: (socket: Socket) => void
@@ -34,7 +36,7 @@ export class Handshakes {
   readonly #closed: (this: Socket) => void
 
   /** Takes over the connections that `server` begins with; `takes` says when a connection is taken, if at all. */
-  static lead(server: Server, takes: (socket: Socket, goOn: () => void) => void): void {
+  static lead(server: Server, takes: (socket: Socket, goOn: () => void) => void): Handshakes {
     const listeners = server.listeners('connection')
     server.removeAllListeners('connection')
     // Nothing is read before a connection's turn. The property is that of net's option of the same name, and TLS reads it too.
@@ -49,6 +51,7 @@ export class Handshakes {
     server.on('secureConnection', (socket: TLSSocket & { _parent?: Socket }) => {
       if (socket._parent) handshakes.end(socket._parent)
     })
+    return handshakes
   }
 
   /** @param begin starts TLS on a connection of which nothing was read */
@@ -61,12 +64,10 @@ export class Handshakes {
   }
 
   add(socket: Socket): void {
-    const address = addressKey(clientAddress(socket))
-    const begun = this.#byAddress.get(address) ?? { address, held: [], count: 0, resting: 0 }
-    this.#byAddress.set(address, begun)
+    const begun = this.#of(socket)
+    const isFull = begun.count >= httpBounds.handshakesPerAddress || begun.cuts > 0
     // A proxy on this machine speaks for everybody.
-    if (begun.count >= httpBounds.handshakesPerAddress && !isLoopback(clientAddress(socket)))
-      begun.held.push(socket)
+    if (isFull && !isLoopback(clientAddress(socket))) begun.held.push(socket)
     else this.#admit(begun, socket)
   }
 
@@ -80,6 +81,27 @@ export class Handshakes {
     else if (++begun.resting === 1) this.#rest(begun)
   }
 
+  /** Step 4. */
+  wasCut(socket: Socket): void {
+    if (isLoopback(clientAddress(socket))) return
+    const begun = this.#of(socket)
+    if (begun.cuts < httpBounds.cutPauses && ++begun.cuts === 1) this.#pause(begun)
+  }
+
+  #of(socket: Socket): Begun {
+    const address = addressKey(clientAddress(socket))
+    const begun = this.#byAddress.get(address) ?? { address, held: [], count: 0, resting: 0, cuts: 0 }
+    this.#byAddress.set(address, begun)
+    return begun
+  }
+
+  #pause(begun: Begun): void {
+    setTimeout(
+      () => (--begun.cuts > 0 ? this.#pause(begun) : this.#fill(begun)),
+      httpBounds.cutPauseMs,
+    ).unref()
+  }
+
   #rest(begun: Begun): void {
     setTimeout(() => {
       begun.resting -= 1
@@ -91,9 +113,14 @@ export class Handshakes {
   /** One of the address's places is free. */
   #goOn(begun: Begun): void {
     begun.count -= 1
-    const next = begun.held.shift()
-    if (next) this.#admit(begun, next)
-    else if (begun.count === 0) this.#byAddress.delete(begun.address)
+    this.#fill(begun)
+  }
+
+  #fill(begun: Begun): void {
+    if (begun.cuts > 0) return
+    const free = Math.max(0, httpBounds.handshakesPerAddress - begun.count)
+    for (const next of begun.held.splice(0, free)) this.#admit(begun, next)
+    if (begun.count === 0) this.#byAddress.delete(begun.address)
   }
 
   #admit(begun: Begun, socket: Socket): void {

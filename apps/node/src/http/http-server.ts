@@ -189,9 +189,10 @@ export class HttpServer implements AsyncDisposable {
     }
     server.maxHeadersCount = httpBounds.headersCount
     server.maxConnections = config.maxConnections
-    Handshakes.lead(server, (socket, goOn) => {
+    const handshakes = Handshakes.lead(server, (socket, goOn) => {
       if (this.#connections.take(socket)) this.#open.add(socket, goOn)
     })
+    if (config.maxConnectionsPerAddress > 0) server.on('cut', (socket: Socket) => handshakes.wasCut(socket))
     server.on('secureConnection', (socket) => this.#open.secured(socket))
     server.on('drop', () => {
       this.#connections.refused++
