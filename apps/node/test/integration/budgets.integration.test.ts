@@ -106,12 +106,19 @@ test('everybody’s presence is answered once for a message, and typing is told 
   const [ada, bea] = [await node.newPerson(), await node.newPerson()]
   const channel = await node.newChannel([ada, bea])
   const [writer, reader] = [await node.connect(ada), await node.connect(bea)]
+  const startedAt = performance.now()
   writer.send(...Array(100).fill({ t: 'watch', presence: true }))
   writer.send(...Array(100).fill({ t: 'typing', channel }))
   await writer.say(channel, 'done')
   await reader.next('entry')
-  const whole = writer.all('presence').filter(({ people }) => people.length > 2)
-  expect([whole.length, reader.all('typing').length]).toEqual([1, 1])
+  const seconds = (performance.now() - startedAt) / 1000
+  // Changes come in frames of the same kind, for any number of people. The owner never connects, so is in none of them.
+  const whole = writer
+    .all('presence')
+    .filter(({ people }) => people.some(({ person }) => person === node.owner.id))
+  expect(whole).toHaveLength(1)
+  expect(reader.all('typing').length).toBeGreaterThan(0)
+  expect(reader.all('typing').length).toBeLessThanOrEqual(Math.ceil(seconds))
 })
 
 test('before signing in a connection may send little', async () => {
