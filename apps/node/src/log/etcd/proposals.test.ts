@@ -202,7 +202,11 @@ test('regression: what comes in slices, round after round, is one batch; a strea
   await rounds(4, 10)
   await rounds(2, 0)
   await rounds(1, 1)
-  expect(batches).toEqual([40, 1])
+  await rounds(2, 0)
+  // The thread waits for a core in each round.
+  await rounds(5, 40, 4)
+  await rounds(2, 0)
+  expect(batches).toEqual([40, 1, 200])
   await rounds(2, 10, proposalBounds.gatherMs)
-  expect(batches).toHaveLength(3)
+  expect(batches).toHaveLength(4)
 })

@@ -20,8 +20,11 @@ export const proposalBounds = {
    * whatever it holds, so what comes meanwhile gathers.
    */
   partialWrites: 1,
-  /** Longest time for which a batch waits while every round of the event loop adds to it. */
-  gatherMs: 5,
+  /**
+   * Longest time for which a batch waits while every round of the event loop adds to it. It must outlast a full array of frames on a
+   * machine whose threads wait for a core: what is cut in two is acknowledged in two, so its sender goes on in halves.
+   */
+  gatherMs: 25,
   /** Characters of commands in one batch; etcd keeps thousands of entries in memory. */
   batchCharacters: 100_000,
   /** A write that is not answered by then is made again, with the same number. */
