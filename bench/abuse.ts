@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { type AttackName, type AttackPlan, attacks } from './abuse/attack-plan.ts'
 import { Attacker } from './abuse/attacker.ts'
+import { type Served, Site, type SiteKind, siteKinds } from './abuse/sites.ts'
 import { IdleDriver } from './driver/idle-driver.ts'
 import type { LoadPlan, LoadResult, Room } from './driver/plan.ts'
 import { runDriver } from './driver/run-driver.ts'
@@ -18,7 +19,6 @@ import {
   initHoldfast,
   newPassword,
   nodeFlags,
-  serveHoldfast,
   startHoldfast,
 } from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
@@ -85,12 +85,15 @@ interface Run {
 
 const options = parseArgs({
   options: {
+    at: { type: 'string', default: 'node' },
     seconds: { type: 'string', default: '5' },
     rounds: { type: 'string', default: '3' },
     attacks: { type: 'string', default: Object.keys(attacks).join() },
     'without-budgets': { type: 'string', default: 'messages,bodies' },
   },
 }).values
+const at = options.at as SiteKind
+if (!siteKinds.includes(at)) throw new BenchError(`--at is one of ${siteKinds.join(', ')}`)
 const measureMs = Number(options.seconds) * 1_000
 const named = (list: string) =>
   list.split(',').flatMap((name) => {
@@ -126,22 +129,24 @@ const calmBy = new Map<boolean, Calm>()
 const otherBy = new Map<AttackName, LoadResult | null>()
 
 /** A copy of the prepared node. */
-async function serve(
+function copyOf(
   prepared: Prepared,
   name: string,
   { budgets, within = [] }: { budgets: boolean; within?: readonly string[] },
-) {
+): Site {
   served += 1
   const directory = workspace.directory(`${served}-${name}`)
   cpSync(prepared.data.directory, directory, { recursive: true })
-  // The copy has the node's ballast. Written back during a measurement, it would hold up the flush of messages.
-  execFileSync('sync')
   const node = budgets ? [command] : [process.execPath, ...flags, withoutBudgets, main]
   const [program = command, ...args] = [...within, ...node]
-  return serveHoldfast(
-    { ...prepared.data, directory },
-    { logFile: `${directory}.log`, program: [program, ...args] },
-  )
+  return new Site({ ...prepared.data, directory }, [program, ...args])
+}
+
+async function serve(site: Site, kind: SiteKind): Promise<Served> {
+  const node = await site[kind]()
+  // The copy has the node's ballast. Written back during a measurement, it would hold up the flush of messages.
+  execFileSync('sync')
+  return node
 }
 
 async function measureAttacked(plan: LoadPlan, attackPlan: AttackPlan): Promise<Attacked> {
@@ -164,11 +169,8 @@ async function measureAttacked(plan: LoadPlan, attackPlan: AttackPlan): Promise<
  * same attack goes against another node, which like the attackers has the lowest priority.
  */
 async function measureOther(plan: LoadPlan, attack: AttackName): Promise<LoadResult | null> {
-  const { server, port } = await serve(other, `${attack}-other`, {
-    budgets: true,
-    within: whenIdle,
-  })
-  await using _ = server
+  await using site = copyOf(other, `${attack}-other`, { budgets: true, within: whenIdle })
+  const { port } = await serve(site, 'node')
   return (await measureAttacked(plan, planOf(attack, other, port))).load
 }
 
@@ -177,8 +179,8 @@ function planOf(attack: AttackName, { token, channel }: Prepared, port: number):
 }
 
 async function measure(prepared: Prepared, attack: AttackName, budgets: boolean): Promise<Run> {
-  const { server, port } = await serve(prepared, `${attack}-${budgets}`, { budgets })
-  await using _ = server
+  await using site = copyOf(prepared, `${attack}-${budgets}`, { budgets })
+  const { server, port } = await serve(site, at)
   const endpoint = { protocol: 'holdfast', port } as const
   await using listeners = new IdleDriver(whenIdle)
   await listeners.open({
@@ -258,7 +260,7 @@ const runs = names.flatMap((attack) =>
   }),
 )
 const ms = (value: number | undefined) => (value === undefined ? 'not served' : value.toFixed(1))
-printTable(`What ${roomSizes.length * 5} others notice of one who`, runs, [
+printTable(`What ${roomSizes.length * 5} others at the same node notice of one attacker (--at ${at})`, runs, [
   { title: 'attack', value: (run) => run.attack },
   { title: 'by', value: (run) => attacks[run.attack].by },
   { title: 'budgets', value: (run) => (run.budgets ? 'yes' : 'no') },
@@ -288,4 +290,12 @@ for (const { attack, failure } of runs) if (failure !== null) console.log(`${att
 console.log(
   `\nWith budgets, p99 at most ${goals.p99}× and memory at most +${megabytes(goals.memoryBytes)} MB: ${missed((run) => run.calm)}; compared with the same attack on another node: ${missed((run) => run.otherAttacked)}`,
 )
-writeReport('abuse', { machine, roomSizes, load, measureMs, goals, runs, all })
+writeReport(at === 'node' ? 'abuse' : `abuse-${at}`, {
+  machine,
+  roomSizes,
+  load,
+  measureMs,
+  goals,
+  runs,
+  all,
+})

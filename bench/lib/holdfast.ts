@@ -9,7 +9,7 @@ import { ServerProcess } from './child.ts'
 import { TrpcClient } from './trpc.ts'
 
 export const command = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), 'bin', 'holdfast')
-const adminName = 'bench-admin'
+export const adminName = 'bench-admin'
 
 /** A node's data directory, made by `holdfast init`, and what is needed to enter it. */
 export interface HoldfastData {
