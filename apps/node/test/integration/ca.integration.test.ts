@@ -38,6 +38,8 @@ test('a new CA reaches every node, and who needs the one before is known and ser
   await eventually('every node serves the domain', async () =>
     (await all(before, 'testbed.internal')).every((isOpen) => isOpen),
   )
+  const { addresses } = await api.overview.status.query()
+  expect(addresses[0]).toBe(`https://node1.testbed.internal:${first.port}`)
 
   const secret = newCodeSecret()
   const code = (ahead: number) => codeOf(secret, Math.floor(Date.now() / codePeriodMs) + ahead)

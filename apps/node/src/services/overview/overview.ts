@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { hostOf } from '@holdfast/api/contract/domain'
 import type { LocalApi } from '@holdfast/api/contract/local'
 import type { Alert, LiveSample, StatusView } from '@holdfast/api/contract/overview'
 import type { Config } from '../../config/config.ts'
@@ -10,6 +11,7 @@ import { ownUrls } from '../../data/own-names.ts'
 import type { Part, Parts } from '../../data/part.ts'
 import { homeLine, type Standing } from '../../data/standing.ts'
 import type { Log } from '../../log/log.ts'
+import { httpsUrl } from '../../platform/addresses.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Metrics } from '../../platform/metrics.ts'
@@ -81,8 +83,17 @@ export class Overview {
     return this.history.at(-1) ?? this.sample()
   }
 
+  /** By name first: passkeys work only there. */
+  private urls(): string[] {
+    const { folder, config, directory } = this.o
+    const port = config.publicPort || this.o.httpsPort()
+    const domain = directory.setting<string | null>('domain', null)
+    const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
+    return [...named, ...ownUrls(config.publicNames, port)]
+  }
+
   async status(): Promise<StatusView> {
-    const { folder, config, directory, reader, log, clock, alerts, standing } = this.o
+    const { folder, directory, reader, log, clock, alerts, standing } = this.o
     const { mode, home } = standing
     const stats = await reader.ask('stats', null)
     const { disk, audit } = this.o.parts.status()
@@ -114,7 +125,7 @@ export class Overview {
       auditEvents: audit.seq,
       auditHead: audit.hash,
       searchLag: stats.searchLag,
-      addresses: ownUrls(config.publicNames, config.publicPort || this.o.httpsPort()),
+      addresses: this.urls(),
       certificateExpiresAt: validity(folder.trust.node.certificate).until,
       alerts: alerts.list(),
       pace: this.pace.latest,
