@@ -30,8 +30,8 @@ export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => v
   return (
     <FormDialog form={form} title={`Line to ${name}`} confirm="Save" variant="small" onClose={onClose}>
       <Content component="p">
-        The most urgent goes first. Whatever has used up its hour waits for the next one; urgent messages
-        never do.
+        The most urgent goes first. Whatever has used up its hour waits for the next one; urgent messages go
+        on, within the share of their writer.
       </Content>
       <OptionalNumber
         field={form.field('kbits')}

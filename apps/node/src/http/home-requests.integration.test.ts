@@ -1,34 +1,44 @@
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
-import { LineStrangers } from '../services/budgets/line-strangers.ts'
-import { HomeRequests } from './home-requests.ts'
+import { LineShares } from '../services/budgets/line-shares.ts'
+import { HomeRequests, type HomeRequestsOptions } from './home-requests.ts'
 import { startHttp, testToken } from './http-fixture.ts'
 
-const strangers = new LineStrangers({
-  budgets: new Budgets({ clock: systemClock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 }),
-  countsAddresses: true,
-  hourBytes: () => null,
-})
 const headers = { authorization: `Bearer ${testToken}` }
 /** The headers of a browser with a session. */
 const signedIn = `Host: localhost\r\nOrigin: https://localhost\r\nCookie: __Host-holdfast=${testToken}`
 
-test('regression: a call that an edge node does not hand on is refused as every call is, so that its program reads why', async () => {
-  const busy = new HoldfastError('busy', 'The line has carried what it may in an hour.', { retryAfterMs: 5 })
-  const home = new HomeRequests({
-    connect: () => {
-      throw busy
-    },
-    strangers,
+/** What hands requests on over a line without a bound. */
+function homeAt(connect: HomeRequestsOptions['connect']): HomeRequests {
+  const logger = createLogger({ level: 'silent' })
+  const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
+  return new HomeRequests({
+    connect,
+    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},
+  })
+}
+
+/** The same, to a home that answers so. */
+async function homeThat(answers: RequestListener): Promise<HomeRequests> {
+  const answering = createServer(answers)
+  await once(answering.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void answering.close().closeAllConnections())
+  return homeAt(() => connect((answering.address() as AddressInfo).port, '127.0.0.1'))
+}
+
+test('regression: a call that an edge node does not hand on is refused as every call is, so that its program reads why', async () => {
+  const busy = new HoldfastError('busy', 'The line has carried what it may in an hour.', { retryAfterMs: 5 })
+  const home = homeAt(() => {
+    throw busy
   })
   await using server = await startHttp({ home })
   const file = await server.call('/files/f_1', { headers })
@@ -41,18 +51,7 @@ test('regression: a call that an edge node does not hand on is refused as every 
 })
 
 test('regression: a client of an edge node that leaves in the middle of an answer is no fault in its log', async () => {
-  const answering = createServer((_, response) => void response.write('the beginning'))
-  answering.listen(0, '127.0.0.1')
-  await once(answering, 'listening')
-  onTestFinished(() => void answering.close().closeAllConnections())
-  const { port } = answering.address() as AddressInfo
-  const home = new HomeRequests({
-    connect: () => connect(port, '127.0.0.1'),
-    strangers,
-    isOpen: () => true,
-    whenSilent: () => () => {},
-    onSignIn: async () => {},
-  })
+  const home = await homeThat((_, response) => void response.write('the beginning'))
   const logger = createLogger({ level: 'silent' })
   const error = vi.spyOn(logger, 'error')
   const server = await startHttp({ home, logger })
@@ -65,17 +64,7 @@ test('regression: a client of an edge node that leaves in the middle of an answe
 })
 
 test('regression: a request that announces a trailer and has none is handed on without it, and ends no process', async () => {
-  const answering = createServer((_, response) => void response.end())
-  answering.listen(0, '127.0.0.1')
-  await once(answering, 'listening')
-  onTestFinished(() => void answering.close().closeAllConnections())
-  const home = new HomeRequests({
-    connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
-    strangers,
-    isOpen: () => true,
-    whenSilent: () => () => {},
-    onSignIn: async () => {},
-  })
+  const home = await homeThat((_, response) => void response.end())
   await using server = await startHttp({ home })
   const statusOf = async (line: string, rest: string) => {
     const client = await server.connectTls()
@@ -89,18 +78,8 @@ test('regression: a request that announces a trailer and has none is handed on w
 })
 
 test('regression: who is over a budget at home loses the connection to the edge node, so that asking again costs a new one', async () => {
-  const answering = createServer((request, response) => {
+  const home = await homeThat((request, response) => {
     response.writeHead(request.url?.endsWith('over') ? 429 : 200).end()
-  })
-  answering.listen(0, '127.0.0.1')
-  await once(answering, 'listening')
-  onTestFinished(() => void answering.close().closeAllConnections())
-  const home = new HomeRequests({
-    connect: () => connect((answering.address() as AddressInfo).port, '127.0.0.1'),
-    strangers,
-    isOpen: () => true,
-    whenSilent: () => () => {},
-    onSignIn: async () => {},
   })
   await using server = await startHttp({ home })
   const client = await server.connectTls()

@@ -8,8 +8,10 @@ import { pipeline } from 'node:stream/promises'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
+import type { Meter, StreamAbout } from '../log/follow/line-streams.ts'
 import type { SignedIn } from '../services/auth/site-sign-in.ts'
-import type { LineStrangers, Question } from '../services/budgets/line-strangers.ts'
+import { everybody } from '../services/budgets/budgets.ts'
+import { type LineShares, type LineUse, type Question, streamBytes } from '../services/budgets/line-shares.ts'
 import { answerRaw, whenOver } from './answers.ts'
 import { apiPrefix } from './api.ts'
 import { clientAddress } from './client-address.ts'
@@ -22,11 +24,10 @@ import { decodePath, onwardHeaders, pathOf } from './request.ts'
 import { trpcPrefix } from './trpc-http.ts'
 
 const signInPath = `${trpcPrefix}auth.login`
+const signOutPath = `${trpcPrefix}auth.logout`
 /** A request to sign in, and its answer, are far smaller. */
 const signInBytes = 64 * 1024
 
-/** What a stream takes on the line beside its content: its frames, each in a TLS record. */
-const streamBytes = 300
 /** What an answer takes at least. */
 const answerHeadBytes = 1024
 
@@ -38,9 +39,9 @@ interface Sent {
 }
 
 export interface HomeRequestsOptions {
-  strangers: LineStrangers
+  shares: LineShares
   /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
-  connect: (about: { from: string; isFile: boolean }) => Duplex | null
+  connect: (about: StreamAbout, meter?: Meter) => Duplex | null
   /** Whether the line is there. */
   isOpen: () => boolean
   /** Tells when nothing comes from home, until what is returned is called. */
@@ -91,7 +92,7 @@ export class HomeRequests implements Onward {
         return null
       }
       // The little that a stranger may use of an hour is for signing in.
-      if (isKnownHere && this.#o.strangers.isBounded) return undefined
+      if (isKnownHere && this.#o.shares.isBounded) return undefined
       await this.#handOnOpen({ ...admitted, openBody }, isKnownHere)
       return null
     } catch (error) {
@@ -100,13 +101,13 @@ export class HomeRequests implements Onward {
     }
   }
 
-  /** Without a session a request waits for its turn, and is counted unless home knows who sent it. @throws HoldfastError */
+  /** Without a session a request waits for its turn, and is counted for its address unless somebody signs in by it. @throws HoldfastError */
   async #handOnOpen(admitted: Admitted & { openBody: Buffer }, isKnownHere: boolean): Promise<void> {
     const { request, response, openBody } = admitted
     const path = pathOf(request)
     const isCall = path.startsWith(trpcPrefix)
     const isPage = !isCall && !isForSessions(path)
-    using question = await this.#o.strangers.ask(clientAddress(request.socket), {
+    using question = await this.#o.shares.ask(clientAddress(request.socket), {
       bytes: Math.max(answerHeadBytes, headBytes(request) + openBody.length),
       mayBeLarge: isPage,
     })
@@ -114,17 +115,18 @@ export class HomeRequests implements Onward {
     if (response.closed) return question.forgive()
     const sent = await this.#send(admitted, isKnownHere)
     const { answer } = sent
-    const isAccepted = isForSessions(path) && (answer.statusCode ?? 502) < 300
-    if (isAccepted) question.forgive()
+    if (isFile(path) && (answer.statusCode ?? 502) < 300) question.forgive()
     else countAnswer(answer, question)
     question[Symbol.dispose]()
-    if (await this.#answer(admitted, sent)) question.forgive()
+    const signedIn = await this.#answer(admitted, sent)
+    if (signedIn) question.passTo(signedIn.personId)
   }
 
   /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
-  async #send({ request, response, openBody }: Admitted, isKnownHere: boolean): Promise<Sent> {
+  async #send({ request, response, openBody, personId }: Admitted, isKnownHere: boolean): Promise<Sent> {
     const path = pathOf(request)
-    const asked = this.#ask(request)
+    const use = isKnownHere ? 'knownHere' : path === signOutPath ? 'signOut' : 'call'
+    const asked = this.#ask(request, personId, use)
     const question = path === signInPath ? (openBody ? () => String(openBody) : gather(request)) : null
     const endWithClient = () =>
       whenOver(response, () => {
@@ -145,12 +147,12 @@ export class HomeRequests implements Onward {
     if (openBody !== null) endWithClient()
     endWait?.()
     this.#uploading.delete(socket)
-    if (answer === null) throw cutOff()
-    return { answer, question }
+    if (answer !== null) return { answer, question }
+    throw (personId !== null && !isFile(path) && this.#o.shares.whyCut(personId)) || cutOff()
   }
 
-  /** @returns whether somebody has signed in by it */
-  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<boolean> {
+  /** @returns who has signed in by it; null: nobody */
+  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<SignedIn | null> {
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
@@ -164,17 +166,21 @@ export class HomeRequests implements Onward {
     const signedIn = question && said && signInOf(question(), said())
     if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()
-    return Boolean(signedIn)
+    return signedIn
   }
 
   /** Subscriptions of the pages, of somebody with a session. */
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, personId: string): void {
     socket.on('error', ignore)
     let asked: ClientRequest
     try {
-      asked = this.#ask(request, 'Upgrade')
+      asked = this.#ask(request, personId, 'live')
     } catch (error) {
-      answerRaw(socket, 503, (error as Error).message)
+      answerRaw(
+        socket,
+        error instanceof HoldfastError ? errorStatus[error.code] : 503,
+        (error as Error).message,
+      )
       return
     }
     asked.once('error', () => answerRaw(socket, 503, cutOff().message))
@@ -185,19 +191,35 @@ export class HomeRequests implements Onward {
     asked.end()
   }
 
-  #ask(request: IncomingMessage, connection = 'close'): ClientRequest {
+  /** @throws HoldfastError why it does not go home */
+  #ask(request: IncomingMessage, personId: string | null, use: LineUse): ClientRequest {
     const { method = 'GET', url: path = '/' } = request
-    const isFile = [filesPrefix, downloadPrefix].some((prefix) => path.startsWith(prefix))
-    const line = this.#o.connect({ from: clientAddress(request.socket), isFile })
+    const line = this.#connect(request, personId, use)
     if (line === null) throw cutOff()
     return httpRequest({
       method,
       path,
       createConnection: () => line,
-      headers: { ...onwardHeaders(request), connection },
+      headers: { ...onwardHeaders(request), connection: use === 'live' ? 'Upgrade' : 'close' },
     })
   }
+
+  #connect(request: IncomingMessage, personId: string | null, use: LineUse): Duplex | null {
+    const { connect, shares } = this.#o
+    const { headers, socket } = request
+    const about = { from: clientAddress(socket), isFile: isFile(pathOf(request)) }
+    if (about.isFile) return connect(about)
+    if (personId === null) {
+      // Home may accept credentials that were refused here, and then answers as much as it does to a member.
+      const hasCredentials = 'authorization' in headers || 'dpop' in headers
+      return connect({ ...about, ...(hasCredentials && { holder: everybody }) })
+    }
+    const bytes = headBytes(request) + Number(headers['content-length'] ?? 0) + answerHeadBytes
+    return connect({ ...about, holder: personId }, shares.call(personId, { use, bytes }))
+  }
 }
+
+const isFile = (path: string): boolean => path.startsWith(filesPrefix) || path.startsWith(downloadPrefix)
 
 /** Whether a path is served to nobody without a session. */
 const isForSessions = (path: string): boolean =>

@@ -10,7 +10,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createLogger } from '../platform/logger.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
-import { LineStrangers, underWay } from '../services/budgets/line-strangers.ts'
+import { LineShares, underWay } from '../services/budgets/line-shares.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { HomeRequests } from './home-requests.ts'
@@ -41,7 +41,7 @@ async function start(to: 'home' | 'another process', overrides: Partial<HttpDepe
   const budgets = new Budgets({ clock: new TestClock(), logger, factorOf: () => 1 })
   const home = new HomeRequests({
     connect: () => connect(socketPath),
-    strangers: new LineStrangers({ budgets, countsAddresses: true, hourBytes: () => null }),
+    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: null,

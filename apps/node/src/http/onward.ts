@@ -31,6 +31,8 @@ export interface Routed extends Exchange {
 export interface Admitted extends Exchange {
   /** Without a session: the whole body, which is within its bound. Null: somebody with a session sends it, and it is still to be read. */
   openBody: Buffer | null
+  /** Who sends it; null: nobody with a session. */
+  personId: string | null
 }
 
 /** Who answers a request that is not answered here. */
@@ -58,7 +60,7 @@ export async function handOn(onward: Onward, exchange: Exchange, caller: Caller 
   const openBody = caller === null ? await openBodyOf(exchange.request) : null
   if (exchange.response.closed) return true
   exchange.response.setMaxListeners(mostListeners)
-  const refusal = await onward.handOn({ ...exchange, openBody })
+  const refusal = await onward.handOn({ ...exchange, openBody, personId: caller?.personId ?? null })
   if (refusal) throw refusal
   return refusal === null
 }

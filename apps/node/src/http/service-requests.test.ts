@@ -33,7 +33,7 @@ test('regression: what a client asked that left while the process of a service b
   const onward = requests.of('/trpc/messages.post') as Onward
   const done = new Promise((resolve) =>
     node.on('request', (request: IncomingMessage, response: ServerResponse) =>
-      resolve(onward.handOn({ request, response, openBody: null })),
+      resolve(onward.handOn({ request, response, openBody: null, personId: null })),
     ),
   )
   const arrived = once(node, 'connection') as Promise<[Socket]>

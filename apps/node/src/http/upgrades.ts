@@ -159,7 +159,7 @@ export class Upgrades {
         countForPerson(socket, caller.personId)
         const { home } = this.#dependencies
         if (home === undefined) this.#acceptTrpc(request, socket, head, caller)
-        else home.upgrade(request, socket, head)
+        else home.upgrade(request, socket, head, caller.personId)
       }
     } catch (error) {
       if (error instanceof HoldfastError) {

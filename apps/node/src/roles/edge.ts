@@ -40,6 +40,7 @@ export async function edge(
   /** It keeps nothing: clients come in at several of them, and each may go at any moment. */
   const isGateway = config.gatewayCodeFile !== null
   const authorities = (): string => trust.authorities()
+  const idOf = (personNo: number): string => core.directory.peopleByNo.get(personNo)?.id ?? ''
   const log: FollowLog = new FollowLog({
     clock,
     logger,
@@ -50,6 +51,10 @@ export async function edge(
     databaseFile: folder.clusterFile,
     outboxFile: folder.outboxFile,
     keepsEntries: !isGateway,
+    shares: {
+      refusal: (personNo, isUrgent) => shared.lineShares.entryRefusal(idOf(personNo), isUrgent),
+      takes: (personNo, isUrgent, bytes) => shared.lineShares.entryTakes(idOf(personNo), isUrgent, bytes),
+    },
     onFailure: host.batchFailed,
     urls: () => [...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls])],
     onLine: () => line.changed(),
@@ -61,8 +66,8 @@ export async function edge(
   const trust = new EdgeTrust(core, log, home)
   const line = linePart(shared)
   const requests = new HomeRequests({
-    connect: (about) => log.stream(about),
-    strangers: shared.strangers,
+    connect: (about, meter) => log.stream(about, meter),
+    shares: shared.lineShares,
     isOpen: () => log.state.isLive,
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : (signedIn) => keepSignIn(core, log, signedIn),

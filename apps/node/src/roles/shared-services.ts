@@ -9,7 +9,7 @@ import { version } from '../platform/version.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { signInServices } from '../services/auth/sign-in-services.ts'
 import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
-import { LineStrangers } from '../services/budgets/line-strangers.ts'
+import { LineShares } from '../services/budgets/line-shares.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { messageServices } from '../services/messages/message-services.ts'
 import { Overview } from '../services/overview/overview.ts'
@@ -40,12 +40,12 @@ export function sharedServices(
   const { home, leads, peers } = standing
   const parts = new Parts()
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
-  const strangers = new LineStrangers({
+  const lineShares = new LineShares({
     budgets,
     countsAddresses: config.maxConnectionsPerAddress > 0,
     hourBytes: () => home?.hourBytes ?? null,
   })
-  const signIn = signInServices(core, { home, strangers, openSessions: () => parts.openSessions() })
+  const signIn = signInServices(core, { home, lineShares, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
@@ -90,7 +90,7 @@ export function sharedServices(
     parts,
     httpsPort,
     budgets,
-    strangers,
+    lineShares,
     slices,
     presence,
     overview,

@@ -28,7 +28,7 @@ async function startSite() {
     // A body that is refused may be cut.
     return (await http.call(`/trpc/${path}`, { method: 'POST', headers, body }).catch(() => null))?.status
   }
-  const signIn = (from: string) => post(from, 'auth.login', { name: anna.name, password: testPassword })
+  const signIn = (from: string, name: string) => post(from, 'auth.login', { name, password: testPassword })
   const before = edge.line.bytes
   const lineBytes = () => edge.line.bytes - before
   return Object.assign(stack.move(), { home, edge, anna, channel, client, post, signIn, lineBytes })
@@ -47,8 +47,9 @@ test('regression: strangers leave most of an hour to members, and one of them ke
   }
   expect(await flood('10.0.0.9')).toContain(429)
   expect(lineBytes()).toBeLessThan(hourBytes / 8)
-  // More than a stranger's part: a sign-in that succeeds does not count.
-  for (let i = 0; i < 20; i++) expect(await site.signIn('10.0.0.8')).toBe(200)
+  // More than a stranger's part: a sign-in that succeeds counts for its person.
+  for (const { name } of [await site.home.newPerson(), await site.home.newPerson()])
+    for (let i = 0; i < 10; i++) expect(await site.signIn('10.0.0.8', name)).toBe(200)
 
   const before = lineBytes()
   for (let i = 0; i < 12; i++) await flood(`10.0.1.${i}`)

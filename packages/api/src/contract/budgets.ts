@@ -11,6 +11,8 @@ export interface Rate {
   of: Holder
   burst: number
   perSecond: number
+  /** A service gets no more of it than a person. */
+  isSameForServices?: true
   unit: string
   why: string
 }
@@ -95,7 +97,7 @@ export const rates = {
     burst: 50,
     perSecond: 0.014,
     unit: 'thousandths of the text that the line of an edge node may carry in an hour, for requests without a session and unknown tokens',
-    why: 'One machine that has not signed in gets a tenth of an hour. A sign-in that succeeds and a token that is good do not count.',
+    why: 'One machine that has not signed in gets a tenth of an hour. A sign-in that succeeds and a token that is good count as `lineCalls`, while that lasts.',
   },
   allLineHour: {
     of: 'everybody',
@@ -103,6 +105,37 @@ export const rates = {
     perSecond: 0.055,
     unit: 'thousandths of the same',
     why: 'Three fifths of an hour stay for those who have signed in, however many addresses ask.',
+  },
+  lineCalls: {
+    of: 'person',
+    burst: 100,
+    perSecond: 0.028,
+    isSameForServices: true,
+    unit: 'thousandths of the same, for calls and live data, both ways together; what is under way is cut at 100 more',
+    why: 'One person gets three tenths of an hour at most. Live data ends at half of it, so that an open page leaves room for calls.',
+  },
+  lineMessages: {
+    of: 'person',
+    burst: 75,
+    perSecond: 0.021,
+    isSameForServices: true,
+    unit: 'thousandths of the same, for messages, edits and deletions; more wait at the edge node',
+    why: 'What others write goes past them. Calls do not use it up.',
+  },
+  lineUrgent: {
+    of: 'person',
+    burst: 25,
+    perSecond: 0.007,
+    isSameForServices: true,
+    unit: 'thousandths of the same, for urgent messages; more go as other messages do',
+    why: 'They go before everything else, so without an end they would keep the line for one person.',
+  },
+  linePast: {
+    of: 'everybody',
+    burst: 100,
+    perSecond: 0.028,
+    unit: 'thousandths of the same, for the past of channels that come to one edge node; counted at home',
+    why: 'A member brings a whole past to the site by joining its channel.',
   },
 } as const satisfies Record<string, Rate>
 

@@ -52,7 +52,7 @@ export type LineClass = (typeof lineClasses)[number]
 
 const hourlyKb = z.int().min(1).max(100_000_000).nullable().default(null)
 
-/** KB that a class may have in an hour, each way; null: no bound. Urgent messages have none. */
+/** KB that a class may have in an hour, each way; null: no bound. Urgent messages have none but the share of their writer. */
 export const lineHour = z.object({ text: hourlyKb, marks: hourlyKb, files: hourlyKb })
 
 /** What an administrator says of a line. */

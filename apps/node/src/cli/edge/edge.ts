@@ -74,7 +74,7 @@ export function edgeCommand(): Command {
         .option('--files <KB>', `for files, or ${noBound}`, bound)
         .addHelpText(
           'after',
-          '\nThe most urgent goes first, whatever is said here. Urgent messages have no bound; others wait for the next hour.',
+          '\nThe most urgent goes first, whatever is said here. Urgent messages go on when text is used up; others wait for the next hour. One person gets a share of the text.',
         )
         .action(line),
     )

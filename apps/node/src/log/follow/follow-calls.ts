@@ -37,7 +37,10 @@ export type FollowCalls = {
     answer: Kept[]
   }
   sign: { question: Signed; answer: null }
-  waiting: { question: { after: number; limit: number; isUrgent?: boolean }; answer: WaitingEntry[] }
+  waiting: {
+    question: { after: number; limit: number; isUrgent?: boolean; except?: number[] }
+    answer: WaitingEntry[]
+  }
   /** The newest entries that have not come back from home either. */
   unstored: { question: number; answer: WaitingEntry[] }
   /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */

@@ -46,6 +46,7 @@ async function site(folder: string, urls: string[], authorities = '') {
     ...{ databaseFile, outboxFile: join(folder, 'outbox.db'), keepsEntries: true, logger },
     ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
     clock: new FacilityTime({ clock, logger }),
+    shares: { refusal: () => null, takes: () => {} },
     urls: () => urls,
     authorities: () => authorities,
     onLine: () => told.resolve(),

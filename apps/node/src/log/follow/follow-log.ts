@@ -1,5 +1,5 @@
 import type { EdgeCertificate, EdgeCertify } from '@holdfast/api/contract/edges'
-import { type ErrorCode, HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { Logger } from '../../platform/logger.ts'
 import { ThreadCalls } from '../../platform/thread-calls.ts'
 import { threadUrl } from '../../platform/thread-url.ts'
@@ -11,25 +11,18 @@ import type { Commit, Log, Settle } from '../log.ts'
 import { noChanges, shuttingDown } from '../settle.ts'
 import { StageTimes } from '../stage-times.ts'
 import { CarriedFrames } from './carried-frames.ts'
+import { countFilesOfEdits, type EntryShares } from './entry-shares.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import { HomeLine, type HomeLineOptions } from './home-line.ts'
 import { LinePeers } from './line-peers.ts'
 import type { LineStream } from './line-stream.ts'
-import type { StreamAbout } from './line-streams.ts'
+import type { Meter, StreamAbout } from './line-streams.ts'
+import { NewEntries } from './new-entries.ts'
 import type { Signed } from './outbox.ts'
 import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './protocol.ts'
 import { SiteSessions } from './site-sessions.ts'
-import { UnderWay } from './under-way.ts'
 import { unreturnedText } from './unreturned.ts'
-import {
-  type Answered,
-  failureOf,
-  isUrgent,
-  type Unanswered,
-  type Waited,
-  WaitingEntries,
-  type Written,
-} from './waiting-entries.ts'
+import { type Answered, failureOf, type Waited, WaitingEntries, type Written } from './waiting-entries.ts'
 
 /** How often it is looked whether people can still sign in here. */
 const watchMs = 60_000
@@ -42,6 +35,7 @@ export interface FollowLogOptions
   outboxFile: string
   /** Whether it takes entries while the line is cut. */
   keepsEntries: boolean
+  shares: EntryShares
   clock: FacilityTime
   logger: Logger
   /** The line to home was cut, or is back. */
@@ -98,13 +92,13 @@ export class FollowLog implements Log {
   /** How each of them has connected since a person or a setting changed last. */
   readonly #admitted = new Set<string>()
   readonly #waiting: WaitingEntries
-  readonly #underWay = new UnderWay((onSilence) => this.whenSilent(onSilence))
+  readonly #new: NewEntries
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
 
   constructor(options: FollowLogOptions) {
     this.#o = options
-    const { databaseFile, outboxFile, edgeId, logger, clock } = options
+    const { databaseFile, outboxFile, edgeId, logger, clock, shares } = options
     this.#store = new ThreadCalls({
       url: threadUrl('follow-thread', import.meta.url),
       name: 'holdfast-follow',
@@ -125,6 +119,8 @@ export class FollowLog implements Log {
       logger,
       onFailure: options.onFailure,
       isLive: () => this.#isLive,
+      shares,
+      isBounded: () => this.hourBytes !== null,
       isTextUsedUp: () => this.#line.usage.isUsedUp('text'),
       voicesOf: (personNo) => this.#voices.get(personNo) ?? [],
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
@@ -145,6 +141,16 @@ export class FollowLog implements Log {
       onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
       onCut: () => this.#cut(),
       onRefused: (reason) => this.#refuse(reason),
+    })
+    this.#new = new NewEntries({
+      waiting: options.keepsEntries ? this.#waiting : null,
+      shares,
+      usage: this.#line.usage,
+      clock,
+      isLive: () => this.#isLive,
+      closed: () => this.#closed(),
+      say: (entry, answered) => this.#say(entry, null, answered),
+      whenSilent: (onSilence) => this.whenSilent(onSilence),
     })
   }
 
@@ -180,7 +186,7 @@ export class FollowLog implements Log {
     this.#line.start()
     this.#watch = setInterval(() => {
       this.#sessions.forgetPasswords()
-      // What had to wait for the next hour.
+      // What had to wait for the next hour, or for the share of its writer.
       if (this.#isLive) void this.#replay()
     }, watchMs)
     // The index is 0 also while all records come again.
@@ -203,8 +209,13 @@ export class FollowLog implements Log {
   }
 
   admit(): void {
-    if (this.#isStopping) throw shuttingDown()
-    if (this.#refused !== null) throw noChanges(this.#refused)
+    const refusal = this.#closed()
+    if (refusal !== null) throw refusal
+  }
+
+  #closed(): HoldfastError | null {
+    if (this.#isStopping) return shuttingDown()
+    return this.#refused === null ? null : noChanges(this.#refused)
   }
 
   holdCheckpoints(): void {}
@@ -218,7 +229,7 @@ export class FollowLog implements Log {
     }
     if (command[0] !== commandTypes.control) {
       this.admit()
-      this.#write({ entry: command, at: this.#o.clock.now(), sessionId, settle })
+      this.#new.write({ entry: command, at: this.#o.clock.now(), sessionId, settle })
       return
     }
     const [, name, , payload] = command
@@ -247,9 +258,9 @@ export class FollowLog implements Log {
    * A connection to home within the line; null while it is cut.
    * @throws HoldfastError `busy` when the line has carried what it may in an hour
    */
-  stream(about: StreamAbout): LineStream | null {
+  stream(about: StreamAbout, meter?: Meter): LineStream | null {
     if (this.#line.usage.isUsedUp(about.isFile ? 'files' : 'text')) throw usedUp()
-    return this.#isLive ? this.#line.stream(about) : null
+    return this.#isLive ? this.#line.stream(about, meter) : null
   }
 
   /** The newest entries that wait, in their order, of all people. */
@@ -305,33 +316,6 @@ export class FollowLog implements Log {
     this.#voices.set(voice.personNo, [...others, voice].slice(-voicesPerPerson))
   }
 
-  #write(written: Unanswered): void {
-    const { entry, settle } = written
-    const { keepsEntries, clock } = this.#o
-    if (!this.#isLive && !keepsEntries) return void settle(noLine(), null, 0)
-    const isHeld = keepsEntries && !isUrgent(entry) && this.#line.usage.isUsedUp('text')
-    // Nobody's later words overtake their earlier ones.
-    if (isHeld) this.#underWay.giveUp()
-    if (!this.#isLive || isHeld || this.#waiting.has(entry[2])) return void this.#waiting.keep(written)
-    let isAnswered = false
-    const answered: Answered = (answer) => {
-      if (isAnswered) return
-      isAnswered = true
-      endWait?.()
-      if (answer !== null) {
-        if (isRefusal(answer)) settle(errorOf(answer), null, clock.now())
-        else settle(null, answer[1], answer[2])
-        // What is not acknowledged when this node stops, its sender sends again.
-      } else if (this.#isStopping) settle(shuttingDown(), null, 0)
-      else if (this.#refused !== null) settle(noChanges(this.#refused), null, 0)
-      else if (!keepsEntries) settle(noLine(), null, 0)
-      else this.#waiting.keep(written)
-    }
-    // If it arrives after all, home hears it twice and stores it once.
-    const endWait = keepsEntries ? this.#underWay.add(() => answered(null)) : null
-    this.#say(entry, null, answered)
-  }
-
   #say(entry: Written, waited: Waited | null, answered: Answered): void {
     this.#show(entry[2])
     const n = this.#question(answered)
@@ -366,6 +350,7 @@ export class FollowLog implements Log {
     const { clock } = this.#o
     const line = this.#lineNo
     this.#parts.push(frame)
+    if (this.#isLive) countFilesOfEdits(this.#o.shares, frame)
     if (frame.index === undefined) return
     const frames = this.#parts
     this.#parts = []
@@ -490,9 +475,3 @@ const usedUp = () =>
 /** What is written on the disk by then stays there, and can be carried home. */
 const takesNothing = (reason: string): string =>
   `Home takes nothing from this site any more: ${reason}. Go on at another node; an administrator can carry home what waits here.`
-
-/** At a gateway: the client keeps the message, and sends it again when it can be stored. */
-const noLine = () => noChanges('This gateway has no connection to its node; nothing is lost.')
-
-const errorOf = ([, code, message, retryAfterMs]: Extract<Answer, { 3: unknown }>): HoldfastError =>
-  new HoldfastError(code as ErrorCode, message, retryAfterMs === null ? {} : { retryAfterMs })

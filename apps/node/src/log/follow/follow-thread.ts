@@ -77,8 +77,8 @@ answerCalls<FollowCalls>({
       outbox.sign(signed)
       return null
     },
-    waiting: ({ after, limit, isUrgent }) =>
-      isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit),
+    waiting: ({ after, limit, isUrgent, except }) =>
+      isUrgent ? outbox.urgentAfter(after, limit, except) : outbox.after(after, limit, except),
     unstored: (limit) =>
       outbox
         .newest(limit)

@@ -10,7 +10,7 @@ import { refuseEdge } from '../../trust/edge-mark.ts'
 import { KnownNode } from './known-node.ts'
 import { LineSilence } from './line-silence.ts'
 import type { LineStream } from './line-stream.ts'
-import { LineStreams, type StreamAbout } from './line-streams.ts'
+import { LineStreams, type Meter, type StreamAbout } from './line-streams.ts'
 import { LineUsage } from './line-usage.ts'
 import { PacedLine } from './paced-line.ts'
 import { edgePath, type HomeFrame, type Place, type StateFrame, type TellFrame } from './protocol.ts'
@@ -92,8 +92,8 @@ export class HomeLine {
   }
 
   /** A connection to home within the line; null while there is none. */
-  stream(about: StreamAbout): LineStream | null {
-    return this.#streams?.open(about) ?? null
+  stream(about: StreamAbout, meter?: Meter): LineStream | null {
+    return this.#streams?.open(about, meter) ?? null
   }
 
   /** What came was stored: after a cut the first try is at once. */

@@ -65,10 +65,13 @@ export class LineStream extends Duplex {
     done(error)
   }
 
-  /** The next piece that may leave; null: there is none. */
-  piece(most: number): Buffer | null {
-    const bytes = Math.min(this.#unsent.length, this.#room, most)
-    if (bytes === 0) return null
+  /** How many bytes may leave. */
+  get readyBytes(): number {
+    return Math.min(this.#unsent.length, this.#room)
+  }
+
+  /** Takes so many of them. */
+  piece(bytes: number): Buffer {
     const piece = this.#unsent.subarray(0, bytes)
     this.#unsent = this.#unsent.subarray(bytes)
     this.#room -= bytes

@@ -117,7 +117,7 @@ test('regression: an edge node that opens streams without end, and takes no answ
   const home = new LineStreams({ wake() {}, opened: (stream) => stream.destroy() })
   const edge = new LineStreams({ wake() {} })
   edge.open(about)
-  const frame = edge.next('text', 1000) as Buffer
+  const frame = edge.next('files', 1000) as Buffer
   let opened = 0
   while (home.receive(frame) && opened < 50_000) opened += 1
   expect(opened).toBeGreaterThan(10_000)

@@ -4,7 +4,7 @@
  *
  * A binary frame is a type, the number of a stream (4 bytes), and what belongs to it:
  *
- * - `open`: as JSON, who is connected at the edge, and whether files follow
+ * - `open`: as JSON, who is connected at the edge, whether files follow, and whose share of the hour it uses
  * - `data`: the next bytes
  * - `end`: no more comes
  * - `close`: nobody reads any more
@@ -18,7 +18,9 @@ import type { LineSource } from './paced-line.ts'
 const types = { open: 0, data: 1, end: 2, close: 3, taken: 4 } as const
 const headBytes = 5
 /** In one frame: what is more urgent comes between two of them. */
-const mostPiece = 64 * 1024
+const mostPiece = { text: 16 * 1024, files: 64 * 1024 }
+/** What a frame takes on the line beside its content, with those of WebSocket and TLS around it. */
+const frameBytes = 40
 /** As many as an edge node has clients at most. */
 const mostStreams = 20_000
 /** Short frames that wait for the line: an end that does not take them loses it. */
@@ -29,21 +31,32 @@ export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string
   isFile: boolean
+  /** Whose share of the hour it uses; absent: only the edge node counts it. */
+  holder?: string
 }
+
+/** Counts bytes of a stream, in either direction. False: they are more than its holder may have, and the stream is cut. */
+export type Meter = (bytes: number) => boolean
+
+type StreamClass = 'text' | 'files'
+const classOf = ({ isFile }: StreamAbout): StreamClass => (isFile ? 'files' : 'text')
 
 export interface LineStreamsOptions {
   /** There is something to send. */
   wake: () => void
   /** The other end has opened a stream; absent where only this end does. */
   opened?: (stream: LineStream, about: StreamAbout) => void
+  /** What counts a stream that the other end has opened. */
+  meterOf?: (holder: string) => Meter
 }
 
 /** All streams of one line; they end with it. */
 export class LineStreams implements LineSource {
   readonly #o: LineStreamsOptions
   readonly #streams = new Map<number, LineStream>()
-  /** Short frames, which go before the data. */
-  readonly #said: Buffer[] = []
+  readonly #meters = new WeakMap<LineStream, Meter>()
+  /** Short frames, which go before the data of their class. */
+  readonly #said: Record<StreamClass, Buffer[]> = { text: [], files: [] }
   /** Numbers of the streams with data, those that waited longest first. */
   readonly #ready = { text: new Set<number>(), files: new Set<number>() }
   #last = 0
@@ -52,26 +65,34 @@ export class LineStreams implements LineSource {
     this.#o = options
   }
 
-  open(about: StreamAbout): LineStream {
+  open(about: StreamAbout, meter?: Meter): LineStream {
     this.#last += 1
-    this.#say(types.open, this.#last, Buffer.from(JSON.stringify(about)))
-    return this.#add(this.#last, about)
+    this.#say(classOf(about), frame(types.open, this.#last, Buffer.from(JSON.stringify(about))))
+    return this.#add(this.#last, about, meter)
   }
 
   next(kind: LineClass, room: number): Buffer | null {
     if (kind !== 'text' && kind !== 'files') return null
-    const said = this.#said.shift()
+    const said = this.#said[kind].shift()
     if (said !== undefined) return said
     const ready = this.#ready[kind]
     for (const no of ready) {
       ready.delete(no)
-      const piece = this.#streams.get(no)?.piece(Math.min(room, mostPiece))
-      if (!piece) continue
+      const stream = this.#streams.get(no)
+      const bytes = Math.min(stream?.readyBytes ?? 0, room, mostPiece[kind])
+      if (stream === undefined || bytes === 0 || !this.#carries(stream, bytes)) continue
+      const piece = stream.piece(bytes)
       // Behind the others.
       ready.add(no)
       return frame(types.data, no, piece)
     }
     return null
+  }
+
+  #carries(stream: LineStream, bytes: number): boolean {
+    if (this.#meters.get(stream)?.(frameBytes + bytes) !== false) return true
+    stream.destroy()
+    return false
   }
 
   /** @returns false when the other end does not keep to the rules: then the line is to be cut */
@@ -86,14 +107,16 @@ export class LineStreams implements LineSource {
 
   #receive(data: Buffer): void {
     if (data.length < headBytes) throw new Error('a frame of a stream is too short')
-    if (this.#said.length > mostSaid) throw new Error('what is said of the streams is not taken')
+    const { text, files } = this.#said
+    if (text.length + files.length > mostSaid) throw new Error('what is said of the streams is not taken')
     const [type, no, payload] = [data.readUInt8(0), data.readUInt32BE(1), data.subarray(headBytes)]
     // It may have been closed here meanwhile.
     const stream = this.#streams.get(no)
     if (type === types.open) this.#opened(no, payload)
     else if (stream === undefined) return
-    else if (type === types.data) stream.received(payload)
-    else if (type === types.end) stream.ended()
+    else if (type === types.data) {
+      if (this.#carries(stream, payload.length)) stream.received(payload)
+    } else if (type === types.end) stream.ended()
     else if (type === types.taken) stream.mayWrite(payload.readUInt32BE(0))
     else if (type === types.close) {
       this.#streams.delete(no)
@@ -109,22 +132,24 @@ export class LineStreams implements LineSource {
   }
 
   #opened(no: number, payload: Buffer): void {
-    const { opened } = this.#o
+    const { opened, meterOf } = this.#o
     if (opened === undefined || this.#streams.has(no)) throw new Error('this stream cannot be opened')
     if (this.#streams.size >= mostStreams) {
-      this.#say(types.close, no)
+      this.#say('text', frame(types.close, no))
       return
     }
-    const { from, isFile } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    const { from, isFile, holder } = JSON.parse(payload.toString()) as Partial<StreamAbout>
     // It goes into headers, logs and audit events.
     const about = { from: isIP(from ?? '') === 0 ? '' : String(from), isFile: isFile === true }
-    opened(this.#add(no, about), about)
+    const meter = typeof holder === 'string' && /^\w{1,64}$/.test(holder) ? meterOf?.(holder) : undefined
+    opened(this.#add(no, about, meter), about)
   }
 
-  #add(no: number, { isFile }: StreamAbout): LineStream {
-    const ready = this.#ready[isFile ? 'files' : 'text']
+  #add(no: number, about: StreamAbout, meter: Meter | undefined): LineStream {
+    const kind = classOf(about)
+    const ready = this.#ready[kind]
     const say = (type: number, payload?: Uint8Array) => {
-      if (this.#streams.has(no)) this.#say(type, no, payload)
+      if (this.#streams.has(no)) this.#say(kind, frame(type, no, payload))
     }
     const stream = new LineStream({
       ready: () => {
@@ -143,13 +168,14 @@ export class LineStreams implements LineSource {
       },
     })
     this.#streams.set(no, stream)
+    if (meter) this.#meters.set(stream, meter)
     // Its user hears that it was closed.
     stream.on('error', () => {})
     return stream
   }
 
-  #say(type: number, no: number, payload?: Uint8Array): void {
-    this.#said.push(frame(type, no, payload))
+  #say(kind: StreamClass, short: Buffer): void {
+    this.#said[kind].push(short)
     this.#o.wake()
   }
 }

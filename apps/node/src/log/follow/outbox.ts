@@ -8,6 +8,8 @@ const format = 5
 /** Files for a courier whose answers count; the entries of older ones are in newer ones. */
 const keptFiles = 1000
 
+const ofOthers = 'personNo NOT IN (SELECT value FROM json_each(?))'
+
 /** An entry that waits for the line. */
 export interface WaitingEntry {
   /** Its place: entries leave in this order. */
@@ -92,23 +94,25 @@ export class Outbox {
       .run(proof, personNo, clientId)
   }
 
-  /** The oldest entries after a number. */
-  after(n: number, limit: number): WaitingEntry[] {
+  /** The oldest entries after a number. @param except numbers of people whose entries are left out */
+  after(n: number, limit: number, except: readonly number[] = []): WaitingEntry[] {
     return this.#db
-      .prepare('SELECT n, personNo, command, at, proof, writer FROM waiting WHERE n > ? ORDER BY n LIMIT ?')
-      .all(n, limit) as WaitingEntry[]
+      .prepare(
+        `SELECT n, personNo, command, at, proof, writer FROM waiting WHERE n > ? AND ${ofOthers} ORDER BY n LIMIT ?`,
+      )
+      .all(n, JSON.stringify(except), limit) as WaitingEntry[]
   }
 
   /** As `after`, only urgent ones, with what the same people wrote before them in the same channels. */
-  urgentAfter(n: number, limit: number): WaitingEntry[] {
+  urgentAfter(n: number, limit: number, except: readonly number[] = []): WaitingEntry[] {
     // A full outbox is not looked through for nothing.
     if (this.#db.prepare('SELECT 1 FROM waiting WHERE isUrgent = 1 LIMIT 1').get() === undefined) return []
     return this.#db
       .prepare(
-        `SELECT n, personNo, command, at, proof, writer FROM waiting w WHERE n > ? AND
+        `SELECT n, personNo, command, at, proof, writer FROM waiting w WHERE n > ? AND ${ofOthers} AND
            n <= (SELECT max(n) FROM waiting u WHERE u.isUrgent = 1 AND u.personNo = w.personNo AND u.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
       )
-      .all(n, limit) as WaitingEntry[]
+      .all(n, JSON.stringify(except), limit) as WaitingEntry[]
   }
 
   newest(limit: number): (WaitingEntry & NewEntry)[] {

@@ -50,9 +50,8 @@ export class PacedLine {
     const { socket, clock, settings } = options
     this.#window = new LineWindow(clock, () => settings().kbits)
     socket.on('pong', (data) => {
-      // Others keep the line open, or measure it.
-      if (String(data) !== arrived) return
-      this.#window.answered()
+      // Others keep the line open, or measure it. What waits for a share of the hour is looked at again with each.
+      if (String(data) === arrived) this.#window.answered()
       this.wake()
     })
     socket.once('close', () => {

@@ -1,16 +1,31 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { patienceMs, UnderWay } from './under-way.ts'
 
+test('what is held behind the entries of a person comes after them, and waits for nobody else', () => {
+  const underWay = new UnderWay(() => () => {})
+  const kept: string[] = []
+  const [first, second, others] = [1, 1, 2].map((personNo) => underWay.add(() => {}, { personNo, bytes: 10 }))
+  for (const id of ['third', 'fourth']) underWay.behind(1, () => kept.push(id))
+  first?.()
+  expect([kept, underWay.bytesOf(1), underWay.holds(1), underWay.holds(2)]).toEqual([[], 10, true, false])
+  second?.()
+  expect([kept, underWay.holds(1)]).toEqual([['third', 'fourth'], false])
+  others?.()
+})
+
 test('regression: entries that home does not answer, although it is not silent, are given up together and in their order', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const underWay = new UnderWay(() => () => {})
   const givenUp: string[] = []
   const add = (id: string) => {
-    const end = underWay.add(() => {
-      givenUp.push(id)
-      end()
-    })
+    const end = underWay.add(
+      () => {
+        givenUp.push(id)
+        end()
+      },
+      { personNo: 1, bytes: 1 },
+    )
     return end
   }
   add('answered')()

@@ -1,3 +1,4 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
 import { systemClock } from '../../platform/clock.ts'
@@ -9,7 +10,10 @@ import { WaitingEntries, type WaitingEntriesOptions } from './waiting-entries.ts
 const written = 300
 
 /** A site whose line is back after somebody wrote much, and may carry so many entries in this hour. */
-async function site(allowed: number, { putOff = '', isCutWhileRead = false } = {}) {
+async function site(
+  allowed: number,
+  { putOff = '', isCutWhileRead = false, isOver = () => false as boolean } = {},
+) {
   let isLive = true
   const outbox = new Outbox(new Database(':memory:'))
   const command = (n: number): MessageCommand => [0, 1, 1, `m_${n}`, 'text', 0, null]
@@ -32,6 +36,8 @@ async function site(allowed: number, { putOff = '', isCutWhileRead = false } = {
     logger: createLogger({ level: 'silent' }),
     onFailure: () => {},
     isLive: () => isLive,
+    shares: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null), takes: () => {} },
+    isBounded: () => false,
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ([, , , id], _waited, answered) => {
@@ -58,6 +64,14 @@ test('an entry that home puts off stays, holds up no other, and is said again on
   waiting.cut()
   await waiting.replay()
   expect(said.slice(written)).toEqual(['m_5'])
+})
+
+test('when a share grows again while the outbox is read, nothing overtakes what had to wait', async () => {
+  let asked = 0
+  const { said, waiting } = await site(1000, { isOver: () => ++asked === 6 })
+  expect(said).toHaveLength(5)
+  await waiting.replay()
+  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
 })
 
 test('regression: nothing is said into a line that was cut while the outbox was read', async () => {

@@ -12,6 +12,7 @@ import {
 } from '../../state/commands.ts'
 import type { Effect, PendingEffect } from '../../state/effects.ts'
 import type { Settle } from '../log.ts'
+import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './entry-shares.ts'
 import type { FollowCalls } from './follow-calls.ts'
 import type { Kept, Signed, WaitingEntry } from './outbox.ts'
 import {
@@ -51,6 +52,17 @@ export interface Unanswered {
   settle: Settle
 }
 
+/** One way through the outbox. */
+interface Pass {
+  /** Only urgent entries, with what they wait for. */
+  isUrgent: boolean
+  /** Number of the last entry that it has looked at. */
+  after: number
+  /** Who was over their share: nothing later of theirs goes in this pass, even if the share has grown again. */
+  except: number[]
+}
+const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, except: [] })
+
 export interface WaitingEntriesOptions {
   store: Pick<ThreadCalls<FollowCalls>, 'ask'>
   clock: Clock
@@ -58,6 +70,9 @@ export interface WaitingEntriesOptions {
   /** Something could not be kept. */
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   isLive: () => boolean
+  shares: EntryShares
+  /** Whether the line has a bound for an hour. */
+  isBounded: () => boolean
   /** The line has carried what it may in an hour: only urgent ones go home. */
   isTextUsedUp: () => boolean
   /** What proves who speaks. */
@@ -164,36 +179,39 @@ export class WaitingEntries {
       all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => pendingOf(entry, at)),
       clock.now(),
     )
-    if (isLive()) void this.replay()
+    // Who is over their share must not make everybody's pass begin again and again.
+    if (isLive() && all.some(({ entry }) => this.#hasShare(entry))) void this.replay()
   }
 
-  /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. */
+  #hasShare(entry: Written): boolean {
+    const { shares } = this.#o
+    return (
+      shares.refusal(entry[2], false) === null || (isUrgent(entry) && shares.refusal(entry[2], true) === null)
+    )
+  }
+
+  /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. Who is over their share is passed. */
   async replay(): Promise<void> {
     const { store, isLive, isTextUsedUp, logger, clock } = this.#o
     this.#isDueAgain = true
     if (this.#isReplaying) return
     this.#isReplaying = true
     try {
-      for (let [after, isFirst] = [0, true]; isLive(); ) {
+      for (let pass = newPass(true); isLive(); ) {
         // Another line has come, or another entry, or somebody has signed in again.
-        if (this.#isDueAgain) [after, isFirst] = [0, true]
+        if (this.#isDueAgain) pass = newPass(true)
         this.#isDueAgain = false
         // The others go in the next hour.
-        if (!isFirst && isTextUsedUp()) break
+        if (!pass.isUrgent && isTextUsedUp()) break
         const startedAt = clock.monotonic()
-        const rows = await store.ask('waiting', { after, limit: this.#atOnce, isUrgent: isFirst })
+        const rows = await store.ask('waiting', { ...pass, limit: this.#atOnce })
         // The next line would begin with these, before it has shown whose it is.
         if (!isLive()) break
-        const last = rows.at(-1)
-        if (last !== undefined) after = last.n
-        else if (isFirst) [after, isFirst] = [0, false]
-        else if (!this.#isDueAgain) break
-        const speaking = rows.filter(
-          ({ n, personNo }) => !this.#muted.has(personNo) && (this.#putOff.get(n) ?? 0) <= startedAt,
-        )
-        const answers = await Promise.all(speaking.map((row) => this.#sayAgain(row)))
+        if (rows.length === 0 && pass.isUrgent) pass = newPass(false)
+        else if (rows.length === 0 && !this.#isDueAgain) break
+        const answers = await Promise.all(this.#sayNext(rows, pass))
         await this.decide(answers.filter((answer) => answer !== null))
-        if (speaking.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
+        if (answers.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
       }
     } catch (error) {
       // The thread has ended, or is started again; the entries are on the disk.
@@ -201,6 +219,32 @@ export class WaitingEntries {
     } finally {
       this.#isReplaying = false
     }
+  }
+
+  /** Says as many of these as may go now, and moves the pass on. */
+  #sayNext(rows: readonly WaitingEntry[], pass: Pass): Promise<Answer | null>[] {
+    const { shares, isBounded, clock } = this.#o
+    const now = clock.monotonic()
+    const answers: Promise<Answer | null>[] = []
+    let room = aheadOfOthersBytes
+    for (const row of rows) {
+      const { n, personNo } = row
+      if (room <= 0) break
+      pass.after = n
+      if (this.#muted.has(personNo) || (this.#putOff.get(n) ?? 0) > now || pass.except.includes(personNo))
+        continue
+      if (shares.refusal(personNo, pass.isUrgent) !== null) {
+        pass.except.push(personNo)
+        continue
+      }
+      const [entry, waited] = [JSON.parse(row.command) as Written, waitedOf(row)]
+      if (isBounded()) {
+        shares.takes(personNo, pass.isUrgent, bytesOf(entry, waited))
+        room -= roomOf(entry)
+      }
+      answers.push(this.#sayAgain(row, entry, waited))
+    }
+    return answers
   }
 
   #learn(tookMs: number): void {
@@ -235,10 +279,9 @@ export class WaitingEntries {
   }
 
   /** The answer under the number of the entry; null: the line was cut before. */
-  #sayAgain(row: WaitingEntry): Promise<Answer | null> {
-    const { n, command, personNo } = row
+  #sayAgain({ n, personNo }: WaitingEntry, entry: Written, waited: Waited): Promise<Answer | null> {
     return new Promise((resolve) => {
-      this.#o.say(JSON.parse(command) as Written, waitedOf(row), (answer) => {
+      this.#o.say(entry, waited, (answer) => {
         if (answer === null) return resolve(null)
         if (isMute(answer)) this.#muted.add(personNo)
         const waitMs = putOffMs(answer)

@@ -1,6 +1,6 @@
 import type { Home } from '../../data/standing.ts'
 import type { Directory } from '../../state/directory.ts'
-import type { LineStrangers } from '../budgets/line-strangers.ts'
+import type { LineShares } from '../budgets/line-shares.ts'
 
 /** What the question for a session takes on the line, or its refusal. */
 const questionBytes = 200
@@ -18,17 +18,22 @@ export interface HomeSessions extends Pick<Home, 'proven'> {
 /** Anybody can make up a token, so who shows an unknown one asks as a stranger. */
 export function homeSessions(
   home: Home,
-  { strangers, directory }: { strangers: LineStrangers; directory: Pick<Directory, 'sessionsByHash'> },
+  { lineShares, directory }: { lineShares: LineShares; directory: Pick<Directory, 'sessionsByHash'> },
 ): HomeSessions {
   return {
     proven: (voice, deviceId) => home.proven(voice, deviceId),
     find: async (tokenHash, remote) => {
       if (!home.state.isLive) return false
-      using question = await strangers.ask(remote, { bytes: questionBytes })
-      const isKnown = () => directory.sessionsByHash.has(tokenHash)
+      using question = await lineShares.ask(remote, { bytes: questionBytes })
+      const known = () => directory.sessionsByHash.get(tokenHash)
       // A page makes many calls at once: an earlier one may have brought it.
-      const isAnswered = isKnown() || (await home.find(tokenHash))
-      if (isKnown()) question.forgive()
+      if (known() !== undefined) {
+        question.forgive()
+        return true
+      }
+      const isAnswered = await home.find(tokenHash)
+      const session = known()
+      if (session !== undefined) question.passTo(session.personId)
       return isAnswered
     },
   }

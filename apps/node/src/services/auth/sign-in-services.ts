@@ -7,7 +7,7 @@ import { facilitySettings } from '../../state/facility-settings.ts'
 import { DpopVerifier } from '../../trust/dpop.ts'
 import { keptAuthorities } from '../../trust/files.ts'
 import { SecurityEvents } from '../audit/security-events.ts'
-import type { LineStrangers } from '../budgets/line-strangers.ts'
+import type { LineShares } from '../budgets/line-shares.ts'
 import { FactorsService } from '../factors/factors.ts'
 import { passkeyNames } from '../factors/passkey-names.ts'
 import { Passkeys } from '../factors/passkeys.ts'
@@ -22,13 +22,13 @@ import { SessionUse } from './session-use.ts'
 interface SignInOptions {
   home: Home | null
   /** Of an edge node: what those without a session may use of its line. */
-  strangers: LineStrangers
+  lineShares: LineShares
   /** Ids of the sessions that have connections now. */
   openSessions: () => Iterable<string>
 }
 
 /** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
-export function signInServices(core: Authority, { home, strangers, openSessions }: SignInOptions) {
+export function signInServices(core: Authority, { home, lineShares, openSessions }: SignInOptions) {
   const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
   const dpop = new DpopVerifier(
     machineClock,
@@ -51,7 +51,7 @@ export function signInServices(core: Authority, { home, strangers, openSessions 
     security,
     clock,
     catchUp: () => log.readIndex(),
-    home: home && homeSessions(home, { strangers, directory }),
+    home: home && homeSessions(home, { lineShares, directory }),
     restoredAt: () => beganAt(db, folder.identity.nodeId),
   })
   const newest = () => sessions.newest()

@@ -36,7 +36,7 @@ the disk. Each node of a cluster counts by itself.
   nothing is refused: the node stops to read that person's connections for a while and says for how long
   ([client-protocol.md](client-protocol.md#flow-control)). The SDK and the browser wait and go on by themselves.
 - **Bridges, sensors, imports**: give them an account of the kind \`service\` (\`holdfast person add NAME --service\`). It has
-  \`serviceBudget\` times the budget of a person, 20 at first: \`holdfast settings set serviceBudget 50\`.
+  \`serviceBudget\` times the budget of a person, 20 at first: \`holdfast settings set serviceBudget 50\`. Of the line of an edge node it gets what a person gets.
 - An address is an IPv4 address or an IPv6 network of /64. Loopback has none but \`edgeLines\`. \`maxConnectionsPerAddress: 0\` turns the budgets
   of addresses off, for a node behind a proxy on another machine.
 - An edge node counts what it hands on to home, and home counts it again; so do the processes of one node.

@@ -1,4 +1,11 @@
-import { type BudgetName, type RateName, rates, type ShareName, shares } from '@holdfast/api/contract/budgets'
+import {
+  type BudgetName,
+  type Rate,
+  type RateName,
+  rates,
+  type ShareName,
+  shares,
+} from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -70,9 +77,9 @@ export class Budgets {
     return Math.max(waitMs, leastRestMs)
   }
 
-  /** Milliseconds until the holder is within the budget; 0: it is. */
-  waitMs(name: RateName, holder: string): number {
-    return this.#rates[name].waitMs(holder, 0)
+  /** Milliseconds until the holder is within the budget, with so much `left` of it; 0: it is. */
+  waitMs(name: RateName, holder: string, left = 0): number {
+    return this.#rates[name].waitMs(holder, left)
   }
 
   /**
@@ -123,7 +130,8 @@ export class Budgets {
   }
 
   #factor(name: RateName, holder: string): number {
-    return rates[name].of === 'person' ? this.#o.factorOf(holder) : 1
+    const { of, isSameForServices }: Rate = rates[name]
+    return of === 'person' && !isSameForServices ? this.#o.factorOf(holder) : 1
   }
 }
 

@@ -42,6 +42,7 @@ import type { DpopVerifier } from '../../trust/dpop.ts'
 import { issuerOf } from '../../trust/files.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Budgets } from '../budgets/budgets.ts'
+import { lineMeter, pastShare } from '../budgets/line-shares.ts'
 import type { Conversations } from '../messages/conversations.ts'
 import type { LostEntries } from '../messages/lost-entries.ts'
 import type { Loads } from '../overview/loads.ts'
@@ -84,7 +85,7 @@ export interface EdgesOptions {
   dpop: DpopVerifier
   sessions: SessionGuard
   conversations: Conversations
-  budgets: Pick<Budgets, 'hold' | 'note'>
+  budgets: Pick<Budgets, 'hold' | 'note' | 'spend' | 'waitMs'>
   presence: Presence
   typing: TypingPeers
   loads: Loads
@@ -413,7 +414,8 @@ export class Edges implements Part, EdgesApi {
     edge: EdgeRecord,
     { remote, wire, usage }: { remote: string; wire: Wire; usage: LineUsage },
   ): { line: EdgeLine; streams: LineStreams } {
-    const { directory, log, clock, version, logger, serve } = this.#o
+    const { directory, log, clock, version, logger, serve, budgets } = this.#o
+    const hour = { budgets, hourBytes: () => usage.allowedBytes('text') }
     const follower = new Follower({
       edgeId: edge.id,
       feed: this.#feed,
@@ -422,11 +424,13 @@ export class Edges implements Part, EdgesApi {
       clock,
       version,
       isTextUsedUp: () => usage.isUsedUp('text'),
+      pastShare: pastShare(hour, edge.name),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
     const streams = new LineStreams({
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
+      meterOf: (holder) => lineMeter(hour, `${holder} at ${edge.name}`),
     })
     const speakers = speakersAt(this.#o, edge, {
       remote,

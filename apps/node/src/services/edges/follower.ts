@@ -16,6 +16,7 @@ import type { MarkRow, MovedMark } from '../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../state/keys.ts'
 import { keyOf } from '../../state/record-key.ts'
 import type { LostAtEdge } from '../messages/lost-entries.ts'
+import { ChannelPasts, type PastShare } from './channel-pasts.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
 import { isInScope } from './scope.ts'
 
@@ -44,6 +45,8 @@ export interface FollowerOptions {
   version: string
   /** Whether the line has carried what it may in an hour: only urgent messages go on. */
   isTextUsedUp: () => boolean
+  /** Absent: the past of a channel never waits. */
+  pastShare?: PastShare
   /** The edge has entries that this state lacks. */
   onLost?: (lost: LostAtEdge) => void
 }
@@ -62,6 +65,7 @@ export class Follower {
   /** Channels with newer entries, and those with urgent ones among them. */
   readonly #behind = new Set<number>()
   readonly #urgent = new Set<number>()
+  readonly #pasts: ChannelPasts
   #due: Change[] = []
   #isRescoped = false
   /** Index up to which `due` reaches. */
@@ -82,6 +86,7 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#o = options
+    this.#pasts = new ChannelPasts(options.pastShare)
   }
 
   /** Undefined once it was removed. */
@@ -249,7 +254,9 @@ export class Follower {
       about === null ||
       (about === 'all'
         ? this.#behind.size === 0
-        : isHeld || (this.#heads.get(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
+        : isHeld ||
+          this.#pasts.has(about[0]) ||
+          (this.#heads.get(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
     const ready = this.#answers.filter(isReady)
     if (ready.length > 0) this.#answers = this.#answers.filter((each) => !isReady(each))
     return ready.map(({ answer }) => answer)
@@ -312,14 +319,21 @@ export class Follower {
     if (kind === 'direct' || !this.#heads.delete(no)) return []
     this.#behind.delete(no)
     this.#urgent.delete(no)
+    this.#pasts.leave(no)
     return [['left', no]]
   }
 
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
   #begin(channel: ChannelRecord): void {
-    this.#heads.set(channel.no, this.#beforeDays(channel, this.#o.clock.now()))
-    this.#behind.add(channel.no)
-    this.#unmarked.push(channel.no)
+    const { no, head: until } = channel
+    const at = this.#o.clock.now()
+    const after = this.#beforeDays(channel, at)
+    this.#heads.set(no, after)
+    this.#behind.add(no)
+    this.#unmarked.push(no)
+    // Nobody at the site brings about the first copy.
+    if (this.#isLive)
+      this.#pasts.begin(no, (limit) => this.#o.feed.entries(no, { after, until, limit, at })[2])
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
@@ -335,10 +349,14 @@ export class Follower {
     let [limit, left] = [mostEntries, room]
     for (const no of channels) {
       if (limit <= 0 || left <= 0) break
+      const isCounted = this.#pasts.counts(no, this.#urgent.has(no))
+      const most = isCounted ? Math.min(left, this.#pasts.room) : left
+      if (most === 0) continue
       const after = this.#heads.get(no) ?? 0
       const until = directory.channelsByNo.get(no)?.head ?? after
       const [, first, found] = feed.entries(no, { after, until, limit, at })
-      const entries = fitting(found, left)
+      const entries = fitting(found, most)
+      if (isCounted) this.#pasts.sent(entries)
       limit -= entries.length
       left -= entries.reduce((sum, entry) => sum + lengthOf(entry), 0)
       const head = first + entries.length - 1
@@ -346,6 +364,7 @@ export class Follower {
       all.push([no, first, entries])
       this.#heads.set(no, head)
       if (head < until) continue
+      this.#pasts.end(no)
       this.#behind.delete(no)
       this.#urgent.delete(no)
     }

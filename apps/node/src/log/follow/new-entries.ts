@@ -1,0 +1,102 @@
+import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import type { Clock } from '../../platform/clock.ts'
+import { noChanges } from '../settle.ts'
+import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './entry-shares.ts'
+import type { LineUsage } from './line-usage.ts'
+import { type Answer, isRefusal } from './protocol.ts'
+import { UnderWay } from './under-way.ts'
+import {
+  type Answered,
+  isUrgent,
+  type Unanswered,
+  type WaitingEntries,
+  type Written,
+} from './waiting-entries.ts'
+
+export interface NewEntriesOptions {
+  /** Null: this node keeps nothing. */
+  waiting: Pick<WaitingEntries, 'has' | 'keep'> | null
+  shares: EntryShares
+  usage: Pick<LineUsage, 'allowedBytes' | 'isUsedUp'>
+  clock: Pick<Clock, 'now'>
+  isLive: () => boolean
+  /** Why this node takes nothing any more; null: it does. */
+  closed: () => HoldfastError | null
+  say: (entry: Written, answered: Answered) => void
+  whenSilent: (onSilence: () => void) => () => void
+}
+
+/** Where an entry goes that is written at an edge node: home at once, or into the outbox. Nobody's later words overtake their earlier ones. */
+export class NewEntries {
+  readonly #o: NewEntriesOptions
+  readonly #underWay: UnderWay
+
+  constructor(options: NewEntriesOptions) {
+    this.#o = options
+    this.#underWay = new UnderWay(options.whenSilent)
+  }
+
+  write(written: Unanswered): void {
+    const { waiting, shares, isLive } = this.#o
+    const { entry, settle } = written
+    const personNo = entry[2]
+    if (waiting === null) {
+      const refusal = isLive() ? shares.refusal(personNo, isUrgent(entry)) : noLine()
+      if (refusal === null) this.#say(written)
+      else settle(refusal, null, 0)
+      return
+    }
+    const isHeld = !isUrgent(entry) && this.#o.usage.isUsedUp('text')
+    if (isHeld) this.#underWay.giveUp()
+    if (!isLive() || isHeld || waiting.has(personNo)) waiting.keep(written)
+    else if (this.#mayGo(entry)) this.#say(written)
+    else this.#underWay.behind(personNo, () => this.#keep(written))
+  }
+
+  /** Whether its writer has room on the line. */
+  #mayGo(entry: Written): boolean {
+    const personNo = entry[2]
+    if (this.#underWay.holds(personNo)) return false
+    if (!this.#isBounded) return true
+    if (this.#underWay.bytesOf(personNo) >= aheadOfOthersBytes) return false
+    return this.#o.shares.refusal(personNo, isUrgent(entry)) === null
+  }
+
+  get #isBounded(): boolean {
+    return this.#o.usage.allowedBytes('text') !== null
+  }
+
+  #say(written: Unanswered): void {
+    const { waiting, shares, clock, say } = this.#o
+    const { entry, settle } = written
+    const personNo = entry[2]
+    let isAnswered = false
+    const answered: Answered = (answer) => {
+      if (isAnswered) return
+      isAnswered = true
+      if (answer === null) this.#keep(written)
+      else if (isRefusal(answer)) settle(errorOf(answer), null, clock.now())
+      else settle(null, answer[1], answer[2])
+      endWait?.()
+    }
+    const bytes = this.#isBounded ? roomOf(entry) : 0
+    // If it arrives after all, home hears it twice and stores it once.
+    const endWait = waiting && this.#underWay.add(() => answered(null), { personNo, bytes })
+    if (this.#isBounded) shares.takes(personNo, isUrgent(entry), bytesOf(entry))
+    say(entry, answered)
+  }
+
+  /** What is not acknowledged when this node stops, its sender sends again. */
+  #keep(written: Unanswered): void {
+    const { waiting, closed } = this.#o
+    const refusal = closed()
+    if (refusal === null && waiting !== null) waiting.keep(written)
+    else written.settle(refusal ?? noLine(), null, 0)
+  }
+}
+
+/** At a gateway: the client keeps the message, and sends it again when it can be stored. */
+const noLine = () => noChanges('This gateway has no connection to its node; nothing is lost.')
+
+const errorOf = ([, code, message, retryAfterMs]: Extract<Answer, { 3: unknown }>): HoldfastError =>
+  new HoldfastError(code as ErrorCode, message, retryAfterMs === null ? {} : { retryAfterMs })

@@ -1,0 +1,206 @@
+/**
+ * Who may use how much of the line of an edge node. Where the line has a bound for an hour, all text that somebody at the site causes is
+ * counted in thousandths of it, so that nobody gets the whole.
+ *
+ * - A person's calls and live data, in both directions: `lineCalls`.
+ * - A person's entries: `lineMessages` and `lineUrgent`. An open page does not use these up.
+ * - The past of channels that come to the site, which home counts: `linePast`.
+ * - What is asked for those of whom no session is known, their requests and whether a token is good: `lineHour` and `allLineHour`. Few such
+ *   questions are under way at a time, so that a narrow line is not filled. One that turns out to be a member's becomes theirs.
+ */
+import { rates } from '@holdfast/api/contract/budgets'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Meter } from '../../log/follow/line-streams.ts'
+import { isLoopback } from '../../platform/networks.ts'
+import { Places } from '../../platform/places.ts'
+import { addressKey } from '../../trust/rate-limit.ts'
+import { type Budgets, everybody } from './budgets.ts'
+
+/** Questions under way; more wait. */
+export const underWay = { ofAddress: 4, ofAll: 32 } as const
+
+/** What a stream takes on the line beside its content: the frames that open and end it. */
+export const streamBytes = 300
+
+const { burst } = rates.lineCalls
+/** The size of an answer is not known before, so a call may run into so much debt. */
+const overdraft = -burst
+
+/** How much of `lineCalls` has to be left for something to begin, and where it is cut. What a person can do without leaves room for the rest. */
+const levels = {
+  live: { begins: 0.75 * burst, ends: 0.5 * burst },
+  /** The edge node can answer it from its copy. */
+  knownHere: { begins: 0.5 * burst, ends: overdraft },
+  call: { begins: 0, ends: overdraft },
+  signOut: { begins: overdraft, ends: overdraft },
+} as const
+export type LineUse = keyof typeof levels
+
+export interface LineSharesOptions {
+  budgets: Budgets
+  /** False: many people come from one address, such as that of a proxy. */
+  countsAddresses: boolean
+  /** Bytes of text that the line may carry in an hour, each way; null: it has no bound. */
+  hourBytes: () => number | null
+}
+
+/** Either end of a line. */
+interface Line extends Pick<LineSharesOptions, 'hourBytes'> {
+  budgets: Pick<Budgets, 'note' | 'spend' | 'waitMs'>
+}
+
+/** A question under way. Dispose of it when its answer begins. */
+export interface Question extends Disposable {
+  /** It takes so many bytes in one direction, if that is more than was counted. */
+  takes(bytes: number): void
+  /** It took no text: nothing is counted. */
+  forgive(): void
+  /** Home knows who asked: they pay, unless they are over their own share. */
+  passTo(personId: string): void
+}
+
+export class LineShares {
+  readonly #o: LineSharesOptions
+  readonly #ofAddress = new Places(underWay.ofAddress)
+  readonly #ofAll = new Places(underWay.ofAll)
+  readonly #large = new Places(1)
+
+  constructor(options: LineSharesOptions) {
+    this.#o = options
+  }
+
+  /** Whether the line has a bound for an hour. */
+  get isBounded(): boolean {
+    return this.#o.hourBytes() !== null
+  }
+
+  /**
+   * Admits a stream of a person, and gives what counts its bytes.
+   * @param bytes what it takes at least
+   * @throws HoldfastError `rate-limited`; `too-large` when waiting would not help
+   */
+  call(personId: string, { use, bytes }: { use: LineUse; bytes: number }): Meter {
+    const { budgets, hourBytes } = this.#o
+    const hour = hourBytes()
+    if (hour !== null) {
+      const { begins, ends } = levels[use]
+      const waitMs = budgets.waitMs('lineCalls', personId, Math.max(begins, ends + partOf(hour, bytes)))
+      if (waitMs === Number.POSITIVE_INFINITY) throw tooLarge()
+      if (waitMs > 0) throw budgets.refusal('lineCalls', personId, waitMs)
+      budgets.spend('lineCalls', personId, partOf(hour, streamBytes))
+    }
+    return lineMeter(this.#o, personId, use)
+  }
+
+  /** The refusal for a person whose call has ended without an answer; null: their share is not the reason. */
+  whyCut(personId: string): HoldfastError | null {
+    const { budgets } = this.#o
+    if (!this.isBounded || budgets.waitMs('lineCalls', personId, overdraft / 2) === 0) return null
+    return budgets.refusal('lineCalls', personId, budgets.waitMs('lineCalls', personId))
+  }
+
+  /** Why an entry of a person has to wait; null: it may go home. */
+  entryRefusal(personId: string, isUrgent: boolean): HoldfastError | null {
+    const { budgets } = this.#o
+    const name = entryBudget(isUrgent)
+    const waitMs = this.isBounded ? budgets.waitMs(name, personId) : 0
+    return waitMs === 0 ? null : budgets.refusal(name, personId, waitMs)
+  }
+
+  /** An entry of a person takes so many bytes. */
+  entryTakes(personId: string, isUrgent: boolean, bytes: number): void {
+    const hour = this.#o.hourBytes()
+    if (hour !== null) this.#o.budgets.spend(entryBudget(isUrgent), personId, partOf(hour, bytes))
+  }
+
+  /**
+   * Resolves when it is the turn of a question of somebody without a session.
+   * @param bytes what it takes at least
+   * @param mayBeLarge its answer may take much of an hour, so no other such is asked for until that is known
+   * @throws HoldfastError `rate-limited`
+   */
+  async ask(
+    remote: string,
+    { bytes, mayBeLarge }: { bytes: number; mayBeLarge?: boolean },
+  ): Promise<Question> {
+    const { budgets, countsAddresses, hourBytes } = this.#o
+    const address = countsAddresses && !isLoopback(remote) ? addressKey(remote) : null
+    using held = new DisposableStack()
+    if (address !== null) held.defer(budgets.hold('lineQuestions', address))
+    held.defer(budgets.hold('allLineQuestions', everybody))
+    if (address !== null) held.use(await this.#ofAddress.take(address))
+    if (mayBeLarge && this.isBounded) held.use(await this.#large.take())
+    held.use(await this.#ofAll.take())
+    const hour = hourBytes()
+    const payers = hour === null ? [] : payersOf(address)
+    for (const [name, holder] of payers) budgets.demand(name, holder, 0)
+    let counted = 0
+    const takes = (all: number) => {
+      const more = Math.max(0, partOf(hour ?? 1, all) - counted)
+      counted += more
+      for (const [name, holder] of payers) budgets.spend(name, holder, more)
+    }
+    const forgive = () => {
+      for (const [name, holder] of payers) budgets.giveBack(name, holder, counted)
+      counted = 0
+    }
+    const passTo = (personId: string) => {
+      if (hour === null || budgets.waitMs('lineCalls', personId) > 0) return
+      budgets.spend('lineCalls', personId, counted)
+      forgive()
+    }
+    takes(bytes)
+    const places = held.move()
+    return { takes, forgive, passTo, [Symbol.dispose]: () => places.dispose() }
+  }
+}
+
+/**
+ * Counts the streams of a holder as `lineCalls`. Both ends of the line do: what home sends before it hears that the edge node has cut a
+ * stream can be much of an hour.
+ */
+export function lineMeter({ budgets, hourBytes }: Line, holder: string, use: LineUse = 'call'): Meter {
+  return (bytes) => {
+    const hour = hourBytes()
+    if (hour === null) return true
+    const cost = partOf(hour, bytes)
+    const fits = budgets.waitMs('lineCalls', holder, levels[use].ends + cost) === 0
+    if (fits) budgets.spend('lineCalls', holder, cost)
+    else budgets.note('lineCalls', holder)
+    return fits
+  }
+}
+
+/** At home: counts the past of channels that is sent to an edge node. */
+export function pastShare({ budgets, hourBytes }: Line, edgeName: string) {
+  const isBounded = () => hourBytes() !== null
+  return {
+    isBounded,
+    isUsedUp: () => isBounded() && budgets.waitMs('linePast', edgeName) > 0,
+    takes: (bytes: number) => {
+      const hour = hourBytes()
+      if (hour !== null && budgets.spend('linePast', edgeName, partOf(hour, bytes)) > 0)
+        budgets.note('linePast', edgeName)
+    },
+  }
+}
+
+/** In thousandths of the hour. */
+const partOf = (hourBytes: number, bytes: number): number => (1000 * bytes) / hourBytes
+
+const entryBudget = (isUrgent: boolean) => (isUrgent ? 'lineUrgent' : 'lineMessages')
+
+const tooLarge = () =>
+  new HoldfastError(
+    'too-large',
+    'This is more than one person may send over the line of this site at once (lineCalls).',
+  )
+
+function payersOf(address: string | null): [name: 'lineHour' | 'allLineHour', holder: string][] {
+  return address === null
+    ? [['allLineHour', everybody]]
+    : [
+        ['lineHour', address],
+        ['allLineHour', everybody],
+      ]
+}

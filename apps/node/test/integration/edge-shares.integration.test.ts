@@ -1,0 +1,214 @@
+/** One member does not use up the line of an edge node. These tests count its bytes. */
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { expect, test } from 'vitest'
+import { WebSocket } from 'ws'
+import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
+import type { RawClient } from '../raw-client.ts'
+
+const hourKb = 500
+const hourBytes = hourKb * 1024
+/** Text that hardly becomes smaller on the line. */
+const noise = (length: number) => randomBytes(length).toString('base64').slice(0, length)
+const times = <T>(count: number, each: (i: number) => T) => Array.from({ length: count }, (_, i) => each(i))
+
+/** A site whose line has a bound. Mallory does her worst there, Anna goes on there, and Ben is at home. */
+async function startSite() {
+  await using stack = new AsyncDisposableStack()
+  const home = stack.use(await startNode())
+  const [mallory, anna, ben] = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
+  const channel = await home.newChannel([mallory, anna, ben])
+  const crew = await home.owner.api.groups.create.mutate({ name: 'crew', members: [mallory.id, anna.id] })
+  const env = { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' }
+  const edge = stack.use(await startEdge(home, { groups: [crew.id], env }))
+  const bound = (text: number | null) =>
+    home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text } } })
+  await bound(hourKb)
+  const [hers, annas, bens] = [
+    await edge.node.connect(mallory),
+    await edge.node.connect(anna),
+    await home.connect(ben),
+  ]
+  // Its answer comes behind the bound.
+  await annas.say(channel, 'before')
+  const http = edge.node.http()
+  /** Mallory's; undefined: it was cut. */
+  const call = async (path: string, input: object, token: string | null = mallory.token) => {
+    const headers = {
+      'content-type': 'application/json',
+      'x-forwarded-for': '10.0.0.9',
+      ...(token !== null && { authorization: `Bearer ${token}` }),
+    }
+    const body = JSON.stringify(input)
+    return (await http.call(path, { method: 'POST', headers, body }).catch(() => null))?.status
+  }
+  const before = edge.line.bytes
+  /** Messages pass both ways without waiting, so do calls, and the line has carried little in both directions together. */
+  const expectOthersGoOn = async (budget: string | null) => {
+    annas.send({ t: 'send', channel, id: 'from-anna', body: 'from the site' })
+    expect(await answerTo(annas, 'from-anna')).toBe('ack')
+    await bens.say(channel, 'from home')
+    await annas.next('entry', ({ body }) => body === 'from home')
+    await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
+    expect(edge.line.bytes - before).toBeLessThan(hourBytes / 2)
+    if (budget) expect(await edge.node.metrics(home.owner)).toMatch(new RegExp(`budget="${budget}"} [1-9]`))
+  }
+  const all = { home, edge, mallory, ben, channel, hers, annas, bound, call, expectOthersGoOn }
+  return Object.assign(stack.move(), all)
+}
+
+/** Whether an entry was stored, waits at the site, or was refused. */
+const answerTo = (client: RawClient, id: string) =>
+  eventually(`the answer to ${id}`, async () =>
+    client.frames.find(
+      (frame) => ['ack', 'pending', 'error'].includes(frame.t) && 'id' in frame && frame.id === id,
+    ),
+  ).then(({ t }) => t)
+
+test('the calls of the pages for staff fit into a share, and come from home', async () => {
+  await using site = await startSite()
+  const { api } = await site.edge.node.signIn(ownerName)
+  await Promise.all([
+    ...[api.auth.me.query(), api.overview.status.query(), api.people.list.query({})],
+    ...[api.channels.list.query({}), api.devices.list.query({}), api.notices.list.query()],
+    ...[api.edges.list.query(), api.topology.get.query(), api.settings.get.query()],
+  ])
+  expect(site.edge.node.log).not.toContain('lineCalls')
+})
+
+test('regression: large calls of one member are refused, and she still writes, reads and signs out', async () => {
+  await using site = await startSite()
+  const { call, channel, hers, edge, mallory } = site
+  const post = (length: number) => call('/trpc/messages.post', { channel, text: noise(length) })
+  for (let i = 0; i < 6; i++) await post(900_000)
+  const statuses = []
+  for (let i = 0; i < 30 && statuses.at(-1) !== 429; i++) statuses.push(await post(20_000))
+  await site.expectOthersGoOn('lineCalls')
+  expect(new Set(statuses)).toEqual(new Set([200, 429]))
+  await hers.say(channel, 'her messages have a share of their own')
+  const api = edge.node.api(mallory.token)
+  expect(await api.auth.me.query()).toBeTruthy()
+  await api.auth.logout.mutate()
+})
+
+test('regression: large answers, asked for all at once, do not use up the hour', async () => {
+  await using site = await startSite()
+  const { home, mallory, call } = site
+  const archive = await home.newChannel([mallory])
+  const atHome = await home.connect(mallory)
+  for (let i = 0; i < 4; i++) await atHome.say(archive, 'a'.repeat(30_000))
+  const page = () => call('/api/v1/messages.page', { channel: archive })
+  await Promise.all(times(30, page))
+  await site.expectOthersGoOn('lineCalls')
+  expect(await page()).toBe(429)
+})
+
+test('regression: live data ends before the share does, and is then refused', async () => {
+  await using site = await startSite()
+  const { edge, mallory, call, channel } = site
+  const open = () =>
+    new WebSocket(`wss://127.0.0.1:${edge.node.port}/trpc`, {
+      ca: edge.node.ca,
+      origin: edge.node.url,
+      headers: { cookie: `__Host-holdfast=${mallory.token}` },
+    })
+  const socket = open()
+  await once(socket, 'open')
+  const closed = once(socket, 'close')
+  for (let i = 0; i < 6000 && socket.readyState === socket.OPEN; i++) {
+    socket.ping(noise(120))
+    await Promise.race([once(socket, 'pong'), closed])
+  }
+  socket.terminate()
+  await site.expectOthersGoOn('lineCalls')
+  expect(await call('/trpc/messages.post', { channel, text: noise(10_000) })).toBe(200)
+  await expect(once(open(), 'open')).rejects.toThrow('429')
+})
+
+test('regression: signing in again and again does not use up the hour', async () => {
+  await using site = await startSite()
+  const { name } = site.mallory
+  const input = { name, password: testPassword, padding: noise(7000) }
+  const statuses = []
+  for (let i = 0; i < 50 && statuses.at(-1) !== 429; i++)
+    statuses.push(await site.call('/trpc/auth.login', input, null))
+  await site.expectOthersGoOn('lineHour')
+  expect(new Set(statuses)).toEqual(new Set([200, 429]))
+})
+
+test('regression: requests for files do not count as text', async () => {
+  await using site = await startSite()
+  const { home, edge, mallory } = site
+  const textAtHome = async () => (await home.owner.api.edges.list.query())[0]?.sent?.text ?? Number.NaN
+  const before = await textAtHome()
+  const [http, headers] = [edge.node.http(), { authorization: `Bearer ${mallory.token}` }]
+  for (let i = 0; i < 100; i++) await http.call('/files/f_none', { headers })
+  expect((await textAtHome()) - before).toBeLessThan(1000)
+})
+
+test.each([
+  ['messages', 'normal', false, 'lineMessages'],
+  ['urgent messages', 'urgent', false, 'lineUrgent'],
+  ['messages during a cut', 'normal', true, 'lineMessages'],
+])(
+  "regression: one member's %s wait beyond her share, and keep their order",
+  async (_, priority, isCut, budget) => {
+    await using site = await startSite()
+    const { home, edge, hers, annas, ben, channel } = site
+    if (isCut) {
+      edge.line.cut()
+      await hers.next('notice', ({ code }) => code === 'home')
+    }
+    // A short one would fit where a long one before it did not.
+    const bodies = times(120, (i) => `m${i} ${noise(i % 2 === 0 ? 14_000 : 10)}`)
+    for (const [i, body] of bodies.entries()) hers.send({ t: 'send', channel, id: `m${i}`, body, priority })
+    expect(await answerTo(hers, 'm119')).toBe('pending')
+    if (isCut) {
+      annas.send({ t: 'send', channel, id: 'behind', body: 'behind all of hers' })
+      await answerTo(annas, 'behind')
+      edge.line.repair()
+      await annas.next('ack', ({ id }) => id === 'behind')
+    }
+    await eventually('she is over her share', async () => edge.node.log.includes(budget))
+    await site.expectOthersGoOn(budget)
+
+    await site.bound(null)
+    await annas.say(channel, 'behind the bound')
+    hers.send({ t: 'send', channel, id: 'last', body: 'm120 last' })
+    await hers.next('ack', ({ id }) => id === 'last')
+    const stored = (await bodiesAt(home, ben, channel)).map((each) => each.replace(/^\d+ /, ''))
+    expect(stored.filter((body) => /^m\d/.test(body))).toEqual([...bodies, 'm120 last'])
+  },
+)
+
+test('regression: the past of a channel that a member joins again and again gets a part of the hour', async () => {
+  await using site = await startSite()
+  const { home, edge, mallory, ben, hers, bound } = site
+  const id = await home.newChannel([ben], 'open')
+  const atHome = await home.connect(ben)
+  for (let i = 0; i < 15; i++) await atHome.say(id, noise(30_000))
+  const { join, leave } = edge.node.api(mallory.token).channels
+  const comes = () => hers.next('channel', ({ change, channel }) => change === 'added' && channel.id === id)
+  for (let i = 0; i < 4; i++) {
+    if (i > 0) await leave.mutate({ id })
+    await join.mutate({ id })
+    await comes()
+  }
+  await hers.say(id, 'stored, and behind the past')
+  await site.expectOthersGoOn(null)
+  expect(await home.metrics()).toMatch(/budget="linePast"} [1-9]/)
+  await bound(null)
+  await hers.next('entry', ({ body }) => body === 'stored, and behind the past')
+  expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+})
+
+test('regression: many short edits do not each come back with the text of a long one', async () => {
+  await using site = await startSite()
+  const { hers, channel } = site
+  const { seq } = await hers.say(channel, 'first')
+  const edit = (id: string, body: string) => ({ t: 'edit', channel, id, seq, body })
+  hers.send(...times(40, (i) => edit(`e${i}`, `${i}`)), edit('long', noise(32_700)))
+  await hers.next('ack', ({ id }) => id === 'long')
+  await site.expectOthersGoOn(null)
+})
