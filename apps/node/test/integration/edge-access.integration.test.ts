@@ -74,3 +74,22 @@ test('regression: home judges and audits a password also when it comes in one ba
   const { rows } = await home.owner.api.audit.search.query({})
   expect(rows.filter(({ action }) => action.includes('failed'))).toHaveLength(1)
 })
+
+test('regression: a token that is bound to networks is not good from elsewhere through an edge node that is within them', async () => {
+  await using home = await startNode()
+  const channel = await home.newChannel([])
+  await using edge = await startEdge(home, { env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } })
+  const networks = ['127.0.0.0/8', '10.1.0.0/16']
+  const { token } = await home.owner.api.tokens.create.mutate({
+    name: 'ups',
+    channels: [channel],
+    can: ['post'],
+    networks,
+  })
+  const statusFrom = async (address: string) => {
+    const headers = { authorization: `Bearer ${token}`, 'x-forwarded-for': address }
+    const body = JSON.stringify({ channel, text: 'on battery' })
+    return (await edge.node.http().call('/api/v1/messages.post', { method: 'POST', headers, body })).status
+  }
+  expect([await statusFrom('10.1.0.5'), await statusFrom('10.9.0.5')]).toEqual([200, 403])
+})

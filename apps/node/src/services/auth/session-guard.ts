@@ -336,7 +336,11 @@ export class SessionGuard {
 
   /** A token that is used where it should not be has been copied: the audit log says so. */
   private demandNetwork({ id, name, networks }: PersonRecord, remote: string): void {
-    if (networks.length === 0 || new Networks(networks).has(addressesOf(remote)[0])) return
+    if (networks.length === 0) return
+    // An edge node hands on what it has refused, for the audit log: so what it says of its client has to fit, too.
+    const [known, told = known] = addressesOf(remote)
+    const allowed = new Networks(networks)
+    if (allowed.has(known) && allowed.has(told)) return
     const why = `This token is not good from ${remote}.`
     this.security.refused({ id, name, remote }, 'token', why)
     throw new HoldfastError('forbidden', why)
