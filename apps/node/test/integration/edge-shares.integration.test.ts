@@ -137,16 +137,6 @@ test('regression: signing in again and again does not use up the hour', async ()
   expect(new Set(statuses)).toEqual(new Set([200, 429]))
 })
 
-test('regression: requests for files do not count as text', async () => {
-  await using site = await startSite()
-  const { home, edge, mallory } = site
-  const textAtHome = async () => (await home.owner.api.edges.list.query())[0]?.sent?.text ?? Number.NaN
-  const before = await textAtHome()
-  const [http, headers] = [edge.node.http(), { authorization: `Bearer ${mallory.token}` }]
-  for (let i = 0; i < 100; i++) await http.call('/files/f_none', { headers })
-  expect((await textAtHome()) - before).toBeLessThan(1000)
-})
-
 test.each([
   ['messages', 'normal', false, 'lineMessages'],
   ['urgent messages', 'urgent', false, 'lineUrgent'],

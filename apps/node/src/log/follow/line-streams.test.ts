@@ -123,3 +123,27 @@ test('regression: an edge node that opens streams without end, and takes no answ
   expect(opened).toBeGreaterThan(10_000)
   expect(opened).toBeLessThan(50_000)
 })
+
+test('regression: what opens and closes the stream of a file does not count as text', () => {
+  const edge = new LineStreams({ wake() {} })
+  edge.open(about).destroy()
+  expect(edge.next('text', 1000)).toBeNull()
+  expect([edge.next('files', 1000), edge.next('files', 1000)]).not.toContain(null)
+})
+
+test('home sends no more than the holder of a stream may have, whatever the edge node does', () => {
+  let left = 50_000
+  const meterOf = (holder: string) => (bytes: number) => {
+    left -= bytes
+    return holder !== 'p_1' || left >= 0
+  }
+  const home = new LineStreams({ wake() {}, meterOf, opened: (stream) => stream.end(big) })
+  const edge = new LineStreams({ wake() {} })
+  edge.open({ from: '', isFile: false, holder: 'p_1' })
+  home.receive(edge.next('text', 1000) as Buffer)
+  let sent = 0
+  for (let frame = home.next('text', 1e6); frame !== null; frame = home.next('text', 1e6))
+    sent += frame.length
+  expect(sent).toBeGreaterThan(30_000)
+  expect(sent).toBeLessThan(50_000)
+})
