@@ -36,7 +36,7 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
   }),
   'ways-in-ended': ({ devices, factors, recoveryCodes }) => ({
     title: 'Other ways into your account have ended',
-    text: `Your new password ended what was added after somebody else had set one: ${[
+    text: `A new password ended what was added after somebody else had set one: ${[
       devices > 0 && 'devices',
       factors > 0 && 'second factors',
       recoveryCodes > 0 && 'recovery codes',

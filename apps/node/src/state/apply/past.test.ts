@@ -61,7 +61,7 @@ test('somebody else confirms who has the account, not who set the password', () 
 
 type Hand = 'anna' | 'ben'
 const steps = ['signIn', 'choose', 'enrol', 'addFactor', 'makeCodes', 'recover', 'reset', 'confirm'] as const
-type Step = (typeof steps)[number]
+type Step = (typeof steps)[number] | 'ownerResets' | 'setClockBack'
 
 /** Anna's account, in which both act as the node would let them. Anna is told all secrets of Ben, and tells none. */
 class Account implements Disposable {
@@ -115,7 +115,11 @@ class Account implements Disposable {
     if (step === 'reset' && hand === 'ben') {
       this.#do('person.setPassword', { ...password, keepSession: null }, ben)
       this.#passwordBy = hand
-    } else if (step === 'confirm' && this.#passwordBy === 'anna')
+    } else if (step === 'ownerResets') {
+      this.#do('person.setPassword', { ...password, keepSession: null }, owner.id)
+      this.#passwordBy = 'anna'
+    } else if (step === 'setClockBack') this.#do('time.confirm', { at: 0 }, owner.id)
+    else if (step === 'confirm' && this.#passwordBy === 'anna')
       this.#do('person.confirm', { id: anna }, owner.id)
     else if (step === 'signIn' && this.#canSignIn(hand))
       this.#do('session.create', { ...this.#session(hand, device), factor: 'code' })
@@ -180,7 +184,7 @@ class Account implements Disposable {
   }
 
   #do(name: string, payload: unknown, actor = anna): void {
-    this.machine.apply([[commandTypes.control, name, by(actor), payload]], ++this.#count * 1000)
+    this.machine.apply([[commandTypes.control, name, by(actor), payload]], ++this.#count * 60_000)
   }
 }
 
@@ -210,7 +214,7 @@ test('regression: a device that somebody enrolled before the account was hers ne
   const some = (hands: Hand[], ...of: Step[]) =>
     fc.array(fc.tuple(fc.constantFrom(...hands), fc.constantFrom(...of)), { maxLength: 8, size: 'max' })
   const before = some(['ben'], 'signIn', 'choose', 'enrol', 'reset')
-  const after = some(['anna', 'ben'], 'signIn', 'choose', 'enrol', 'confirm', 'reset')
+  const after = some(['anna', 'ben'], 'signIn', 'choose', 'enrol', 'confirm', 'reset', 'setClockBack')
   fc.assert(
     fc.property(before, after, (first, later) => {
       using account = new Account({ isNew: true })
@@ -224,6 +228,32 @@ test('regression: a device that somebody enrolled before the account was hers ne
       if (account.wasAsked) expect(account.isOpen).toBe(false)
     }),
   )
+})
+
+test('regression: nor does such a device count after the time was set back', () => {
+  using account = new Account({ isNew: true })
+  for (const step of ['signIn', 'enrol'] as const) account.take('ben', step)
+  for (const step of ['signIn', 'choose', 'setClockBack'] as const) account.take('anna', step)
+  for (const step of ['reset', 'signIn', 'choose'] as const) account.take('ben', step)
+  expect(account.isOpen).toBe(false)
+})
+
+test('regression: nor after a password from the only owner, which closes nothing', () => {
+  using account = new Account({ isNew: true })
+  expect(account.machine.control('person.setRole', { id: second, role: 'member' })).toEqual(done)
+  for (const step of ['signIn', 'choose', 'enrol', 'reset'] as const) account.take('ben', step)
+  for (const step of ['signIn', 'choose', 'ownerResets'] as const) account.take('anna', step)
+  for (const step of ['reset', 'signIn', 'choose'] as const) account.take('ben', step)
+  expect(account.isOpen).toBe(false)
+})
+
+test("regression: an owner's password leaves no factor to who set the one before, and could now confirm", () => {
+  using account = new Account()
+  for (const step of ['signIn', 'choose', 'addFactor', 'reset'] as const) account.take('ben', step)
+  // Alone, the helpdesk removes no factor: it may be hers.
+  expect(account.waysOfBen).toEqual([expect.stringMatching(/^fa_/), 'password'])
+  account.take('anna', 'ownerResets')
+  expect(account.waysOfBen).toEqual([])
 })
 
 test('on a device of before the person chooses a password, which opens the past and ends what was added meanwhile', () => {

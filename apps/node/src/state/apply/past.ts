@@ -29,10 +29,15 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
   const unused =
     'SELECT 1 FROM person WHERE id = ? AND passwordHash IS NULL AND can IS NULL AND lastSeenAt IS NULL AND NOT EXISTS (SELECT 1 FROM recovery_code WHERE personId = person.id)'
   if (applying.get(unused, person.id) !== undefined) return
-  if (person.kind === 'service' && applying.directory.people.get(actor.id)?.role === 'owner') return
+  const isByOwner = applying.directory.people.get(actor.id)?.role === 'owner'
+  if (person.kind === 'service' && isByOwner) return
+  if (person.pastClosedAt !== null) {
+    // Somebody has chosen a password since it was closed, and what they got is closed now, too.
+    if (!person.mustChange) changeHands(applying, person, person.pastClosedAt)
+    // A passkey needs no password: an officer who added one would choose the next password, and confirm it.
+    if (isByOwner) endWaysIn(applying, person, { since: person.pastClosedAt, devices: [], actor })
+  }
   if (confirmers(applying, person, actor.id).length === 0) return
-  // Somebody has chosen a password since it was closed, and what they got is closed now, too.
-  if (person.pastClosedAt !== null && !person.mustChange) changeHands(applying, person, person.pastClosedAt)
   const channels = [...applying.directory.channelsOf(person.no)].filter(({ kind }) => kind !== 'open')
   for (const channel of channels)
     applying.run(
@@ -69,9 +74,10 @@ function changeHands(applying: Applying, { id }: PersonRecord, since: number): v
   applying.run('UPDATE person SET heldSince = ? WHERE id = ?', since, id)
 }
 
+/** Equal times show no order: a clock that is set back makes all later ones the same. */
 function isFormerDevice(applying: Applying, { id }: PersonRecord, device: string): boolean {
   const sql = `SELECT 1 FROM device d JOIN person p ON p.id = d.personId WHERE d.id = ? AND p.id = ?
-    AND d.status = 'approved' AND d.decidedAt < p.pastClosedAt AND d.enrolledAt >= coalesce(p.heldSince, 0)`
+    AND d.status = 'approved' AND d.decidedAt < p.pastClosedAt AND d.enrolledAt > coalesce(p.heldSince, -1)`
   return applying.get(sql, device, id) !== undefined
 }
 
