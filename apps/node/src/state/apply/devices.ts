@@ -5,6 +5,7 @@ import type { Actor } from '../commands.ts'
 import type { DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
+import { countDevicesFromNow } from './past.ts'
 import { personOf } from './people.ts'
 import { demandSession, noteShown, revokeDevice } from './places.ts'
 
@@ -43,6 +44,7 @@ const enrol: Handler<EnrolPayload> = (applying, p, actor) => {
   )
   if (mine.length >= maxDevicesPerPerson)
     refuse('too-many', `${person.name} has ${maxDevicesPerPerson} devices; revoke one first.`)
+  countDevicesFromNow(applying, person)
   const decided = p.certificate !== null
   applying.run(
     'INSERT INTO device (id, personId, name, platform, thumbprint, publicKey, status, certificate, serial, expiresAt, enrolledAt, decidedAt, decidedBy) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',

@@ -247,6 +247,23 @@ test('regression: nor after a password from the only owner, which closes nothing
   expect(account.isOpen).toBe(false)
 })
 
+test('regression: a device that was enrolled under the first release shows nothing, and a later one does', () => {
+  for (const hand of ['ben', 'anna'] as const) {
+    using account = new Account({ isNew: true })
+    const { machine } = account
+    machine.db.exec('UPDATE person SET heldSince = NULL')
+    machine.withOlderNode()
+    for (const step of ['signIn', 'enrol'] as const) account.take('ben', step)
+    for (const step of ['signIn', 'choose'] as const) account.take('anna', step)
+    machine.db.exec("UPDATE node SET version = '0.2.0'")
+    machine.restart()
+    if (hand === 'anna') account.take('anna', 'enrol')
+    account.take('ben', 'reset')
+    for (const step of ['signIn', 'choose'] as const) account.take(hand, step)
+    expect(account.isOpen).toBe(hand === 'anna')
+  }
+})
+
 test("regression: an owner's password leaves no factor to who set the one before, and could now confirm", () => {
   using account = new Account()
   for (const step of ['signIn', 'choose', 'addFactor', 'reset'] as const) account.take('ben', step)

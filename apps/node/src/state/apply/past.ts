@@ -74,10 +74,17 @@ function changeHands(applying: Applying, { id }: PersonRecord, since: number): v
   applying.run('UPDATE person SET heldSince = ? WHERE id = ?', since, id)
 }
 
+/** A device is being enrolled. Those of the first release do not count: who set a password then could leave one behind. */
+export function countDevicesFromNow(applying: Applying, { id }: PersonRecord): void {
+  if (!presentRulesHold(applying.directory)) return
+  const sql = 'UPDATE person SET heldSince = ? WHERE id = ? AND heldSince IS NULL'
+  if (applying.run(sql, applying.at - 1, id).changes > 0) applying.changed('person', id)
+}
+
 /** Equal times show no order: a clock that is set back makes all later ones the same. */
 function isFormerDevice(applying: Applying, { id }: PersonRecord, device: string): boolean {
   const sql = `SELECT 1 FROM device d JOIN person p ON p.id = d.personId WHERE d.id = ? AND p.id = ?
-    AND d.status = 'approved' AND d.decidedAt < p.pastClosedAt AND d.enrolledAt > coalesce(p.heldSince, -1)`
+    AND d.status = 'approved' AND d.decidedAt < p.pastClosedAt AND d.enrolledAt > p.heldSince`
   return applying.get(sql, device, id) !== undefined
 }
 
