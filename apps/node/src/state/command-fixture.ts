@@ -129,7 +129,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     mustChange: fc.boolean(),
     keepSession: fc.option(sessionId),
   }),
-  'person.confirm': byId(personId),
+  'person.confirm': fc.record({ id: personId, updatedAt: fc.integer({ min: 1000, max: 1030 }) }),
   ...tokenPayloads,
   'group.create': fc.record({ id: groupId, name, description: line, members }),
   'group.update': fc.record({ id: groupId, name }, { requiredKeys: ['id'] }),

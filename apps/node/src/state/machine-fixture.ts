@@ -53,6 +53,11 @@ export class TestMachine implements Disposable {
     return outcome
   }
 
+  /** What somebody knows of a person who confirms them now. */
+  asSeen(id: string): { id: string; updatedAt: number } {
+    return { id, updatedAt: this.machine.directory.people.get(id)?.updatedAt ?? 0 }
+  }
+
   /** What a process that starts on this database would know. */
   restart(): void {
     this.db.close()

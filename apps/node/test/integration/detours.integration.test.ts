@@ -83,6 +83,8 @@ test('nobody approves their own device, nor one of somebody above them', async (
   expect(await approve(node.owner, own)).toMatchObject({ status: 'approved' })
 })
 
+const asSeen = ({ id }: { id: string }) => shared.node.owner.api.people.get.query({ id })
+
 test('a password that helpdesk sets opens no direct message, not even after choosing another', async () => {
   const { node } = shared
   const [helpdesk, anna] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
@@ -101,17 +103,26 @@ test('a password that helpdesk sets opens no direct message, not even after choo
   expect(await bodies(again, id)).toEqual([])
   const { channels } = await (await node.raw()).authenticate(again.token)
   expect(channels).toContainEqual(expect.objectContaining({ id, floor: seq + 1 }))
-  await expect(helpdesk.api.people.confirm.mutate({ id: anna.id })).rejects.toEqual(forbidden)
+  await expect(helpdesk.api.people.confirm.mutate(await asSeen(anna))).rejects.toEqual(forbidden)
   // Regression: the account of the helpdesk may be in the officer's hands.
-  await expect(officer.api.people.confirm.mutate({ id: anna.id })).rejects.toEqual(forbidden)
-  await node.owner.api.people.confirm.mutate({ id: anna.id })
+  await expect(officer.api.people.confirm.mutate(await asSeen(anna))).rejects.toEqual(forbidden)
+  await node.owner.api.people.confirm.mutate(await asSeen(anna))
   expect(await bodies(again, id)).toEqual(['for anna alone'])
 })
 
 test('regression: what waited at a site when the password was set is closed like the rest, at home and there', async () => {
   const { node } = shared
-  const [helpdesk, anna] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
-  const channel = await node.newChannel([anna])
+  const [helpdesk, person] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
+  const channel = await node.newChannel([person])
+  const reset = async (next: string) => {
+    const given = `${next} given`
+    await helpdesk.api.people.setPassword.mutate({ id: person.id, password: given })
+    const entered = await node.signIn(person.name, given)
+    await entered.api.auth.changePassword.mutate({ current: given, next })
+    return entered
+  }
+  // Regression: only what had waited before the first of two resets was closed.
+  const anna = await reset(`${testPassword} hers`)
   await using edge = await startEdge(node)
   const client = await edge.node.connect(anna)
   const cuts = () => edge.node.log.split('is cut').length
@@ -127,10 +138,7 @@ test('regression: what waited at a site when the password was set is closed like
     writer.on('pending', resolve)
     writer.send(channel, 'waits').catch(() => {})
   })
-  const [given, chosen] = [`${testPassword} given`, `${testPassword} chosen`]
-  await helpdesk.api.people.setPassword.mutate({ id: anna.id, password: given })
-  const entered = await node.signIn(anna.name, given)
-  await entered.api.auth.changePassword.mutate({ current: given, next: chosen })
+  const entered = await reset(`${testPassword} chosen`)
   edge.line.repair()
   const events = () => node.owner.api.audit.search.query({ action: 'message.set-aside' })
   await eventually('it is set aside', async () => (await events()).rows.length > 0)
@@ -138,6 +146,6 @@ test('regression: what waited at a site when the password was set is closed like
   await (await edge.node.connect(entered)).say(channel, 'here')
   await cut()
   expect(await edge.node.api(entered.token).messages.setAside.query()).toEqual([])
-  await node.owner.api.people.confirm.mutate({ id: anna.id })
+  await node.owner.api.people.confirm.mutate(await asSeen(anna))
   expect(await entered.api.messages.setAside.query()).toMatchObject([{ body: 'waits' }])
 })

@@ -45,6 +45,10 @@ export type SetRole = z.infer<typeof setRoleInput>
 export const setPassword = z.object({ id: idSchema, password: passwordSchema })
 export type SetPassword = z.infer<typeof setPassword>
 
+/** `updatedAt` as `people.get` gave it before the person was asked: a later password is not the one of which they spoke. */
+export const personConfirm = z.object({ id: idSchema, updatedAt: z.int().nonnegative() })
+export type PersonConfirm = z.infer<typeof personConfirm>
+
 /** The id is chosen by who imports, so that a part that is sent again adds nobody twice. */
 export const personImport = personAdd.extend({ id: idSchema.startsWith('p_') })
 export type PersonImport = z.infer<typeof personImport>
@@ -75,6 +79,8 @@ export interface PersonView {
 export interface PersonDetail extends PersonView {
   /** When somebody else set the password. What was said before is closed to the account until it is known who has it; null: it is. */
   pastClosedAt: number | null
+  /** When the password, name, role or status was last changed. */
+  updatedAt: number
   groups: { id: string; name: string }[]
   channels: { id: string; name: string | null; kind: ChannelKind }[]
   devices: DeviceView[]
@@ -91,7 +97,7 @@ export interface PeopleApi {
   /** Removes all second factors. Of the helpdesk two have to ask for it. @returns whether it is done */
   resetFactors(value: { id: string }, caller: Caller): Promise<{ isDone: boolean }>
   /** Says that it is the person who has the account, after somebody else has set the password. */
-  confirm(value: { id: string }, caller: Caller): Promise<void>
+  confirm(value: PersonConfirm, caller: Caller): Promise<void>
   suspend(value: { id: string }, caller: Caller): Promise<void>
   resume(value: { id: string }, caller: Caller): Promise<void>
   unlock(value: { id: string }, caller: Caller): Promise<void>

@@ -3,6 +3,7 @@ import {
   addManyInput,
   peopleQuery,
   personAdd,
+  personConfirm,
   personUpdate,
   setPassword,
   setRoleInput,
@@ -26,7 +27,7 @@ export const people = router({
     .input(idInput)
     .mutation(({ ctx, input }) => ctx.services.people.resetFactors(input, ctx.caller)),
   confirm: procedure
-    .input(idInput)
+    .input(personConfirm)
     .mutation(({ ctx, input }) => ctx.services.people.confirm(input, ctx.caller)),
   suspend: procedure
     .input(idInput)

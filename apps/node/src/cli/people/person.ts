@@ -4,7 +4,7 @@ import { type Role, roles } from '@holdfast/api/contract/policy'
 import { Command } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
-import { age, dateTime, facts, print, printJson, printRows } from '../output.ts'
+import { age, dateTime, facts, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findPerson } from '../resolve.ts'
 import { ask, readNewPassword } from '../secrets.ts'
@@ -60,7 +60,9 @@ export function personCommand(): Command {
           'confirm',
           'After somebody else has set a password: say that the person chose the present one. The account reads older messages again.',
         ),
-      ).action(change('confirmed', (api, id) => api.people.confirm.mutate({ id }))),
+      )
+        .option('--yes', 'do not ask')
+        .action(confirm),
     )
     .addCommand(
       provenCommand(named('set-role', 'Set what a person may do.'))
@@ -234,6 +236,23 @@ async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {
   if (flags.json) printJson({ id, isDone })
   else if (isDone) print(`${known} has no second factor any more.`)
   else print('You have asked for it. Somebody else has to do the same, or an owner or security officer.')
+}
+
+async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { id } = await findPerson(remote.api, name)
+  const { name: known, pastClosedAt, updatedAt } = await remote.api.people.get.query({ id })
+  if (!flags.yes && pastClosedAt !== null) {
+    const changed = `The account was last changed at ${dateTime(updatedAt)}.`
+    if (!process.stdin.isTTY)
+      throw new CommandError(`${changed} Give --yes if ${known} says that they chose the password then.`)
+    note(`${changed} Ask the person now: who has the account will read everything that was said to them.`)
+    const answer = await ask(`Did they choose the present password? Type the name ${known}: `)
+    if (answer.trim() !== known) throw new CommandError('That is not the name; nothing was opened.')
+  }
+  await remote.api.people.confirm.mutate({ id, updatedAt })
+  if (flags.json) printJson(await remote.api.people.get.query({ id }))
+  else print(`${known} is confirmed.`)
 }
 
 async function erase(name: string, flags: RemoteFlags & { yes?: boolean }): Promise<void> {

@@ -240,8 +240,9 @@ export class MessagesService {
 
   private rowsSetAside(caller: Caller): SetAsideRow[] {
     const { db, directory } = this.options
-    // They are closed with the other older messages.
-    const closedAt = directory.people.get(caller.personId)?.pastClosedAt ?? -1
+    const person = directory.people.get(caller.personId)
+    // They are closed with the other older messages, up to the newest password: it may have been set more than once.
+    const closedAt = person?.pastClosedAt == null ? -1 : person.updatedAt
     return db
       .prepare('SELECT * FROM set_aside WHERE personId = ? AND at > ? ORDER BY at LIMIT ?')
       .all(caller.personId, closedAt, limits.listRows) as SetAsideRow[]

@@ -5,6 +5,7 @@ import { searchText } from '@holdfast/api/contract/name-text'
 import type {
   PeopleQuery,
   PersonAdd,
+  PersonConfirm,
   PersonDetail,
   PersonImport,
   PersonUpdate,
@@ -71,6 +72,7 @@ export class PeopleService {
     return {
       ...this.view(person, caller),
       pastClosedAt: person.pastClosedAt,
+      updatedAt: person.updatedAt,
       groups,
       channels,
       devices: this.o.devices.ofPerson(id),
@@ -136,8 +138,8 @@ export class PeopleService {
     return { isDone: this.find(value.id).factors.length === 0 }
   }
 
-  async confirm({ id }: { id: string }, caller: Caller): Promise<void> {
-    await this.o.proposer.propose('person.confirm', callerActor(caller), { id })
+  async confirm(value: PersonConfirm, caller: Caller): Promise<void> {
+    await this.o.proposer.propose('person.confirm', callerActor(caller), value)
   }
 
   async suspend(value: { id: string }, caller: Caller): Promise<void> {

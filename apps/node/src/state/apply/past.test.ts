@@ -37,7 +37,7 @@ test('regression: a recovery code that was made since does not show who it is', 
 
 test('somebody else confirms who has the account, not who set the password', () => {
   using machine = reset()
-  const confirm = (actor: string) => machine.control('person.confirm', { id: anna }, by(actor))
+  const confirm = (actor: string) => machine.control('person.confirm', machine.asSeen(anna), by(actor))
   expect([confirm(anna), confirm(ben)]).toEqual([refused('forbidden'), refused('forbidden')])
   // Regression: ben still knows the password.
   expect(confirm(owner.id)).toEqual(refused('conflict'))
@@ -57,6 +57,17 @@ test('somebody else confirms who has the account, not who set the password', () 
   choose()
   expect(confirm(owner.id)).toEqual(refused('forbidden'))
   expect(confirm(second)).toEqual(done)
+})
+
+test('regression: a confirmation is of the password that was asked about, not of one that was chosen since', () => {
+  using machine = reset()
+  const password = { id: anna, passwordHash: 'z', mustChange: false, keepSession: null }
+  machine.control('person.setPassword', password, by(anna))
+  const asked = machine.asSeen(anna)
+  machine.control('person.setPassword', { ...password, mustChange: true }, by(ben))
+  machine.control('person.setPassword', password, by(anna))
+  expect(machine.control('person.confirm', asked)).toEqual(refused('conflict'))
+  expect(machine.control('person.confirm', machine.asSeen(anna))).toEqual(done)
 })
 
 type Hand = 'anna' | 'ben'
@@ -120,7 +131,7 @@ class Account implements Disposable {
       this.#passwordBy = 'anna'
     } else if (step === 'setClockBack') this.#do('time.confirm', { at: 0 }, owner.id)
     else if (step === 'confirm' && this.#passwordBy === 'anna')
-      this.#do('person.confirm', { id: anna }, owner.id)
+      this.#do('person.confirm', this.machine.asSeen(anna), owner.id)
     else if (step === 'signIn' && this.#canSignIn(hand))
       this.#do('session.create', { ...this.#session(hand, device), factor: 'code' })
     else if (step === 'recover' && code !== undefined) {

@@ -8,6 +8,7 @@
  * The same holds for who gives a service a password or a token, but for
  * owners: what is here is theirs to give, and a service cannot miss what it does not get.
  */
+import type { PersonConfirm } from '@holdfast/api/contract/people'
 import { mayConfirm } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -147,7 +148,7 @@ function endWaysIn(
 }
 
 /** Somebody else says that it was the person who chose the password. */
-const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
+const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => {
   const person = applying.directory.people.get(id)
   if (person === undefined || person.pastClosedAt === null)
     return refuse('conflict', 'Nobody has set the password of this person since they were last known.')
@@ -156,6 +157,11 @@ const confirm: Handler<{ id: string }> = (applying, { id }, actor) => {
     refuse(
       'conflict',
       `${person.name} has to choose a password first: somebody else may know the present one.`,
+    )
+  if (person.updatedAt !== updatedAt)
+    refuse(
+      'conflict',
+      `The account has changed meanwhile; ask ${person.name} again about the present password.`,
     )
   changeHands(applying, person, person.pastClosedAt)
   openPast(applying, person)

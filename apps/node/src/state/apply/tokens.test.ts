@@ -134,7 +134,7 @@ test('regression: a security officer who makes another token reads nothing of be
   expect(from(pump)).toBe(sent + 2)
   // What another server has yet to be sent would be lost otherwise.
   expect(from(pager.id)).toBe(sent + 1)
-  expect(machine.control('person.confirm', { id: pump }, ben)).toEqual(refused('forbidden'))
-  expect(machine.control('person.confirm', { id: pump })).toEqual(done)
+  expect(machine.control('person.confirm', machine.asSeen(pump), ben)).toEqual(refused('forbidden'))
+  expect(machine.control('person.confirm', machine.asSeen(pump))).toEqual(done)
   expect(from(pump)).toBe(1)
 })
