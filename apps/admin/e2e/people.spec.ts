@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { addPerson, signIn } from './calls.ts'
+import { addPerson, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 
 const unique = (word: string) => `${word}-${process.pid}-${Math.floor(performance.now())}`
@@ -143,4 +143,43 @@ test('the helpdesk is offered what it may do to members and nothing about others
   await page.getByRole('button', { name: 'Wanda Warden' }).click()
   await expect(detail.getByText('warden', { exact: true })).toBeVisible()
   await expect(detail.getByRole('button', { name: 'Set password…' })).toHaveCount(0)
+})
+
+test('older messages are opened for the password that was asked about, not for a later one', async ({
+  page,
+  context,
+  node,
+  browser,
+}) => {
+  const { id, name } = await addPerson(node)
+  const [desk, own] = [await browser.newContext(), await browser.newContext()]
+  await signIn(desk, node, await addPerson(node, { role: 'helpdesk' }))
+  const reset = async (next: string) => {
+    const given = `${next} given`
+    await mutate(desk.request, node, 'people.setPassword', { id, password: given })
+    await signIn(own, node, { name, password: given })
+    await mutate(own.request, node, 'auth.changePassword', { current: given, next })
+  }
+  await reset('granite otter mild window')
+  await signIn(context, node)
+  await page.goto(`${node.url}/people?id=${id}`)
+  const open = page.getByRole('button', { name: 'Open them…' })
+  const dialog = page.getByRole('dialog', { name: /choose the present password/ })
+  await open.click()
+  await expect(dialog).toBeVisible()
+  await reset('seven lanterns over kelp')
+  await dialog.getByRole('button', { name: 'Open older messages' }).click()
+  await expect(dialog.getByRole('alert')).toContainText('The account has changed meanwhile')
+  await expectAccessible(page)
+
+  // Regression: it asked about the account as the page had loaded it, and was refused again and again.
+  await dialog.getByRole('button', { name: 'Cancel' }).click()
+  await page.setViewportSize({ width: 390, height: 760 })
+  await open.click()
+  // Regression: on a phone the question was cut off.
+  const title = dialog.getByRole('heading')
+  expect(await title.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0)
+  await dialog.getByRole('button', { name: 'Open older messages' }).click()
+  await expect(page.getByRole('link', { name: 'Person confirmed' })).toBeVisible()
+  await expect(open).toHaveCount(0)
 })

@@ -1,4 +1,4 @@
-/** Lists of people as spreadsheets save them, imported by the command into a real node. */
+/** Lists of people as spreadsheets save them, imported by the command into a real node; and confirming a person. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -77,4 +77,21 @@ test('regression: a long import tells how far it is, also where nobody sees a te
   const { out, err } = await holdfast(['person', 'import', '-', '--passwords', file('mates.csv')], list)
   expect(out).toMatch(/^30 people added\.$/m)
   expect(err).toMatch(/^holdfast: 25 of 30\nholdfast: 30 of 30$/m)
+})
+
+test('older messages are opened only when it is said that the person chose the password', async () => {
+  const [helpdesk, { id, name }] = [await node.newPerson({ role: 'helpdesk' }), await node.newPerson()]
+  const given = `${testPassword} given`
+  await helpdesk.api.people.setPassword.mutate({ id, password: given })
+  const confirm = (...more: string[]) => holdfast(['person', 'confirm', name, ...more])
+  // Regression: it asked about a password that the person had not chosen yet.
+  expect(await confirm()).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('choose a password first'),
+  })
+  const entered = await node.signIn(name, given)
+  await entered.api.auth.changePassword.mutate({ current: given, next: `${testPassword} chosen` })
+  expect(await confirm()).toMatchObject({ code: 1, err: expect.stringContaining('Give --yes') })
+  expect((await holdfast(['person', 'show', name])).out).toMatch(/^Older messages: +closed since /m)
+  expect(JSON.parse((await confirm('--yes', '--json')).out)).toMatchObject({ pastClosedAt: null })
 })

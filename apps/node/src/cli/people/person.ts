@@ -177,6 +177,7 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
     ['Presence', presence(view)],
     ['Added', dateTime(view.createdAt)],
     ['Second factors', view.factors.join(', ')],
+    ['Older messages', view.pastClosedAt === null ? 'open' : `closed since ${dateTime(view.pastClosedAt)}`],
     ['Groups', view.groups.map((group) => group.name).join(', ')],
     ['Channels', view.channels.map((channel) => channel.name ?? 'direct').join(', ')],
     ['Devices', view.devices.map((device) => `${device.name} (${device.status})`).join(', ')],
@@ -241,8 +242,9 @@ async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {
 async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Promise<void> {
   await using remote = await openRemote(flags)
   const { id } = await findPerson(remote.api, name)
-  const { name: known, pastClosedAt, updatedAt } = await remote.api.people.get.query({ id })
-  if (!flags.yes && pastClosedAt !== null) {
+  const { name: known, pastClosedAt, mustChange, updatedAt } = await remote.api.people.get.query({ id })
+  // Otherwise there is nothing to ask, and the node says why.
+  if (!flags.yes && pastClosedAt !== null && !mustChange) {
     const changed = `The account was last changed at ${dateTime(updatedAt)}.`
     if (!process.stdin.isTTY)
       throw new CommandError(`${changed} Give --yes if ${known} says that they chose the password then.`)

@@ -26,6 +26,19 @@ const maxHolders = 20_000
 /** The log names a holder who is over a budget at most so often. */
 const noteEvery = { burst: 1, perSecond: 1 / 60, maxKeys: 1000 }
 
+const ownShare = (end: string) =>
+  `You have used your share of the line of this site ${end}. An administrator can raise its bound.`
+const openShare = (end: string) =>
+  `The line of this site carries no more for those who have not signed in ${end}.`
+/** Ordinary use reaches these, so their refusals name the reason. */
+const lineRefusals: Partial<Record<BudgetName, (end: string) => string>> = {
+  lineCalls: ownShare,
+  lineMessages: ownShare,
+  lineUrgent: ownShare,
+  lineHour: openShare,
+  allLineHour: openShare,
+}
+
 export interface BudgetsOptions {
   clock: Clock
   logger: Logger
@@ -115,11 +128,11 @@ export class Budgets {
   refusal(name: BudgetName, holder: string, retryAfterMs: number): HoldfastError {
     this.note(name, holder)
     const seconds = Math.max(1, Math.round(retryAfterMs / 1000))
-    return new HoldfastError(
-      'rate-limited',
-      `You ask more of this node than one may (${name}); it goes on in ${seconds} s.`,
-      { retryAfterMs },
-    )
+    const wait = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`
+    const text =
+      lineRefusals[name]?.(`(${name}); try again in ${wait}`) ??
+      `You ask more of this node than one may (${name}); it goes on in ${wait}.`
+    return new HoldfastError('rate-limited', text, { retryAfterMs })
   }
 
   /** Counts that somebody is refused or held up, and now and then tells the log who. */
