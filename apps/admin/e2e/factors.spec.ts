@@ -204,8 +204,12 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   await settings.getByRole('combobox', { name: 'Operator' }).selectOption('a second factor')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
   await expect(settings.getByText('The rules are saved')).toBeVisible()
-  await page.reload()
-  await expect(page.getByText(/Add a second factor to your account by/)).toBeVisible()
+  // The node begins people's time a moment after the rule is stored, and a page asks by itself only now and then.
+  await expect(async () => {
+    await page.reload()
+    await expect(overview(page)).toBeVisible()
+    expect(await page.getByText(/Add a second factor to your account by/).count()).toBe(1)
+  }).toPass()
 
   await settings.getByRole('spinbutton', { name: 'Time to add it' }).fill('0')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
