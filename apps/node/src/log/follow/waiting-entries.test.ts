@@ -12,9 +12,10 @@ const written = 300
 /** A site whose line is back after somebody wrote much, and may carry so many entries in this hour. */
 async function site(
   allowed: number,
-  { putOff = '', isCutWhileRead = false, isOver = () => false as boolean } = {},
+  { putOff = '', isCutWhileRead = false, isOver = () => false as boolean, signsInWhileRead = false } = {},
 ) {
   let isLive = true
+  let isMute = signsInWhileRead
   const outbox = new Outbox(new Database(':memory:'))
   const command = (n: number): MessageCommand => [0, 1, 1, `m_${n}`, 'text', 0, null]
   const entries = Array.from({ length: written }, (_, n) => ({
@@ -23,12 +24,16 @@ async function site(
   }))
   outbox.keep(entries, [], () => null)
   const said: string[] = []
-  const waiting = new WaitingEntries({
+  const waiting: WaitingEntries = new WaitingEntries({
     store: {
       ask: async (name: string, question: never) => {
         if (name === 'answered') return outbox.answered(question)
         const { after, limit, isUrgent } = question as { after: number; limit: number; isUrgent: boolean }
         if (isCutWhileRead && !isUrgent) isLive = false
+        if (isMute && after > 0) {
+          isMute = false
+          waiting.signedIn(1)
+        }
         return isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit)
       },
     } as unknown as WaitingEntriesOptions['store'],
@@ -41,6 +46,7 @@ async function site(
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ([, , , id], _waited, answered) => {
+      if (isMute) return answered([0, 'unauthenticated', '', null])
       said.push(id)
       answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])
     },
@@ -71,6 +77,11 @@ test('when a share grows again while the outbox is read, nothing overtakes what 
   const { said, waiting } = await site(1000, { isOver: () => ++asked === 6 })
   expect(said).toHaveLength(5)
   await waiting.replay()
+  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+})
+
+test('regression: when somebody signs in again while the outbox is read, their oldest entry is the first', async () => {
+  const { said } = await site(1000, { signsInWhileRead: true })
   expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
 })
 

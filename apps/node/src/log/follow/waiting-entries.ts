@@ -58,7 +58,7 @@ interface Pass {
   isUrgent: boolean
   /** Number of the last entry that it has looked at. */
   after: number
-  /** Who was over their share: nothing later of theirs goes in this pass, even if the share has grown again. */
+  /** Of whom it may have left something behind, as when they were over their share: nothing later of theirs goes in this pass. */
   except: number[]
 }
 const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, except: [] })
@@ -91,6 +91,7 @@ export class WaitingEntries {
   /** Entries that home has put off, by number: until when, on the monotonic clock. */
   readonly #putOff = new Map<number, number>()
   #toKeep: Unanswered[] = []
+  #pass = newPass(true)
   #isReplaying = false
   #isDueAgain = false
   #atOnce = 100
@@ -129,7 +130,15 @@ export class WaitingEntries {
   }
 
   signedIn(personNo: number): void {
-    if (this.#muted.delete(personNo)) void this.replay()
+    if (!this.#muted.delete(personNo)) return
+    this.#leaveToNextPass(personNo)
+    void this.replay()
+  }
+
+  /** Entries of a person may go now that this pass has gone by: their later ones must not go first. */
+  #leaveToNextPass(personNo: number): void {
+    const { after, except } = this.#pass
+    if (after > 0 && !except.includes(personNo)) except.push(personNo)
   }
 
   async sign(signed: Signed): Promise<void> {
@@ -171,6 +180,7 @@ export class WaitingEntries {
     }
     for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
+      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass(entry[2])
       if (each !== 'new') this.#count(entry[2], -1)
       if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
       else settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
@@ -197,17 +207,18 @@ export class WaitingEntries {
     if (this.#isReplaying) return
     this.#isReplaying = true
     try {
-      for (let pass = newPass(true); isLive(); ) {
+      while (isLive()) {
         // Another line has come, or another entry, or somebody has signed in again.
-        if (this.#isDueAgain) pass = newPass(true)
+        if (this.#isDueAgain) this.#pass = newPass(true)
         this.#isDueAgain = false
+        const pass = this.#pass
         // The others go in the next hour.
         if (!pass.isUrgent && isTextUsedUp()) break
         const startedAt = clock.monotonic()
         const rows = await store.ask('waiting', { ...pass, limit: this.#atOnce })
         // The next line would begin with these, before it has shown whose it is.
         if (!isLive()) break
-        if (rows.length === 0 && pass.isUrgent) pass = newPass(false)
+        if (rows.length === 0 && pass.isUrgent) this.#pass = newPass(false)
         else if (rows.length === 0 && !this.#isDueAgain) break
         const answers = await Promise.all(this.#sayNext(rows, pass))
         await this.decide(answers.filter((answer) => answer !== null))
