@@ -72,6 +72,11 @@ export class RateLimiter {
     this.#buckets.delete(key)
   }
 
+  /** Makes every bucket full again. */
+  forgiveAll(): void {
+    this.#buckets.clear()
+  }
+
   /** Gives back what one `take` spent, and no more. */
   giveBack(key: string, cost = 1): void {
     const bucket = this.#touch(key)

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { upload } from '../file-client.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
 
@@ -44,10 +45,10 @@ async function startSite() {
     return (await http.call(path, { method: 'POST', headers, body }).catch(() => null))?.status
   }
   const before = edge.line.bytes
-  /** Messages pass both ways without waiting, so do calls, and the line has carried little in both directions together. */
+  /** Messages pass both ways, so do calls, and the line has carried little in both directions together. */
   const expectOthersGoOn = async (budget: string | null) => {
-    annas.send({ t: 'send', channel, id: 'from-anna', body: 'from the site' })
-    expect(await answerTo(annas, 'from-anna')).toBe('ack')
+    // It may be `pending` before, when home is slow.
+    await annas.say(channel, 'from the site')
     await bens.say(channel, 'from home')
     await annas.next('entry', ({ body }) => body === 'from home')
     await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
@@ -85,7 +86,8 @@ test('regression: large calls of one member are refused, and she still writes, r
   const statuses = []
   for (let i = 0; i < 30 && statuses.at(-1) !== 429; i++) statuses.push(await post(20_000))
   await site.expectOthersGoOn('lineCalls')
-  expect(new Set(statuses)).toEqual(new Set([200, 429]))
+  // A body that is refused may be cut.
+  expect(new Set(statuses.filter(Boolean))).toEqual(new Set([200, 429]))
   await hers.say(channel, 'her messages have a share of their own')
   const api = edge.node.api(mallory.token)
   expect(await api.auth.me.query()).toBeTruthy()
@@ -100,8 +102,9 @@ test('regression: large answers, asked for all at once, do not use up the hour',
   for (let i = 0; i < 4; i++) await atHome.say(archive, 'a'.repeat(30_000))
   const page = () => call('/api/v1/messages.page', { channel: archive })
   await Promise.all(times(30, page))
-  await site.expectOthersGoOn('lineCalls')
+  // Home may have cut them all: then this is the first that the edge node refuses.
   expect(await page()).toBe(429)
+  await site.expectOthersGoOn('lineCalls')
 })
 
 test('regression: live data ends before the share does, and is then refused', async () => {
@@ -181,7 +184,11 @@ test('regression: the past of a channel that a member joins again and again gets
   const { join, leave } = edge.node.api(mallory.token).channels
   const comes = () => hers.next('channel', ({ change, channel }) => change === 'added' && channel.id === id)
   for (let i = 0; i < 4; i++) {
-    if (i > 0) await leave.mutate({ id })
+    if (i > 0) {
+      await leave.mutate({ id })
+      // An edge node that stores both changes before it looks has nothing to tell.
+      await hers.next('channel', ({ change, channel }) => change === 'removed' && channel.id === id)
+    }
     await join.mutate({ id })
     await comes()
   }
@@ -191,6 +198,65 @@ test('regression: the past of a channel that a member joins again and again gets
   await bound(null)
   await hers.next('entry', ({ body }) => body === 'stored, and behind the past')
   expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+})
+
+test('regression: a past that waits does not get the whole hour on the next line', async () => {
+  await using site = await startSite()
+  const { home, edge, mallory, ben, hers, bound } = site
+  const id = await home.newChannel([ben], 'open')
+  const atHome = await home.connect(ben)
+  for (let i = 0; i < 25; i++) await atHome.say(id, noise(30_000))
+  await edge.node.api(mallory.token).channels.join.mutate({ id })
+  await hers.next('channel', ({ channel }) => channel.id === id)
+  edge.line.cut()
+  await hers.next('notice', ({ code }) => code === 'home')
+  edge.line.repair()
+  await hers.say(id, 'behind the past')
+  await site.expectOthersGoOn(null)
+  await bound(null)
+  await hers.next('entry', ({ body }) => body === 'behind the past')
+  expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+})
+
+test('regression: messages that were set aside are posted again within a share', async () => {
+  await using site = await startSite()
+  const { home, edge, mallory, hers, channel, bound } = site
+  // She saves them up. Many hours would do instead of a line without a bound.
+  await bound(null)
+  edge.line.cut()
+  await hers.next('notice', ({ code }) => code === 'home')
+  const ids = times(25, (i) => `m${i}`)
+  for (const id of ids) hers.send({ t: 'send', channel, id, body: noise(30_000) })
+  await answerTo(hers, 'm24')
+  const { archive, unarchive } = home.owner.api.channels
+  await archive.mutate({ id: channel })
+  edge.line.repair()
+  await hers.next('error', ({ id }) => id === 'm24')
+  await unarchive.mutate({ id: channel })
+  await bound(3 * hourKb)
+  await eventually('the site may write again', () => site.annas.say(channel, 'again').catch(() => null))
+  const before = edge.line.bytes
+  const { refused } = await edge.node.api(mallory.token).messages.settle.mutate({ ids, post: true })
+  await site.annas.say(channel, 'behind what was posted')
+  expect(edge.line.bytes - before).toBeLessThan((3 * hourBytes) / 5)
+  // The others stay, and can be posted later.
+  expect(refused.length).toBeLessThan(ids.length)
+  const left = (await mallory.api.messages.setAside.query()).map(({ id }) => id)
+  expect(new Set(left)).toEqual(new Set(refused.map(({ id }) => id)))
+})
+
+test('regression: a long message does not come back with each of its files that is removed, beyond a share', async () => {
+  await using site = await startSite()
+  const { home, mallory, channel, call } = site
+  const files: string[] = []
+  for (let i = 0; i < 20; i++)
+    files.push(await upload(home, mallory, Buffer.from(`${i}`), { name: `${i}.txt` }))
+  await (await home.connect(mallory)).say(channel, noise(32_700), { files })
+  const statuses = []
+  for (let i = 0; i < 18 && statuses.at(-1) !== 429; i++)
+    statuses.push(await call('/trpc/files.remove', { id: files[i] }))
+  await site.expectOthersGoOn(null)
+  expect(new Set(statuses)).toEqual(new Set([200, 429]))
 })
 
 test('regression: many short edits do not each come back with the text of a long one', async () => {

@@ -69,6 +69,11 @@ export class Budgets {
     this.#rates[name].giveBack(holder, cost / this.#factor(name, holder))
   }
 
+  /** Everybody has the whole of a budget again. */
+  refill(name: RateName): void {
+    this.#rates[name].forgiveAll()
+  }
+
   /** Something of a person was carried out. Milliseconds until the next may be; 0: at once. Nothing is wrong then, so the log is not told. */
   step(personId: string, what: keyof typeof stepsOf): number {
     const waitMs = this.spend('steps', personId, stepsOf[what])

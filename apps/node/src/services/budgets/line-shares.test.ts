@@ -9,11 +9,13 @@ import { LineShares, type Question, underWay } from './line-shares.ts'
 const hour = 1_000_000
 
 function line(hourBytes: number | null) {
+  const bound = { hourBytes }
   const clock = new TestClock()
   const budgets = new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 20 })
   return {
     clock,
-    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => hourBytes }),
+    bound,
+    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => bound.hourBytes }),
   }
 }
 
@@ -60,6 +62,19 @@ test('one person at full speed, even a service, gets half of an hour by all ways
     clock.advance(60_000)
   }
   expect(bytes / hour).toBeCloseTo(0.5, 2)
+})
+
+test('regression: who has written far beyond a small bound goes on when it is raised', () => {
+  const { shares, bound } = line(10_000)
+  const waits = () => [false, true].map((isUrgent) => shares.entryRefusal('p_1', isUrgent) !== null)
+  for (const isUrgent of [false, true]) shares.entryTakes('p_1', isUrgent, 30_000)
+  // So it is for a moment on each new line.
+  bound.hourBytes = null
+  expect(waits()).toEqual([false, false])
+  bound.hourBytes = 10_000
+  expect(waits()).toEqual([true, true])
+  bound.hourBytes = hour
+  expect(waits()).toEqual([false, false])
 })
 
 test('a call that would never fit is not told to wait, and a line without a bound takes all', () => {

@@ -4,15 +4,19 @@
  *
  * - A person's calls and live data, in both directions: `lineCalls`.
  * - A person's entries: `lineMessages` and `lineUrgent`. An open page does not use these up.
+ * - What a short call makes home send to the site as entries, which home counts as `lineCalls`.
  * - The past of channels that come to the site, which home counts: `linePast`.
  * - What is asked for those of whom no session is known, their requests and whether a token is good: `lineHour` and `allLineHour`. Few such
  *   questions are under way at a time, so that a narrow line is not filled. One that turns out to be a member's becomes theirs.
  */
+
 import { rates } from '@holdfast/api/contract/budgets'
+import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Meter } from '../../log/follow/line-streams.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { Places } from '../../platform/places.ts'
+import type { Directory } from '../../state/directory.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { type Budgets, everybody } from './budgets.ts'
 
@@ -64,6 +68,8 @@ export class LineShares {
   readonly #ofAddress = new Places(underWay.ofAddress)
   readonly #ofAll = new Places(underWay.ofAll)
   readonly #large = new Places(1)
+  /** The bound in whose thousandths entries are counted. */
+  #countedIn = 0
 
   constructor(options: LineSharesOptions) {
     this.#o = options
@@ -103,14 +109,24 @@ export class LineShares {
   entryRefusal(personId: string, isUrgent: boolean): HoldfastError | null {
     const { budgets } = this.#o
     const name = entryBudget(isUrgent)
-    const waitMs = this.isBounded ? budgets.waitMs(name, personId) : 0
+    const waitMs = this.#hourOfEntries() === null ? 0 : budgets.waitMs(name, personId)
     return waitMs === 0 ? null : budgets.refusal(name, personId, waitMs)
   }
 
   /** An entry of a person takes so many bytes. */
   entryTakes(personId: string, isUrgent: boolean, bytes: number): void {
-    const hour = this.#o.hourBytes()
+    const hour = this.#hourOfEntries()
     if (hour !== null) this.#o.budgets.spend(entryBudget(isUrgent), personId, partOf(hour, bytes))
+  }
+
+  /** One long message can be days of a small bound, so the shares begin again when it is raised. */
+  #hourOfEntries(): number | null {
+    const { budgets, hourBytes } = this.#o
+    const hour = hourBytes()
+    if (hour === null) return null
+    if (hour > this.#countedIn) for (const isUrgent of [false, true]) budgets.refill(entryBudget(isUrgent))
+    this.#countedIn = hour
+    return hour
   }
 
   /**
@@ -169,6 +185,29 @@ export function lineMeter({ budgets, hourBytes }: Line, holder: string, use: Lin
     else budgets.note('lineCalls', holder)
     return fits
   }
+}
+
+/** Under this name home counts the calls of a holder at a site. */
+export const holderAt = (holder: string, edgeName: string): string => `${holder} at ${edgeName}`
+
+/**
+ * At home: a call is about to store entries that it has not brought along. If it came from a site, they go there, and count as its answer does.
+ * @throws HoldfastError `rate-limited`; `too-large` when waiting would not help
+ */
+export function demandLine(
+  { budgets, directory }: { budgets: Budgets; directory: Pick<Directory, 'edgeOf'> },
+  { personId, remote }: Pick<Caller, 'personId' | 'remote'>,
+  bytes: number,
+): void {
+  const edge = directory.edgeOf(remote)
+  const kb = edge?.line.hourlyKb.text ?? null
+  if (edge === undefined || kb === null) return
+  const [holder, cost] = [holderAt(personId, edge.name), partOf(kb * 1024, bytes)]
+  // The other half is left for the answer.
+  const waitMs = budgets.waitMs('lineCalls', holder, Math.max(0, overdraft / 2 + cost))
+  if (waitMs === Number.POSITIVE_INFINITY) throw tooLarge()
+  if (waitMs > 0) throw budgets.refusal('lineCalls', holder, waitMs)
+  budgets.spend('lineCalls', holder, cost)
 }
 
 /** At home: counts the past of channels that is sent to an edge node. */

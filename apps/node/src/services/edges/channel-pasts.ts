@@ -11,6 +11,8 @@ export interface PastShare {
   isBounded(): boolean
   isUsedUp(): boolean
   takes(bytes: number): void
+  /** Numbers of the channels whose past is not there yet. It outlives a line that is cut, or the next one would bring them whole. */
+  coming: Set<number>
 }
 
 /**
@@ -19,11 +21,12 @@ export interface PastShare {
  */
 export class ChannelPasts {
   readonly #share: PastShare | undefined
-  readonly #coming = new Set<number>()
+  readonly #coming: Set<number>
   readonly #left = new Set<number>()
 
   constructor(share: PastShare | undefined) {
     this.#share = share
+    this.#coming = share?.coming ?? new Set()
   }
 
   /** @param oldest gives so many entries of its past */

@@ -373,6 +373,41 @@ test('what is urgent leaves first, and the rest waits when its hour is used up',
   expect(bodies('text')).toEqual(['held'])
 })
 
+test('regression: a long past that waits for its share does not keep another one from the site', () => {
+  using home = new TestMachine().setUp().populate()
+  const { machine } = home
+  const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, days: null }
+  home.control('edge.invite', invited)
+  let isUsedUp = false
+  const takes = () => {
+    isUsedUp = true
+  }
+  const follower = new Follower({
+    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
+    ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
+    pastShare: { isBounded: () => true, isUsedUp: () => isUsedUp, takes, coming: new Set() },
+  })
+  follower.begin({ index: 0, version: '', branch: '', heads: [] })
+  while (follower.next('text', 100_000) !== null);
+  for (const [n, entries] of [
+    [8, 100],
+    [9, 2],
+  ] as const) {
+    const [id, members] = [idOf('c', n), [idOf('p', 1)]]
+    const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
+    home.control('channel.create', { ...usual, id, name: `past${n}`, members })
+    const no = machine.directory.channels.get(id)?.no ?? 0
+    for (let i = 0; i < entries; i++) home.apply([[0, no, 1, `m${n}-${i}`, 'a'.repeat(5000), 0, null]])
+  }
+  const ids: unknown[] = []
+  for (let piece = 0; piece < 6; piece++) {
+    isUsedUp = false
+    for (const [, , entries] of follower.next('text', 100_000)?.entries ?? [])
+      ids.push(...entries.map(([, id]) => id))
+  }
+  expect(ids).toEqual(expect.arrayContaining(['m8-1', 'm9-1']))
+})
+
 test('an edge that gets some channels, and some days of them, gets nothing else', () => {
   const day = 86_400_000
   using home = new TestMachine().setUp().populate()

@@ -115,6 +115,8 @@ export class Follower {
       const head = this.#heads.get(channel.no)
       if (head !== undefined && head < channel.head)
         this.written(channel.no, feed.hasUrgent(channel.no, { after: head, until: channel.head }))
+      // A courier may have brought it.
+      else if (head !== undefined) this.#pasts.end(channel.no)
     }
     this.#due.push(...this.#rescoped())
     this.#again.push(...(place.stale ?? []).map((key) => `${key}-${key}`))
@@ -202,7 +204,7 @@ export class Follower {
     if (entries.length > 0) frame.entries = entries
     const answers = this.#readyAnswers(isHeld)
     if (answers.length > 0) frame.answers = answers
-    if (!this.#isLive && (this.#behind.size === 0 || isHeld)) {
+    if (!this.#isLive && (this.#lacksOnlyPasts || isHeld)) {
       frame.live = true
       this.#isLive = true
     }
@@ -210,6 +212,11 @@ export class Follower {
     // With something else they cost little.
     if (this.#marks.size > 0 && this.edge?.line.hourlyKb.marks === null) frame.marks = this.#movedMarks()
     return { ...frame, index: this.#wholeIndex() }
+  }
+
+  /** Nothing waits for a past, which may take days. */
+  get #lacksOnlyPasts(): boolean {
+    return [...this.#behind].every((no) => this.#pasts.has(no))
   }
 
   /** What the next line goes on from: while the edge lacks marks of before, it does not move. */
@@ -253,7 +260,7 @@ export class Follower {
     const isReady = ({ about }: { about: About }) =>
       about === null ||
       (about === 'all'
-        ? this.#behind.size === 0
+        ? this.#lacksOnlyPasts
         : isHeld ||
           this.#pasts.has(about[0]) ||
           (this.#heads.get(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
@@ -368,6 +375,8 @@ export class Follower {
       this.#behind.delete(no)
       this.#urgent.delete(no)
     }
+    // Pasts take turns.
+    for (const [no] of all) if (this.#pasts.has(no) && channels.delete(no)) channels.add(no)
     return all
   }
 

@@ -27,7 +27,17 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     clock,
     refusal: () => disk.refusal(),
   })
-  const searches = new Searches(reader, options.budgets)
-  const messages = new MessagesService({ directory, views, conversations, proposer, db, home, searches })
+  const { budgets } = options
+  const searches = new Searches(reader, budgets)
+  const messages = new MessagesService({
+    directory,
+    views,
+    conversations,
+    proposer,
+    db,
+    home,
+    searches,
+    budgets,
+  })
   return { marks, views, conversations, messages }
 }

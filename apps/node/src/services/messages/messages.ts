@@ -27,12 +27,15 @@ import { callerActor } from '../../state/commands.ts'
 import { firstReadable } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
 import { demandDevice } from '../auth/device-policy.ts'
+import type { Budgets } from '../budgets/budgets.ts'
+import { demandLine } from '../budgets/line-shares.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations, OutgoingMessage } from './conversations.ts'
 import type { Searches } from './searches.ts'
 
 interface MessagesOptions {
   directory: Directory
+  budgets: Budgets
   searches: Searches
   views: ChannelViews
   conversations: Conversations
@@ -201,10 +204,12 @@ export class MessagesService {
     const rows = this.rowsSetAside(caller).filter(({ clientId }) => wanted.has(clientId))
     const refused: Refused[] = []
     const settled: string[] = []
+    let problem: HoldfastError | null = null
     for (const row of rows) {
-      const problem = post ? await this.postAgain(row, caller) : null
+      // A short one must not go before a long one that has to wait.
+      if (post && problem?.code !== 'rate-limited') problem = await this.postAgain(row, caller)
       if (problem === null) settled.push(row.clientId)
-      else refused.push({ id: row.clientId, reason: problem })
+      else refused.push({ id: row.clientId, reason: problem.message })
     }
     if (settled.length > 0)
       await this.options.proposer.propose('message.settle', callerActor(caller), { ids: settled })
@@ -212,13 +217,14 @@ export class MessagesService {
   }
 
   /** Under its own id, so that it is stored once, however often it is tried; null: it is stored. */
-  private async postAgain(row: SetAsideRow, caller: Caller): Promise<string | null> {
+  private async postAgain(row: SetAsideRow, caller: Caller): Promise<HoldfastError | null> {
     const { clientId: id, channelId: channel, body, priority } = row
     try {
+      demandLine(this.options, caller, Buffer.byteLength(body))
       await this.send({ channel, id, body, priority: priorities[priority] }, caller)
       return null
     } catch (error) {
-      if (error instanceof HoldfastError) return error.message
+      if (error instanceof HoldfastError) return error
       throw error
     }
   }
