@@ -46,16 +46,20 @@ async function startSite() {
   }
   const before = edge.line.bytes
   /** Messages pass both ways, so do calls, and the line has carried little in both directions together. */
-  const expectOthersGoOn = async (budget: string | null) => {
+  const expectOthersGoOn = async (budget: string | null, partOfHour = 0.5) => {
     // It may be `pending` before, when home is slow.
     await annas.say(channel, 'from the site')
-    await bens.say(channel, 'from home')
+    await (await home.connect(ben)).say(channel, 'from home')
     await annas.next('entry', ({ body }) => body === 'from home')
     await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
-    expect(edge.line.bytes - before).toBeLessThan(hourBytes / 2)
+    expect(edge.line.bytes - before).toBeLessThan(partOfHour * hourBytes)
     if (budget) expect(await edge.node.metrics(home.owner)).toMatch(new RegExp(`budget="${budget}"} [1-9]`))
   }
-  const all = { home, edge, mallory, ben, channel, hers, annas, bound, call, expectOthersGoOn }
+  const cut = async () => {
+    edge.line.cut()
+    await hers.next('notice', ({ code }) => code === 'home')
+  }
+  const all = { home, edge, mallory, ben, channel, hers, annas, bens, bound, cut, call, expectOthersGoOn }
   return Object.assign(stack.move(), all)
 }
 
@@ -149,10 +153,7 @@ test.each([
   async (_, priority, isCut, budget) => {
     await using site = await startSite()
     const { home, edge, hers, annas, ben, channel } = site
-    if (isCut) {
-      edge.line.cut()
-      await hers.next('notice', ({ code }) => code === 'home')
-    }
+    if (isCut) await site.cut()
     // A short one would fit where a long one before it did not.
     const bodies = times(120, (i) => `m${i} ${noise(i % 2 === 0 ? 14_000 : 10)}`)
     for (const [i, body] of bodies.entries()) hers.send({ t: 'send', channel, id: `m${i}`, body, priority })
@@ -175,47 +176,128 @@ test.each([
   },
 )
 
-test('regression: the past of a channel that a member joins again and again gets a part of the hour', async () => {
-  await using site = await startSite()
-  const { home, edge, mallory, ben, hers, bound } = site
+/** A site, and an open channel at home whose past is longer than an hour of the line. */
+async function startSiteWithPast() {
+  await using stack = new AsyncDisposableStack()
+  const site = stack.use(await startSite())
+  const { home, edge, mallory, ben, bens, hers, bound } = site
   const id = await home.newChannel([ben], 'open')
-  const atHome = await home.connect(ben)
-  for (let i = 0; i < 15; i++) await atHome.say(id, noise(30_000))
+  for (let i = 0; i < 25; i++) await bens.say(id, noise(30_000), { priority: i === 20 ? 'urgent' : 'normal' })
+  // The site has heard from home since: that urgent message is old.
+  await site.annas.say(site.channel, 'later')
   const { join, leave } = edge.node.api(mallory.token).channels
-  const comes = () => hers.next('channel', ({ change, channel }) => change === 'added' && channel.id === id)
-  for (let i = 0; i < 4; i++) {
-    if (i > 0) {
-      await leave.mutate({ id })
-      // An edge node that stores both changes before it looks has nothing to tell.
-      await hers.next('channel', ({ change, channel }) => change === 'removed' && channel.id === id)
-    }
-    await join.mutate({ id })
-    await comes()
+  const changes = (to: string) =>
+    hers.next('channel', ({ change, channel }) => change === to && channel.id === id)
+  const past = {
+    id,
+    changes,
+    join: () => join.mutate({ id }).then(() => changes('added')),
+    // An edge node that stores both changes before it looks has nothing to tell.
+    leave: () => leave.mutate({ id }).then(() => changes('removed')),
+    /** It gets its part of the hour, and comes whole without a bound. */
+    expectToWait: async () => {
+      await hers.say(id, 'behind the past')
+      await site.expectOthersGoOn(null)
+      await bound(null)
+      await hers.next('entry', ({ body }) => body === 'behind the past')
+      expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+    },
   }
-  await hers.say(id, 'stored, and behind the past')
-  await site.expectOthersGoOn(null)
-  expect(await home.metrics()).toMatch(/budget="linePast"} [1-9]/)
-  await bound(null)
-  await hers.next('entry', ({ body }) => body === 'stored, and behind the past')
-  expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+  return Object.assign(stack.move(), { site, past })
+}
+
+test('regression: the past of a channel that a member joins again and again gets a part of the hour', async () => {
+  await using all = await startSiteWithPast()
+  const { site, past } = all
+  for (let i = 0; i < 4; i++) {
+    if (i > 0) await past.leave()
+    await past.join()
+  }
+  await past.expectToWait()
+  expect(await site.home.metrics()).toMatch(/budget="linePast"} [1-9]/)
 })
 
-test('regression: a past that waits does not get the whole hour on the next line', async () => {
+test('regression: an urgent message from the site does not bring a past', async () => {
+  await using all = await startSiteWithPast()
+  const { site, past } = all
+  await past.join()
+  await site.hers.say(past.id, 'now', { priority: 'urgent' })
+  await site.call('/trpc/messages.post', { channel: past.id, text: 'by a call', priority: 'urgent' })
+  await past.expectToWait()
+})
+
+test.each(['there', 'cut'])(
+  'an urgent message from home brings a past while the line is %s',
+  async (line) => {
+    await using all = await startSiteWithPast()
+    const { site, past } = all
+    const { mallory, bens, hers } = site
+    if (line === 'cut') await site.cut()
+    await mallory.api.channels.join.mutate({ id: past.id })
+    await bens.say(past.id, 'fire', { priority: 'urgent' })
+    site.edge.line.repair()
+    await hers.next('entry', ({ body }) => body === 'fire')
+  },
+)
+
+test('regression: a past that waits does not get the whole hour when the line is back, and home has restarted', async () => {
+  await using all = await startSiteWithPast()
+  const { site, past } = all
+  await past.join()
+  await site.cut()
+  await site.home.restart()
+  site.edge.line.repair()
+  await past.expectToWait()
+})
+
+test.each(['new to the site', 'back at the site'])(
+  'regression: the past of a channel that is %s after a cut gets a part of the hour',
+  async (how) => {
+    await using all = await startSiteWithPast()
+    const { site, past } = all
+    if (how === 'back at the site') await past.join().then(past.leave)
+    await site.cut()
+    await site.mallory.api.channels.join.mutate({ id: past.id })
+    site.edge.line.repair()
+    await past.changes('added')
+    await past.expectToWait()
+  },
+)
+
+test('regression: what one member writes at home leaves a part of the hour to the others', async () => {
   await using site = await startSite()
-  const { home, edge, mallory, ben, hers, bound } = site
-  const id = await home.newChannel([ben], 'open')
-  const atHome = await home.connect(ben)
-  for (let i = 0; i < 25; i++) await atHome.say(id, noise(30_000))
-  await edge.node.api(mallory.token).channels.join.mutate({ id })
-  await hers.next('channel', ({ channel }) => channel.id === id)
-  edge.line.cut()
-  await hers.next('notice', ({ code }) => code === 'home')
-  edge.line.repair()
-  await hers.say(id, 'behind the past')
-  await site.expectOthersGoOn(null)
+  const { home, edge, mallory, hers, bound } = site
+  const atHome = await home.connect(mallory)
+  const [first, second] = [await home.newChannel([mallory]), await home.newChannel([mallory])]
+  for (let i = 0; i < 20; i++) for (const id of [first, second]) await atHome.say(id, noise(30_000))
+  await atHome.say(first, 'the last one')
+  await eventually('she is over her share', async () =>
+    /budget="lineMessages"} [1-9]/.test(await home.metrics()),
+  )
+  await site.expectOthersGoOn(null, 0.8)
   await bound(null)
-  await hers.next('entry', ({ body }) => body === 'behind the past')
-  expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
+  await hers.next('entry', ({ body }) => body === 'the last one')
+  expect(await bodiesAt(edge.node, mallory, first)).toEqual(await bodiesAt(home, mallory, first))
+})
+
+test('regression: a channel that one member changes again and again at home does not hold up messages', async () => {
+  await using site = await startSite()
+  const { mallory, channel, annas, bens, bound } = site
+  const { seq } = await bens.say(channel, 'pinned')
+  await bound(10)
+  for (let i = 0; i < 300; i++) await mallory.api.messages.pin.mutate({ channel, seq, pinned: i % 2 === 0 })
+  await bens.say(channel, 'from home')
+  await annas.next('entry', ({ body }) => body === 'from home')
+})
+
+test('a raised bound lifts the refusal of calls at once', async () => {
+  await using site = await startSite()
+  const { call, channel, annas, bound } = site
+  const post = () => call('/trpc/messages.post', { channel, text: noise(20_000) })
+  await eventually('she is refused', async () => (await post()) === 429)
+  await bound(2 * hourKb)
+  await annas.say(channel, 'behind the bound')
+  expect(await post()).toBe(200)
 })
 
 test('regression: messages that were set aside are posted again within a share', async () => {
@@ -223,8 +305,7 @@ test('regression: messages that were set aside are posted again within a share',
   const { home, edge, mallory, hers, channel, bound } = site
   // She saves them up. Many hours would do instead of a line without a bound.
   await bound(null)
-  edge.line.cut()
-  await hers.next('notice', ({ code }) => code === 'home')
+  await site.cut()
   const ids = times(25, (i) => `m${i}`)
   for (const id of ids) hers.send({ t: 'send', channel, id, body: noise(30_000) })
   await answerTo(hers, 'm24')

@@ -18,6 +18,7 @@ import {
   type WireBranches,
   type WireEntries,
   type WireEntry,
+  type WirePast,
   type WireRecord,
 } from './protocol.ts'
 import { newestOf } from './writers.ts'
@@ -35,8 +36,9 @@ const unique: { readonly [Kind in FollowedKind]?: string } = {
 /** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
 const followedSetting = 'followed'
 const refusedSetting = 'refused'
-/** Another one, with the keys of `Place.stale`. */
+/** Two more, with `Place.stale` and `Place.pasts`. */
 const staleSetting = 'stale'
+const pastsSetting = 'pasts'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 
 /** What the main thread is told of a frame. */
@@ -84,9 +86,16 @@ export class FollowedState implements RowReader {
   /** What a new line goes on from. */
   place(): Place {
     const stale = this.#stale().slice(-mostStale)
+    const pasts = this.#pasts()
+    const left = this.all<{ no: number }>(
+      'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
+    ).map(({ no }) => no)
     return {
       ...(stale.length > 0 && { stale }),
+      ...(pasts.length > 0 && { pasts }),
+      ...(left.length > 0 && { left }),
       ...newestOf(this),
+      at: this.at,
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',
       branch: currentBranch(this.#db),
@@ -201,11 +210,13 @@ export class FollowedState implements RowReader {
     return this.#statement(sql).all(...args) as T[]
   }
 
-  #store({ at, index, all, branches, back, records, entries, marks }: StateFrame, changed: Changed): void {
+  #store(frame: StateFrame, changed: Changed): void {
+    const { at, index, all, branches, back, records, pasts, entries, marks } = frame
     if (all !== undefined) this.#forgetRecords(changed)
     if (branches) this.#storeBranches(branches, changed)
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
+    if (pasts) this.#setOwn(pastsSetting, JSON.stringify([...new Map([...this.#pasts(), ...pasts])]))
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
     const authors = new AuthorsBetween(this)
     const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
@@ -421,6 +432,13 @@ export class FollowedState implements RowReader {
 
   #stale(): number[] {
     return JSON.parse(this.#ownSetting(staleSetting) ?? '[]') as number[]
+  }
+
+  /** Those that are not here yet. */
+  #pasts(): WirePast[] {
+    return (JSON.parse(this.#ownSetting(pastsSetting) ?? '[]') as WirePast[]).filter(
+      (past) => this.all('SELECT 1 FROM channel WHERE no = ? AND head < ?', ...past).length > 0,
+    )
   }
 
   #ownSetting(key: string): string | null {

@@ -192,6 +192,28 @@ test('regression: an urgent entry that is kept while others go home takes the ea
   expect(site.stored).toEqual(['m1', 'm0', 'm2'])
 })
 
+test('regression: at a gateway an urgent entry beyond its share counts as another message', () => {
+  const taken: boolean[] = []
+  const entries = new NewEntries({
+    ...{ waiting: null, clock: systemClock, isLive: () => true, closed: () => null },
+    ...{ say: () => {}, whenSilent: () => () => {} },
+    usage: { allowedBytes: () => 1, isUsedUp: () => false },
+    shares: {
+      refusal: (_, isUrgent) => (taken.includes(isUrgent) ? new HoldfastError('rate-limited', '') : null),
+      takes: (_, isUrgent) => taken.push(isUrgent),
+    },
+  })
+  const refused: string[] = []
+  for (const id of ['a', 'b', 'c'])
+    entries.write({
+      entry: [0, 1, 1, id, id, 2, null],
+      at: 0,
+      sessionId: undefined,
+      settle: () => refused.push(id),
+    })
+  expect([taken, refused]).toEqual([[true, false], ['c']])
+})
+
 test("nothing is lost or stuck, and a person's entries in a channel keep their order", async () => {
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
   await fc.assert(

@@ -41,15 +41,17 @@ export class NewEntries {
     const { entry, settle } = written
     const personNo = entry[2]
     if (waiting === null) {
-      const refusal = isLive() ? shares.refusal(personNo, isUrgent(entry)) : noLine()
-      if (refusal === null) this.#say(written)
+      // Beyond its own share an urgent one counts as another message.
+      const asUrgent = isUrgent(entry) && shares.refusal(personNo, true) === null
+      const refusal = isLive() ? shares.refusal(personNo, asUrgent) : noLine()
+      if (refusal === null) this.#say(written, asUrgent)
       else settle(refusal, null, 0)
       return
     }
     const isHeld = !isUrgent(entry) && this.#o.usage.isUsedUp('text')
     if (isHeld) this.#underWay.giveUp()
     if (!isLive() || isHeld || waiting.has(personNo)) waiting.keep(written)
-    else if (this.#mayGo(entry)) this.#say(written)
+    else if (this.#mayGo(entry)) this.#say(written, isUrgent(entry))
     else this.#underWay.behind(personNo, () => this.#keep(written))
   }
 
@@ -66,7 +68,7 @@ export class NewEntries {
     return this.#o.usage.allowedBytes('text') !== null
   }
 
-  #say(written: Unanswered): void {
+  #say(written: Unanswered, asUrgent: boolean): void {
     const { waiting, shares, clock, say } = this.#o
     const { entry, settle } = written
     const personNo = entry[2]
@@ -82,7 +84,7 @@ export class NewEntries {
     const bytes = this.#isBounded ? roomOf(entry) : 0
     // If it arrives after all, home hears it twice and stores it once.
     const endWait = waiting && this.#underWay.add(() => answered(null), { personNo, bytes })
-    if (this.#isBounded) shares.takes(personNo, isUrgent(entry), bytesOf(entry))
+    if (this.#isBounded) shares.takes(personNo, asUrgent, bytesOf(entry))
     say(entry, answered)
   }
 

@@ -111,6 +111,9 @@ export type WireEntry = (string | number | null)[]
 /** Channel number, sequence of the first, entries without a gap. */
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]
 
+/** What was written in a channel before it came to the site: its number, and the last sequence of that. */
+export type WirePast = [channelNo: number, until: number]
+
 /** Number, id, time, entries, index, whole; and channel number, branch number, head. */
 export interface WireBranches {
   rows: [number, string, number, number, number, number][]
@@ -143,6 +146,8 @@ export interface StateFrame {
   /** With `back`: the number of this edge node, which its own entries have. */
   edgeNo?: number
   records?: WireRecord[]
+  /** These get a part of the hour. The edge names them in its `place` until it has them. */
+  pasts?: WirePast[]
   entries?: WireEntries[]
   marks?: MarkRow[]
   answers?: Answer[]
@@ -169,6 +174,11 @@ export interface Place {
   branch: string
   /** The newest entry of each channel, by its number. */
   heads: [channelNo: number, head: number][]
+  /** When it heard of a state last, by home's clock. */
+  at?: number | undefined
+  /** Numbers of the channels that have no members there: it has not followed them since they left the scope. */
+  left?: number[] | undefined
+  pasts?: WirePast[] | undefined
   /** Keys of messages that it needs again: home has lost an edit or deletion of them. */
   stale?: number[] | undefined
   /** The entry that was stored last: a home that was set back while it ran has the same branch, and perhaps as many entries. */

@@ -1,11 +1,12 @@
 /**
- * Who may use how much of the line of an edge node. Where the line has a bound for an hour, all text that somebody at the site causes is
+ * Who may use how much of the line of an edge node. Where the line has a bound for an hour, the text that somebody causes is
  * counted in thousandths of it, so that nobody gets the whole.
  *
  * - A person's calls and live data, in both directions: `lineCalls`.
  * - A person's entries: `lineMessages` and `lineUrgent`. An open page does not use these up.
  * - What a short call makes home send to the site as entries, which home counts as `lineCalls`.
  * - The past of channels that come to the site, which home counts: `linePast`.
+ * - Entries from elsewhere, once the hour is scarce: home counts them as `lineMessages` of their writers.
  * - What is asked for those of whom no session is known, their requests and whether a token is good: `lineHour` and `allLineHour`. Few such
  *   questions are under way at a time, so that a narrow line is not filled. One that turns out to be a member's becomes theirs.
  */
@@ -16,7 +17,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Meter } from '../../log/follow/line-streams.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { Places } from '../../platform/places.ts'
-import type { Directory } from '../../state/directory.ts'
+import type { Directory, EdgeRecord } from '../../state/directory.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { type Budgets, everybody } from './budgets.ts'
 
@@ -25,6 +26,12 @@ export const underWay = { ofAddress: 4, ofAll: 32 } as const
 
 /** What a stream takes on the line beside its content: the frames that open and end it. */
 export const streamBytes = 300
+
+/** When so much of an hour is used, the rest is for those who have had little of it. */
+const scarceFrom = 3 / 5
+
+/** What an edge node counts. */
+const countedAtEdge = ['lineCalls', 'lineMessages', 'lineUrgent', 'lineHour', 'allLineHour'] as const
 
 const { burst } = rates.lineCalls
 /** The size of an answer is not known before, so a call may run into so much debt. */
@@ -68,7 +75,7 @@ export class LineShares {
   readonly #ofAddress = new Places(underWay.ofAddress)
   readonly #ofAll = new Places(underWay.ofAll)
   readonly #large = new Places(1)
-  /** The bound in whose thousandths entries are counted. */
+  /** The bound in whose thousandths the shares are counted. */
   #countedIn = 0
 
   constructor(options: LineSharesOptions) {
@@ -86,8 +93,8 @@ export class LineShares {
    * @throws HoldfastError `rate-limited`; `too-large` when waiting would not help
    */
   call(personId: string, { use, bytes }: { use: LineUse; bytes: number }): Meter {
-    const { budgets, hourBytes } = this.#o
-    const hour = hourBytes()
+    const { budgets } = this.#o
+    const hour = this.#hour()
     if (hour !== null) {
       const { begins, ends } = levels[use]
       const waitMs = budgets.waitMs('lineCalls', personId, Math.max(begins, ends + partOf(hour, bytes)))
@@ -109,22 +116,22 @@ export class LineShares {
   entryRefusal(personId: string, isUrgent: boolean): HoldfastError | null {
     const { budgets } = this.#o
     const name = entryBudget(isUrgent)
-    const waitMs = this.#hourOfEntries() === null ? 0 : budgets.waitMs(name, personId)
+    const waitMs = this.#hour() === null ? 0 : budgets.waitMs(name, personId)
     return waitMs === 0 ? null : budgets.refusal(name, personId, waitMs)
   }
 
   /** An entry of a person takes so many bytes. */
   entryTakes(personId: string, isUrgent: boolean, bytes: number): void {
-    const hour = this.#hourOfEntries()
+    const hour = this.#hour()
     if (hour !== null) this.#o.budgets.spend(entryBudget(isUrgent), personId, partOf(hour, bytes))
   }
 
   /** One long message can be days of a small bound, so the shares begin again when it is raised. */
-  #hourOfEntries(): number | null {
+  #hour(): number | null {
     const { budgets, hourBytes } = this.#o
     const hour = hourBytes()
     if (hour === null) return null
-    if (hour > this.#countedIn) for (const isUrgent of [false, true]) budgets.refill(entryBudget(isUrgent))
+    if (hour > this.#countedIn) for (const name of countedAtEdge) budgets.refill(name)
     this.#countedIn = hour
     return hour
   }
@@ -139,7 +146,7 @@ export class LineShares {
     remote: string,
     { bytes, mayBeLarge }: { bytes: number; mayBeLarge?: boolean },
   ): Promise<Question> {
-    const { budgets, countsAddresses, hourBytes } = this.#o
+    const { budgets, countsAddresses } = this.#o
     const address = countsAddresses && !isLoopback(remote) ? addressKey(remote) : null
     using held = new DisposableStack()
     if (address !== null) held.defer(budgets.hold('lineQuestions', address))
@@ -147,7 +154,7 @@ export class LineShares {
     if (address !== null) held.use(await this.#ofAddress.take(address))
     if (mayBeLarge && this.isBounded) held.use(await this.#large.take())
     held.use(await this.#ofAll.take())
-    const hour = hourBytes()
+    const hour = this.#hour()
     const payers = hour === null ? [] : payersOf(address)
     for (const [name, holder] of payers) budgets.demand(name, holder, 0)
     let counted = 0
@@ -187,8 +194,9 @@ export function lineMeter({ budgets, hourBytes }: Line, holder: string, use: Lin
   }
 }
 
-/** Under this name home counts the calls of a holder at a site. */
-export const holderAt = (holder: string, edgeName: string): string => `${holder} at ${edgeName}`
+/** Under this name home counts what a holder takes of a site's line. With another bound the shares begin again. */
+export const holderAt = (holder: string, { name, line }: Pick<EdgeRecord, 'name' | 'line'>): string =>
+  `${holder} at ${name}, of ${line.hourlyKb.text} KB`
 
 /**
  * At home: a call is about to store entries that it has not brought along. If it came from a site, they go there, and count as its answer does.
@@ -202,7 +210,7 @@ export function demandLine(
   const edge = directory.edgeOf(remote)
   const kb = edge?.line.hourlyKb.text ?? null
   if (edge === undefined || kb === null) return
-  const [holder, cost] = [holderAt(personId, edge.name), partOf(kb * 1024, bytes)]
+  const [holder, cost] = [holderAt(personId, edge), partOf(kb * 1024, bytes)]
   // The other half is left for the answer.
   const waitMs = budgets.waitMs('lineCalls', holder, Math.max(0, overdraft / 2 + cost))
   if (waitMs === Number.POSITIVE_INFINITY) throw tooLarge()
@@ -210,16 +218,39 @@ export function demandLine(
   budgets.spend('lineCalls', holder, cost)
 }
 
-/** At home: counts the past of channels that is sent to an edge node. */
-export function pastShare({ budgets, hourBytes }: Line, edgeName: string) {
+/** Whose share an entry takes on its way to a site: that of all pasts, or of its writer by number. */
+export type Payer = 'past' | number
+
+/** At home: what entries may take of the line to one edge node. */
+export interface DeliveryShares {
+  /** Whether the line has a bound for an hour. */
+  isBounded(): boolean
+  /** Whether most of the hour is used. Until then writers have no share, and wait for nothing. */
+  isScarce(): boolean
+  isOver(payer: Payer): boolean
+  takes(payer: Payer, bytes: number): void
+}
+
+/**
+ * @param usedBytes text that the line has carried to the site within the last hour
+ * @param holderOf as `holderAt` names a payer
+ */
+export function deliveryShares(
+  { budgets, hourBytes }: Line,
+  { usedBytes, holderOf }: { usedBytes: () => number; holderOf: (payer: Payer) => string },
+): DeliveryShares {
   const isBounded = () => hourBytes() !== null
+  const isScarce = () => isBounded() && usedBytes() >= scarceFrom * (hourBytes() ?? 0)
+  const isCounted = (payer: Payer) => (payer === 'past' ? isBounded() : isScarce())
+  const budgetOf = (payer: Payer) => (payer === 'past' ? 'linePast' : 'lineMessages')
   return {
     isBounded,
-    isUsedUp: () => isBounded() && budgets.waitMs('linePast', edgeName) > 0,
-    takes: (bytes: number) => {
-      const hour = hourBytes()
-      if (hour !== null && budgets.spend('linePast', edgeName, partOf(hour, bytes)) > 0)
-        budgets.note('linePast', edgeName)
+    isScarce,
+    isOver: (payer) => isCounted(payer) && budgets.waitMs(budgetOf(payer), holderOf(payer)) > 0,
+    takes: (payer, bytes) => {
+      if (!isCounted(payer)) return
+      const [name, holder] = [budgetOf(payer), holderOf(payer)] as const
+      if (budgets.spend(name, holder, partOf(hourBytes() ?? 1, bytes)) > 0) budgets.note(name, holder)
     },
   }
 }

@@ -42,7 +42,7 @@ import type { DpopVerifier } from '../../trust/dpop.ts'
 import { issuerOf } from '../../trust/files.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Budgets } from '../budgets/budgets.ts'
-import { holderAt, lineMeter, pastShare } from '../budgets/line-shares.ts'
+import { deliveryShares, holderAt, lineMeter } from '../budgets/line-shares.ts'
 import type { Conversations } from '../messages/conversations.ts'
 import type { LostEntries } from '../messages/lost-entries.ts'
 import type { Loads } from '../overview/loads.ts'
@@ -117,8 +117,6 @@ export class Edges implements Part, EdgesApi {
   readonly #lines = new Map<string, { line: EdgeLine; socket: EdgeSocket }>()
   /** What was sent to each edge node lately. */
   readonly #usage = new Map<string, LineUsage>()
-  /** Numbers of the channels whose past each of them waits for. */
-  readonly #pasts = new Map<string, Set<number>>()
   readonly #copies = new CopyWatch()
   readonly #relays: RelayLines
   /** Takes over an upgraded WebSocket, which has to show whose it is. */
@@ -317,7 +315,7 @@ export class Edges implements Part, EdgesApi {
     if (edge.key === null || edge.isRelay) throw notOurs()
     const socket = new CarriedSocket()
     const usage = new LineUsage(this.#o.clock, () => lineSettings.parse({}))
-    const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage, coming: new Set() })
+    const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
     // There it hears of what is committed meanwhile.
     const key = `courier ${edge.id}`
     this.#lines.set(key, { line, socket })
@@ -353,9 +351,7 @@ export class Edges implements Part, EdgesApi {
     }
     const usage = this.#usage.get(edge.id) ?? new LineUsage(clock, () => this.#settings(edge.id))
     this.#usage.set(edge.id, usage)
-    const coming = this.#pasts.get(edge.id) ?? new Set()
-    this.#pasts.set(edge.id, coming)
-    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, coming })
+    const { line, streams } = this.#open(socket, edge, { remote, wire, usage })
     const older = this.#lines.get(edge.id)
     this.#lines.set(edge.id, { line, socket })
     older?.socket.terminate()
@@ -416,10 +412,11 @@ export class Edges implements Part, EdgesApi {
   #open(
     socket: EdgeSocket,
     edge: EdgeRecord,
-    { remote, wire, usage, coming }: { remote: string; wire: Wire; usage: LineUsage; coming: Set<number> },
+    { remote, wire, usage }: { remote: string; wire: Wire; usage: LineUsage },
   ): { line: EdgeLine; streams: LineStreams } {
     const { directory, log, clock, version, logger, serve, budgets } = this.#o
     const hour = { budgets, hourBytes: () => usage.allowedBytes('text') }
+    const atSite = (holder: string) => holderAt(holder, directory.edges.get(edge.id) ?? edge)
     const follower = new Follower({
       edgeId: edge.id,
       feed: this.#feed,
@@ -428,13 +425,16 @@ export class Edges implements Part, EdgesApi {
       clock,
       version,
       isTextUsedUp: () => usage.isUsedUp('text'),
-      pastShare: { ...pastShare(hour, edge.name), coming },
+      shares: deliveryShares(hour, {
+        usedBytes: () => usage.lastHour().text,
+        holderOf: (payer) => atSite(payer === 'past' ? payer : (directory.peopleByNo.get(payer)?.id ?? '')),
+      }),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
     const streams = new LineStreams({
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
-      meterOf: (holder) => lineMeter(hour, holderAt(holder, edge.name)),
+      meterOf: (holder) => lineMeter(hour, atSite(holder)),
     })
     const speakers = speakersAt(this.#o, edge, {
       remote,

@@ -86,7 +86,11 @@ export class Feed {
       .raw()
     this.#lists = channelLists.map((list) => list.reader(db))
     this.#at = db.prepare('SELECT at FROM message WHERE key = ?').pluck()
-    this.#urgent = db.prepare('SELECT 1 FROM message WHERE key > ? AND key <= ? AND priority = ? LIMIT 1')
+    this.#urgent = db
+      .prepare(
+        'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
+      )
+      .pluck()
     const row = (kind: FollowedKind) =>
       db
         .prepare(
@@ -179,11 +183,18 @@ export class Feed {
     return this.#db.prepare<[number], string>(entryNameSql).pluck().get(messageKey(channelNo, seq))
   }
 
-  /** Whether there is an urgent one among the newest entries of a range. */
-  hasUrgent(channelNo: number, { after, until }: { after: number; until: number }): boolean {
+  /**
+   * The sequence of the last urgent one among the newest entries of a range; null: there is none.
+   * @param notFrom number of an edge node, whose entries are left out
+   */
+  lastUrgent(
+    channelNo: number,
+    { after, until, notFrom }: { after: number; until: number; notFrom: number | null },
+  ): number | null {
     const from = Math.max(after, until - urgentWithin)
     const range = [messageKey(channelNo, from), messageKey(channelNo, until)]
-    return this.#urgent.get(...range, priorities.indexOf('urgent')) !== undefined
+    const key = this.#urgent.get(...range, priorities.indexOf('urgent'), notFrom) as number | undefined
+    return key === undefined ? null : seqOf(key)
   }
 
   /** The first sequence of a channel with an entry since a time. */

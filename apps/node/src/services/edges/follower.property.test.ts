@@ -8,6 +8,7 @@ import { beginRun } from '../../state/branches.ts'
 import { sensibleCommand } from '../../state/command-fixture.ts'
 import type { Effect } from '../../state/effects.ts'
 import { idOf, storedDirectory, TestMachine } from '../../state/machine-fixture.ts'
+import type { Payer } from '../budgets/line-shares.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
 
@@ -20,6 +21,8 @@ class TestEdge implements Disposable {
   home: TestMachine
   /** Bytes that a frame may take on the line. */
   room = 100_000
+  /** Entries that go before all have to wait for a share; null: the line has no bound. */
+  share: number | null = null
   #follower: Follower | null = null
   #parts: StateFrame[] = []
 
@@ -39,11 +42,19 @@ class TestEdge implements Disposable {
         clock: { now: () => machine.at },
         version,
         isTextUsedUp: () => false,
+        shares: {
+          isBounded: () => this.share !== null,
+          isScarce: () => this.share === 0,
+          isOver: () => this.share === 0,
+          takes: () => {
+            if (this.share) this.share -= 1
+          },
+        },
       })
       this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as Place)
     }
     // Home's node hears of each commit; here the follower looks at all channels.
-    for (const { no } of machine.directory.channels.values()) this.#follower.written(no)
+    for (const { no } of machine.directory.channels.values()) this.#follower.written(no, true)
     for (let frames = 0; frames < most; frames++) {
       const frame = this.#next(this.#follower)
       if (frame === null) return true
@@ -132,6 +143,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
     isCut: fc.boolean(),
     isNewVersion: fc.integer({ min: 0, max: 9 }).map((n) => n === 0),
     room: fc.constantFrom(1, 100, 100_000),
+    share: fc.constantFrom(null, null, 0, 1, 3),
     passedMs: fc.constantFrom(5000, 5000, 5000, 90 * 86_400_000),
   })
   fc.assert(
@@ -147,8 +159,8 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
       })
       using edge = new TestEdge(home)
       let [at, version] = [10_000, 1]
-      for (const { commands, frames, isCut, isNewVersion, room, passedMs } of steps) {
-        edge.room = room
+      for (const { commands, frames, isCut, isNewVersion, room, share, passedMs } of steps) {
+        Object.assign(edge, { room, share })
         at += passedMs
         edge.hear(home.apply(commands, at).effects)
         if (!home.machine.directory.edges.has(edgeId)) return
@@ -159,6 +171,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
         edge.follow(frames, String(version))
         if (isCut) edge.cut()
       }
+      edge.share = 1_000_000
       edge.cut()
       edge.follow(10_000, String(version))
       expect(shared(edge.machine)).toEqual(shared(home))
@@ -337,6 +350,59 @@ test('an edge of a group has the channels of its people, and nobody in one that 
   expect(peopled()).toEqual(channelsOf(3))
 })
 
+test('regression: a channel that comes back to a site during a cut has its members there again', () => {
+  using home = new TestMachine().setUp().populate()
+  const [id, members] = [idOf('c', 9), [idOf('p', 1)]]
+  const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
+  home.control('channel.create', { ...usual, id, name: 'back', members })
+  home.apply([[0, home.machine.directory.channels.get(id)?.no ?? 0, 1, 'one', 'one', 0, null]])
+  const group = { id: idOf('g', 9), members }
+  home.control('group.create', { ...group, name: 'crew', description: '' })
+  beginRun(home.db, { random: 'aaaaaaaa', at: 1 })
+  home.control('edge.invite', {
+    ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
+    ...{ channels: null, groups: [group.id], days: null },
+  })
+  using edge = new TestEdge(home)
+  const membersThere = () => storedDirectory(edge.machine.db).channels.get(id)?.members.size
+  edge.follow(1000)
+  home.control('group.removeMembers', group)
+  edge.rescope()
+  edge.follow(1000)
+  expect(membersThere()).toBe(0)
+  edge.cut()
+  home.control('group.addMembers', group)
+  edge.follow(1000)
+  expect(membersThere()).toBe(1)
+})
+
+test('regression: on a narrow line channels take turns, and an urgent entry brings nothing along that is later', () => {
+  using home = new TestMachine().setUp().populate()
+  home.control('edge.invite', {
+    ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
+    ...{ channels: null, days: null },
+  })
+  const { machine } = home
+  const follower = new Follower({
+    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
+    ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
+  })
+  follower.begin({ index: 0, version: '', branch: '', heads: [] })
+  while (follower.next('text', 100_000) !== null);
+  for (const [channelNo, body] of [
+    [1, 'urgent'],
+    [1, 'a'],
+    [1, 'b'],
+    [2, 'other'],
+  ] as const) {
+    home.apply([[0, channelNo, 1, body, body, body === 'urgent' ? 2 : 0, null]])
+    follower.written(channelNo, body === 'urgent')
+  }
+  const next = (kind: LineClass) => follower.next(kind, 1)?.entries?.[0]?.[2][0]?.[3]
+  expect([next('urgent'), next('urgent')]).toEqual(['urgent', undefined])
+  expect([next('text'), next('text'), next('text')]).toEqual(['other', 'a', 'b'])
+})
+
 test('what is urgent leaves first, and the rest waits when its hour is used up', () => {
   using home = new TestMachine().setUp().populate()
   home.control('edge.invite', {
@@ -379,13 +445,13 @@ test('regression: a long past that waits for its share does not keep another one
   const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, days: null }
   home.control('edge.invite', invited)
   let isUsedUp = false
-  const takes = () => {
-    isUsedUp = true
+  const takes = (payer: Payer) => {
+    isUsedUp ||= payer === 'past'
   }
   const follower = new Follower({
     ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
-    pastShare: { isBounded: () => true, isUsedUp: () => isUsedUp, takes, coming: new Set() },
+    shares: { isBounded: () => true, isScarce: () => false, isOver: () => isUsedUp, takes },
   })
   follower.begin({ index: 0, version: '', branch: '', heads: [] })
   while (follower.next('text', 100_000) !== null);

@@ -5,7 +5,6 @@ import {
   type Place,
   type StateFrame,
   type WireEntries,
-  type WireEntry,
   type WireRecord,
 } from '../../log/follow/protocol.ts'
 import type { Log } from '../../log/log.ts'
@@ -15,18 +14,17 @@ import type { ChannelRecord, Directory, EdgeRecord } from '../../state/directory
 import type { MarkRow, MovedMark } from '../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../state/keys.ts'
 import { keyOf } from '../../state/record-key.ts'
+import type { DeliveryShares } from '../budgets/line-shares.ts'
 import type { LostAtEdge } from '../messages/lost-entries.ts'
-import { ChannelPasts, type PastShare } from './channel-pasts.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
+import { LackingEntries } from './lacking-entries.ts'
 import { isInScope } from './scope.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
 const mostRecords = 200
-const mostEntries = 200
 const mostMarks = 1000
 /** What one takes on the line, compressed: about so many bytes, for frames that have little room. */
 const recordBytes = 60
-const entryBytes = 20
 const markBytes = 5
 /** Text becomes smaller by this on the line. */
 const compression = 2
@@ -45,8 +43,8 @@ export interface FollowerOptions {
   version: string
   /** Whether the line has carried what it may in an hour: only urgent messages go on. */
   isTextUsedUp: () => boolean
-  /** Absent: the past of a channel never waits. */
-  pastShare?: PastShare
+  /** Absent: no entry waits for a share of the hour. */
+  shares?: DeliveryShares
   /** The edge has entries that this state lacks. */
   onLost?: (lost: LostAtEdge) => void
 }
@@ -60,12 +58,11 @@ export class Follower {
   /** People with a session that was shown at the edge, and those whose devices it has. */
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
-  /** The newest entry that the edge has, by number of the channels that it gets. */
-  readonly #heads = new Map<number, number>()
-  /** Channels with newer entries, and those with urgent ones among them. */
-  readonly #behind = new Set<number>()
-  readonly #urgent = new Set<number>()
-  readonly #pasts: ChannelPasts
+  readonly #entries: LackingEntries
+  /** Channels that begin without having come to the site: the first copy, and those that were empty. */
+  readonly #unbegun = new Set<number>()
+  /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
+  #looked = { at: 0, before: 0 }
   #due: Change[] = []
   #isRescoped = false
   /** Index up to which `due` reaches. */
@@ -86,7 +83,7 @@ export class Follower {
 
   constructor(options: FollowerOptions) {
     this.#o = options
-    this.#pasts = new ChannelPasts(options.pastShare)
+    this.#entries = new LackingEntries({ ...options, edgeNo: this.edge?.no })
   }
 
   /** Undefined once it was removed. */
@@ -96,11 +93,13 @@ export class Follower {
 
   /** The edge says what it has. */
   begin(place: Place): void {
-    const { feed, log, directory, edgeId, version } = this.#o
+    const { feed, log, directory, edgeId, version, clock } = this.#o
     const isKnown =
       place.version === version && place.index <= log.index && feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
+    const isNew = place.index === 0 && place.heads.length === 0
+    this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
     this.#due = isKnown ? feed.changes(since, log.index) : feed.everything()
     this.#marksAfter = { index: since + 1, row: 0 }
@@ -111,13 +110,8 @@ export class Follower {
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
-    for (const channel of directory.channels.values()) {
-      const head = this.#heads.get(channel.no)
-      if (head !== undefined && head < channel.head)
-        this.written(channel.no, feed.hasUrgent(channel.no, { after: head, until: channel.head }))
-      // A courier may have brought it.
-      else if (head !== undefined) this.#pasts.end(channel.no)
-    }
+    for (const channel of isNew ? directory.channels.values() : [])
+      if (this.#isInScope(channel)) this.#unbegun.add(channel.no)
     this.#due.push(...this.#rescoped())
     this.#again.push(...(place.stale ?? []).map((key) => `${key}-${key}`))
   }
@@ -136,7 +130,7 @@ export class Follower {
 
   /** Whether the edge gets a channel. */
   has(channelNo: number): boolean {
-    return this.#heads.has(channelNo)
+    return this.#entries.headOf(channelNo) !== undefined
   }
 
   /** Whether somebody has signed in at the edge. */
@@ -146,17 +140,11 @@ export class Follower {
 
   /** How many entries the edge does not have yet. */
   get lacks(): number {
-    const { channelsByNo } = this.#o.directory
-    return [...this.#heads].reduce(
-      (sum, [no, head]) => sum + Math.max(0, (channelsByNo.get(no)?.head ?? head) - head),
-      0,
-    )
+    return this.#entries.count
   }
 
-  written(channelNo: number, isUrgent = false): void {
-    if (!this.has(channelNo)) return
-    this.#behind.add(channelNo)
-    if (isUrgent) this.#urgent.add(channelNo)
+  written(channelNo: number, mayBeUrgent = false): void {
+    this.#entries.written(channelNo, mayBeUrgent)
   }
 
   moved(marks: readonly MovedMark[]): void {
@@ -172,16 +160,19 @@ export class Follower {
   /** What is to be said now of a class, in about so many bytes; null: nothing. */
   next(kind: LineClass, room: number): StateFrame | null {
     if (kind === 'marks') return this.#moreMarks(room)
-    if (kind === 'files' || (kind === 'urgent' && this.#urgent.size === 0)) return null
-    const { feed, log, clock } = this.#o
+    const { feed, log, clock, shares } = this.#o
+    // Records never wait, so they must not take the rest of the hour from what does.
+    if (kind === 'files' || (kind === 'urgent' && !this.#entries.hasUrgent && !shares?.isScarce()))
+      return null
+    const at = clock.now()
     if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
       this.#due = feed.changes(this.#until, log.index)
       this.#until = log.index
+      this.#looked = { at, before: this.#looked.at }
       // Behind the people who are in them.
       if (this.#isRescoped) this.#due.push(...this.#rescoped())
       this.#isRescoped = false
     }
-    const at = clock.now()
     const frame: StateFrame = { t: 'state', at, ...this.#first }
     this.#first = {}
     const { records = [] } = frame
@@ -195,16 +186,18 @@ export class Follower {
     }
     this.#due.splice(0, taken)
     if (records.length > 0) frame.records = records
+    const pasts = this.#entries.untoldPasts()
+    if (pasts.length > 0) frame.pasts = pasts
     // More that belongs together comes with the next frame.
     if (this.#due.length > 0) return frame
     const isHeld = this.#o.isTextUsedUp()
     const changed = this.#again.splice(0).flatMap((range) => this.#changedEntries(range, at))
-    const channels = kind === 'urgent' || isHeld ? this.#urgent : this.#behind
-    const entries = [...changed, ...this.#newEntries(channels, { at, room: room * compression })]
+    const isUrgent = kind === 'urgent' || isHeld
+    const entries = [...changed, ...this.#entries.take({ isUrgent, at, room: room * compression })]
     if (entries.length > 0) frame.entries = entries
     const answers = this.#readyAnswers(isHeld)
     if (answers.length > 0) frame.answers = answers
-    if (!this.#isLive && (this.#lacksOnlyPasts || isHeld)) {
+    if (!this.#isLive && (this.#entries.areAllSlow || isHeld)) {
       frame.live = true
       this.#isLive = true
     }
@@ -212,11 +205,6 @@ export class Follower {
     // With something else they cost little.
     if (this.#marks.size > 0 && this.edge?.line.hourlyKb.marks === null) frame.marks = this.#movedMarks()
     return { ...frame, index: this.#wholeIndex() }
-  }
-
-  /** Nothing waits for a past, which may take days. */
-  get #lacksOnlyPasts(): boolean {
-    return [...this.#behind].every((no) => this.#pasts.has(no))
   }
 
   /** What the next line goes on from: while the edge lacks marks of before, it does not move. */
@@ -260,10 +248,10 @@ export class Follower {
     const isReady = ({ about }: { about: About }) =>
       about === null ||
       (about === 'all'
-        ? this.#lacksOnlyPasts
+        ? this.#entries.areAllSlow
         : isHeld ||
-          this.#pasts.has(about[0]) ||
-          (this.#heads.get(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
+          this.#entries.isSlow(about[0]) ||
+          (this.#entries.headOf(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
     const ready = this.#answers.filter(isReady)
     if (ready.length > 0) this.#answers = this.#answers.filter((each) => !isReady(each))
     return ready.map(({ answer }) => answer)
@@ -323,24 +311,18 @@ export class Follower {
 
   /** Nobody of the edge's groups is in the channel any more: there it has no members from then on. Direct ones stay as they are. */
   #leave({ no, kind }: ChannelRecord): WireRecord[] {
-    if (kind === 'direct' || !this.#heads.delete(no)) return []
-    this.#behind.delete(no)
-    this.#urgent.delete(no)
-    this.#pasts.leave(no)
-    return [['left', no]]
+    return kind !== 'direct' && this.#entries.end(no) ? [['left', no]] : []
   }
 
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
   #begin(channel: ChannelRecord): void {
-    const { no, head: until } = channel
-    const at = this.#o.clock.now()
-    const after = this.#beforeDays(channel, at)
-    this.#heads.set(no, after)
-    this.#behind.add(no)
-    this.#unmarked.push(no)
-    // Nobody at the site brings about the first copy.
-    if (this.#isLive)
-      this.#pasts.begin(no, (limit) => this.#o.feed.entries(no, { after, until, limit, at })[2])
+    const { feed, clock } = this.#o
+    this.#unmarked.push(channel.no)
+    this.#entries.begin(channel.no, {
+      after: this.#beforeDays(channel, clock.now()),
+      old: feed.firstSince(channel, this.#looked.before) - 1,
+      isPast: !this.#unbegun.delete(channel.no),
+    })
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
@@ -350,40 +332,10 @@ export class Follower {
     return Math.max(0, Math.min(from, channel.head) - 1)
   }
 
-  #newEntries(channels: Set<number>, { at, room }: { at: number; room: number }): WireEntries[] {
-    const { feed, directory } = this.#o
-    const all: WireEntries[] = []
-    let [limit, left] = [mostEntries, room]
-    for (const no of channels) {
-      if (limit <= 0 || left <= 0) break
-      const isCounted = this.#pasts.counts(no, this.#urgent.has(no))
-      const most = isCounted ? Math.min(left, this.#pasts.room) : left
-      if (most === 0) continue
-      const after = this.#heads.get(no) ?? 0
-      const until = directory.channelsByNo.get(no)?.head ?? after
-      const [, first, found] = feed.entries(no, { after, until, limit, at })
-      const entries = fitting(found, most)
-      if (isCounted) this.#pasts.sent(entries)
-      limit -= entries.length
-      left -= entries.reduce((sum, entry) => sum + lengthOf(entry), 0)
-      const head = first + entries.length - 1
-      // Also without entries: the edge learns from where on it has the channel.
-      all.push([no, first, entries])
-      this.#heads.set(no, head)
-      if (head < until) continue
-      this.#pasts.end(no)
-      this.#behind.delete(no)
-      this.#urgent.delete(no)
-    }
-    // Pasts take turns.
-    for (const [no] of all) if (this.#pasts.has(no) && channels.delete(no)) channels.add(no)
-    return all
-  }
-
   #changedEntries(range: string, at: number): WireEntries[] {
     const [from = 0, to = 0] = range.split('-').map(Number)
     const no = channelNoOf(from)
-    const until = Math.min(seqOf(to), this.#heads.get(no) ?? 0)
+    const until = Math.min(seqOf(to), this.#entries.headOf(no) ?? 0)
     const channel = this.#o.directory.channelsByNo.get(no)
     if (channel === undefined) return []
     // The edge may have the last entry before its days.
@@ -394,12 +346,14 @@ export class Follower {
   }
 
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
-  #pastOf({ branch, heads, newest }: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
+  #pastOf(place: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
+    const { branch, heads, newest, left, pasts } = place
     const shared = feed.sharedWith(branch)
     const back: [number, number][] = []
     const records: WireRecord[] = []
     const lost: LostAtEdge['entries'] = {}
+    const [empty, pastOf] = [new Set(left), new Map(pasts)]
     for (const [no, head] of heads) {
       const channel = directory.channelsByNo.get(no)
       const isOther = newest?.[0] === no && (feed.nameAt(no, newest[1]) ?? newest[2]) !== newest[2]
@@ -409,14 +363,18 @@ export class Follower {
         if (channel?.kind !== 'direct') records.push(['left', no])
         continue
       }
+      // It has come back into the scope, and begins again.
+      const isBack = empty.has(no) && channel.members.size > 0
       // Of one without entries nothing is there yet: it may begin later than home's.
-      if (head === 0) continue
+      if (head === 0 && !isBack && !pastOf.has(no)) this.#unbegun.add(no)
       // They go back with the entries.
       if (known < head) {
         this.#unmarked.push(no)
         lost[channel.id] = [known + 1, head]
       }
-      this.#heads.set(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
+      if (head === 0 || isBack) continue
+      const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
+      this.#entries.goOn(no, { head: from, past: pastOf.get(no) })
     }
     if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {
@@ -432,17 +390,3 @@ const sizeOf = (record: WireRecord): number =>
   record[0] === 'set_aside'
     ? recordBytes + String(record[1][columns.set_aside.indexOf('body')]).length / compression
     : recordBytes
-
-const lengthOf = ([, , , body, , , , , files]: WireEntry): number =>
-  entryBytes + String(body).length + (files == null ? 0 : String(files).length)
-
-/** At least one, even if it has no room: it would never have. */
-function fitting(entries: WireEntry[], room: number): WireEntry[] {
-  let [count, length] = [0, 0]
-  for (const entry of entries) {
-    length += lengthOf(entry)
-    if (count > 0 && length > room) break
-    count += 1
-  }
-  return entries.slice(0, count)
-}

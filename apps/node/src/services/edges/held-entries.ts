@@ -1,0 +1,105 @@
+import type { WireEntry, WirePast } from '../../log/follow/protocol.ts'
+import type { DeliveryShares, Payer } from '../budgets/line-shares.ts'
+
+/** A past of so few entries and bytes takes about as much as the call that brings it, and never waits. */
+const shortPast = { entries: 20, bytes: 2048 } as const
+/** Of what is counted in one frame: how much of the hour it has taken is known only afterwards. */
+const pieceBytes = 8 * 1024
+
+/**
+ * Which entries wait at home, because the line to an edge node has a bound for an hour. Each has one payer:
+ *
+ * - The past of a channel that has come to the site: a part of the hour for all pasts. A member brings one by joining, however long it is.
+ * - What was written at that site: nobody, since it was counted there.
+ * - Everything else: its writer.
+ */
+export class HeldEntries {
+  readonly #shares: DeliveryShares | undefined
+  readonly #edgeNo: number | undefined
+  /** The last sequence of each past that is not there yet, by the number of its channel. */
+  readonly #pasts = new Map<number, number>()
+  /** Pasts that the edge node has not been told of. It names them on its next line, which may be to another node. */
+  #untold: WirePast[] = []
+  /** For whose share a channel has had to wait, since the edge node last had all of it. */
+  readonly #held = new Map<number, Payer>()
+
+  /** @param shares undefined: nothing waits */
+  constructor(shares: DeliveryShares | undefined, edgeNo: number | undefined) {
+    this.#shares = shares
+    this.#edgeNo = edgeNo
+  }
+
+  /** A channel has come to the site. @param oldest gives so many entries of its past */
+  comes([channelNo, until]: WirePast, oldest: (limit: number) => WireEntry[]): void {
+    if (!this.#shares?.isBounded()) return
+    const entries = oldest(shortPast.entries + 1)
+    if (entries.length > shortPast.entries || bytesOf(entries) > shortPast.bytes)
+      this.goesOn([channelNo, until])
+  }
+
+  /** A past is not there yet. */
+  goesOn(past: WirePast): void {
+    if (!this.#shares?.isBounded()) return
+    this.#pasts.set(...past)
+    this.#untold.push(past)
+  }
+
+  /** Once each. */
+  untold(): WirePast[] {
+    return this.#untold.splice(0)
+  }
+
+  /** The last sequence of a channel's past; undefined: the edge node has it. */
+  pastUntil(channelNo: number): number | undefined {
+    return this.#pasts.get(channelNo)
+  }
+
+  /** Whether a channel may take hours to come, so that nothing should wait for it. */
+  isSlow(channelNo: number): boolean {
+    return this.#pasts.has(channelNo) || this.#held.has(channelNo)
+  }
+
+  /** Whether it is no use to read the next entries of a channel. */
+  waits(channelNo: number): boolean {
+    const payer = this.#held.get(channelNo)
+    return payer !== undefined && this.#shares?.isOver(payer) === true
+  }
+
+  /** The first of these entries that may go now, which are counted. */
+  admit(channelNo: number, first: number, entries: WireEntry[]): WireEntry[] {
+    const shares = this.#shares
+    if (!shares?.isBounded()) return entries
+    let counted = 0
+    for (const [i, entry] of entries.entries()) {
+      const payer = this.#payerOf(channelNo, first + i, entry)
+      if (payer === null) continue
+      const isOver = shares.isOver(payer)
+      if (isOver) this.#held.set(channelNo, payer)
+      if (isOver || counted >= pieceBytes) return entries.slice(0, i)
+      const bytes = bytesOf([entry])
+      shares.takes(payer, bytes)
+      counted += bytes
+    }
+    return entries
+  }
+
+  /** The edge node has a channel up to here. */
+  reached(channelNo: number, seq: number): void {
+    if (seq < (this.#pasts.get(channelNo) ?? Number.POSITIVE_INFINITY)) return
+    this.#pasts.delete(channelNo)
+    this.#held.delete(channelNo)
+  }
+
+  /** It has all of a channel, or does not get it any more. */
+  end(channelNo: number): void {
+    this.#pasts.delete(channelNo)
+    this.#held.delete(channelNo)
+  }
+
+  #payerOf(channelNo: number, seq: number, { 0: sender, 10: edgeNo }: WireEntry): Payer | null {
+    if (seq <= (this.#pasts.get(channelNo) ?? 0)) return 'past'
+    return edgeNo != null && edgeNo === this.#edgeNo ? null : Number(sender)
+  }
+}
+
+const bytesOf = (entries: readonly WireEntry[]): number => Buffer.byteLength(JSON.stringify(entries))
