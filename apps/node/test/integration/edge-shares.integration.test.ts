@@ -280,12 +280,12 @@ test('regression: what one member writes at home leaves a part of the hour to th
   expect(await bodiesAt(edge.node, mallory, first)).toEqual(await bodiesAt(home, mallory, first))
 })
 
-test('regression: a channel that one member changes again and again at home does not hold up messages', async () => {
+test('regression: a channel that is changed again and again at home does not hold up messages', async () => {
   await using site = await startSite()
-  const { mallory, channel, annas, bens, bound } = site
-  const { seq } = await bens.say(channel, 'pinned')
+  const { home, channel, annas, bens, bound } = site
   await bound(10)
-  for (let i = 0; i < 300; i++) await mallory.api.messages.pin.mutate({ channel, seq, pinned: i % 2 === 0 })
+  for (let i = 0; i < 100; i++)
+    await home.owner.api.channels.update.mutate({ id: channel, topic: noise(250) })
   await bens.say(channel, 'from home')
   await annas.next('entry', ({ body }) => body === 'from home')
 })
