@@ -216,6 +216,8 @@ export class FollowedState implements RowReader {
     if (branches) this.#storeBranches(branches, changed)
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
+    // Home may give their sequences to new entries. It names again those that go on.
+    if (branches || back) this.#setOwn(pastsSetting, null)
     if (pasts) this.#setOwn(pastsSetting, JSON.stringify([...new Map([...this.#pasts(), ...pasts])]))
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
     const authors = new AuthorsBetween(this)

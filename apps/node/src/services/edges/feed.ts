@@ -61,6 +61,7 @@ export class Feed {
   readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
   readonly #urgent: Database.Statement
+  readonly #edit: Database.Statement
   readonly #rows: { [Kind in FollowedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
@@ -89,6 +90,11 @@ export class Feed {
     this.#urgent = db
       .prepare(
         'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
+      )
+      .pluck()
+    this.#edit = db
+      .prepare(
+        'SELECT key FROM message WHERE key > ? AND key <= ? AND kind = 1 AND edge = ? ORDER BY key DESC LIMIT 1',
       )
       .pluck()
     const row = (kind: FollowedKind) =>
@@ -191,9 +197,17 @@ export class Feed {
     channelNo: number,
     { after, until, notFrom }: { after: number; until: number; notFrom: number | null },
   ): number | null {
-    const from = Math.max(after, until - urgentWithin)
-    const range = [messageKey(channelNo, from), messageKey(channelNo, until)]
+    const range = newestKeys(channelNo, after, until)
     const key = this.#urgent.get(...range, priorities.indexOf('urgent'), notFrom) as number | undefined
+    return key === undefined ? null : seqOf(key)
+  }
+
+  /** As `lastUrgent`, of the edits that came through an edge node. */
+  lastEdit(
+    channelNo: number,
+    { after, until, from }: { after: number; until: number; from: number },
+  ): number | null {
+    const key = this.#edit.get(...newestKeys(channelNo, after, until), from) as number | undefined
     return key === undefined ? null : seqOf(key)
   }
 
@@ -240,6 +254,9 @@ export class Feed {
     }
   }
 }
+
+const newestKeys = (channelNo: number, after: number, until: number): number[] =>
+  [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
 
 const inOrder = (changes: Change[]): Change[] => {
   const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))

@@ -61,6 +61,10 @@ export class Follower {
   readonly #entries: LackingEntries
   /** Channels that begin without having come to the site: the first copy, and those that were empty. */
   readonly #unbegun = new Set<number>()
+  /** How far the edge still has the channels that came back while its line was cut. */
+  readonly #kept = new Map<number, number>()
+  /** Pasts of which nothing came on an earlier line: what is urgent behind them still is. */
+  readonly #toldPasts = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
   #looked = { at: 0, before: 0 }
   #due: Change[] = []
@@ -319,10 +323,12 @@ export class Follower {
     const { feed, clock } = this.#o
     this.#unmarked.push(channel.no)
     this.#entries.begin(channel.no, {
-      after: this.#beforeDays(channel, clock.now()),
-      old: feed.firstSince(channel, this.#looked.before) - 1,
+      after: Math.max(this.#beforeDays(channel, clock.now()), this.#kept.get(channel.no) ?? 0),
+      old: this.#toldPasts.get(channel.no) ?? feed.firstSince(channel, this.#looked.before) - 1,
       isPast: !this.#unbegun.delete(channel.no),
     })
+    this.#kept.delete(channel.no)
+    this.#toldPasts.delete(channel.no)
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
@@ -372,9 +378,13 @@ export class Follower {
         this.#unmarked.push(no)
         lost[channel.id] = [known + 1, head]
       }
+      if (isBack) this.#kept.set(no, known)
+      // A restored home gives the sequences of a past to new entries.
+      const past = Math.min(pastOf.get(no) ?? 0, channel.head, shared?.(no) ?? channel.head)
+      if (head === 0 && !isBack && pastOf.has(no)) this.#toldPasts.set(no, past)
       if (head === 0 || isBack) continue
       const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
-      this.#entries.goOn(no, { head: from, past: pastOf.get(no) })
+      this.#entries.goOn(no, { head: from, past })
     }
     if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {

@@ -20,8 +20,8 @@ export class HeldEntries {
   readonly #pasts = new Map<number, number>()
   /** Pasts that the edge node has not been told of. It names them on its next line, which may be to another node. */
   #untold: WirePast[] = []
-  /** For whose share a channel has had to wait, since the edge node last had all of it. */
-  readonly #held = new Map<number, Payer>()
+  /** Channels that have had to wait since the edge node last had all of them, and who pays for the next entry; null: not known. */
+  readonly #held = new Map<number, Payer | null>()
 
   /** @param shares undefined: nothing waits */
   constructor(shares: DeliveryShares | undefined, edgeNo: number | undefined) {
@@ -62,7 +62,7 @@ export class HeldEntries {
   /** Whether it is no use to read the next entries of a channel. */
   waits(channelNo: number): boolean {
     const payer = this.#held.get(channelNo)
-    return payer !== undefined && this.#shares?.isOver(payer) === true
+    return payer != null && this.#shares?.isOver(payer) === true
   }
 
   /** The first of these entries that may go now, which are counted. */
@@ -85,9 +85,8 @@ export class HeldEntries {
 
   /** The edge node has a channel up to here. */
   reached(channelNo: number, seq: number): void {
-    if (seq < (this.#pasts.get(channelNo) ?? Number.POSITIVE_INFINITY)) return
-    this.#pasts.delete(channelNo)
-    this.#held.delete(channelNo)
+    if (seq >= (this.#pasts.get(channelNo) ?? Number.POSITIVE_INFINITY)) this.end(channelNo)
+    else if (this.#held.has(channelNo)) this.#held.set(channelNo, null)
   }
 
   /** It has all of a channel, or does not get it any more. */
