@@ -8,7 +8,6 @@ import { beginRun } from '../../state/branches.ts'
 import { sensibleCommand } from '../../state/command-fixture.ts'
 import type { Effect } from '../../state/effects.ts'
 import { idOf, storedDirectory, TestMachine } from '../../state/machine-fixture.ts'
-import type { Payer } from '../budgets/line-shares.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
 
@@ -437,41 +436,6 @@ test('what is urgent leaves first, and the rest waits when its hour is used up',
   expect(bodies('text')).toEqual(['urgent again'])
   isTextUsedUp = false
   expect(bodies('text')).toEqual(['held'])
-})
-
-test('regression: a long past that waits for its share does not keep another one from the site', () => {
-  using home = new TestMachine().setUp().populate()
-  const { machine } = home
-  const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, days: null }
-  home.control('edge.invite', invited)
-  let isUsedUp = false
-  const takes = (payer: Payer) => {
-    isUsedUp ||= payer === 'past'
-  }
-  const follower = new Follower({
-    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
-    ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
-    shares: { isBounded: () => true, isScarce: () => false, isOver: () => isUsedUp, takes },
-  })
-  follower.begin({ index: 0, version: '', branch: '', heads: [] })
-  while (follower.next('text', 100_000) !== null);
-  for (const [n, entries] of [
-    [8, 100],
-    [9, 2],
-  ] as const) {
-    const [id, members] = [idOf('c', n), [idOf('p', 1)]]
-    const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
-    home.control('channel.create', { ...usual, id, name: `past${n}`, members })
-    const no = machine.directory.channels.get(id)?.no ?? 0
-    for (let i = 0; i < entries; i++) home.apply([[0, no, 1, `m${n}-${i}`, 'a'.repeat(5000), 0, null]])
-  }
-  const ids: unknown[] = []
-  for (let piece = 0; piece < 6; piece++) {
-    isUsedUp = false
-    for (const [, , entries] of follower.next('text', 100_000)?.entries ?? [])
-      ids.push(...entries.map(([, id]) => id))
-  }
-  expect(ids).toEqual(expect.arrayContaining(['m8-1', 'm9-1']))
 })
 
 test('an edge that gets some channels, and some days of them, gets nothing else', () => {

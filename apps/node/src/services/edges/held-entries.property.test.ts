@@ -291,3 +291,38 @@ test('regression: an urgent entry brings a past also when the line is cut before
   site.follow()
   expect(channels.map((no) => site.headThere(no))).toEqual(urgent)
 })
+
+test('regression: a long past that waits for its share does not keep another one from the site', () => {
+  using home = new TestMachine().setUp().populate()
+  const { machine } = home
+  const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, days: null }
+  home.control('edge.invite', invited)
+  let isUsedUp = false
+  const takes = (payer: Payer) => {
+    isUsedUp ||= payer === 'past'
+  }
+  const follower = new Follower({
+    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
+    ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
+    shares: { isBounded: () => true, isScarce: () => false, isOver: () => isUsedUp, takes },
+  })
+  follower.begin({ index: 0, version: '', branch: '', heads: [] })
+  while (follower.next('text', 100_000) !== null);
+  for (const [n, entries] of [
+    [8, 100],
+    [9, 2],
+  ] as const) {
+    const [id, members] = [idOf('c', n), [idOf('p', 1)]]
+    const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
+    home.control('channel.create', { ...usual, id, name: `past${n}`, members })
+    const no = machine.directory.channels.get(id)?.no ?? 0
+    for (let i = 0; i < entries; i++) home.apply([[0, no, 1, `m${n}-${i}`, 'a'.repeat(5000), 0, null]])
+  }
+  const ids: unknown[] = []
+  for (let piece = 0; piece < 6; piece++) {
+    isUsedUp = false
+    for (const [, , entries] of follower.next('text', 100_000)?.entries ?? [])
+      ids.push(...entries.map(([, id]) => id))
+  }
+  expect(ids).toEqual(expect.arrayContaining(['m8-1', 'm9-1']))
+})
