@@ -1,9 +1,9 @@
 /** Second factors as people meet them: an app's codes are those of `oathtool`. */
 import { execFileSync, spawn } from 'node:child_process'
 import type { Page } from '@playwright/test'
-import { addPerson, type Credentials, signIn } from './calls.ts'
+import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { holdfast, nodeName, owner, startNode } from './node.ts'
+import { holdfast, nodeName, owner, runHoldfast, startNode } from './node.ts'
 
 /** The facility's domain, as it is made from its name. */
 const site = 'north-harbour.internal'
@@ -144,6 +144,30 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   await other.getByRole('textbox', { name: 'New password again' }).fill('a lantern under nine waves')
   await other.getByRole('button', { name: 'Set the password and sign in' }).click()
   await expect(overview(other)).toBeVisible()
+})
+
+test('regression: a passkey of home signs in at an edge node and through a relay', async ({ browser }) => {
+  await using home = await startNode()
+  await using context = await browser.newContext()
+  const page = await context.newPage()
+  await keepPasskeys(page)
+  await page.goto(`https://${site}:${home.port}/login?next=/settings%3Ftab%3Daccount`)
+  await enterPassword(page, await addPerson(home))
+  await page.getByRole('button', { name: 'Add a passkey' }).click()
+  await page.getByRole('button', { name: 'Make the passkey' }).click()
+  await expect(page.getByText(`It signs you in at ${site}.`)).toBeVisible()
+
+  for (const invited of [{ name: 'pier' }, { name: 'gate', isRelay: true }]) {
+    const { name } = invited
+    const { code } = await asOwner(home, (call) => call<{ code: string }>('edges.invite', invited))
+    const dataDir = test.info().outputPath(name)
+    await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', name])
+    await using node = await startNode({ dataDir, isSetUp: false })
+    await page.goto(`https://${name}.${site}:${node.port}/login?next=/messages`)
+    await page.getByRole('button', { name: 'Sign in with a passkey' }).click()
+    await expect(page).toHaveURL(/:\d+\/messages/)
+    await page.goto('about:blank')
+  }
 })
 
 test('a terminal signs in with a passkey that is shown in a browser', async ({ browser }) => {

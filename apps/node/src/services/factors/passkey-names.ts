@@ -1,8 +1,9 @@
+import { hostOf } from '@holdfast/api/contract/domain'
 import { domainNames } from '../../data/own-names.ts'
 import type { StateView } from '../../data/state-view.ts'
 import { knownNames } from '../../state/ca-change.ts'
 
-/** Host names under which browsers reach this node without a warning, the best first. */
+/** Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first. */
 export function passkeyNames({
   folder,
   directory,
@@ -14,6 +15,12 @@ export function passkeyNames({
   const inDomain = [...domainNames(domain, nodeName).toReversed(), ...former]
   const { hostnames } = folder.names()
   // Gateways have its public names only.
-  const hasGateways = [...directory.edges.values()].some(({ isGateway }) => isGateway)
-  return hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
+  const edges = [...directory.edges.values()]
+  const hasGateways = edges.some(({ isGateway }) => isGateway)
+  // By the name that an owner gave each, not by those that it claims; one that is removed has none.
+  const joined = edges.filter(({ key }) => key !== null)
+  const ofEdges = [domain, isOverlap ? ca?.formerDomain : null].flatMap((each) =>
+    each == null ? [] : joined.map(({ name }) => hostOf(name, each)),
+  )
+  return [...(hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]), ...ofEdges]
 }
