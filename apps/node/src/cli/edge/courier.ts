@@ -4,7 +4,7 @@ import { Command } from 'commander'
 import { copyIn, copyOut } from '../../platform/daemons-folder.ts'
 import { callAsRoot, portOption } from '../as-root.ts'
 import { CommandError } from '../errors.ts'
-import { print, printJson } from '../output.ts'
+import { count, print, printJson } from '../output.ts'
 
 /** The first copy of a large facility takes some minutes. */
 const patienceMs = 3_600_000
@@ -49,7 +49,9 @@ async function exportFile(file: string, flags: CourierFlags): Promise<void> {
   const { entries } = await ask<{ entries: number }>('local.courierExport', flags)
   await take(flags, file)
   if (flags.json) return printJson({ entries })
-  print(`${file} holds ${entries} messages and changes that wait for home.`)
+  print(
+    `${file} holds ${count(entries, 'message or change that waits', 'messages and changes that wait')} for home.`,
+  )
   print(`Import it on a node there:  holdfast courier import FILE --data DIR`)
 }
 
@@ -58,7 +60,7 @@ async function importFile(file: string, flags: CourierFlags): Promise<void> {
   const done = await ask<CourierImported>('local.courierImport', flags)
   if (done.isHome) await take(flags, file)
   if (flags.json) return printJson(done)
-  print(`Home has decided about ${done.entries} messages and changes.`)
+  print(`Home has decided about ${count(done.entries, 'message or change', 'messages and changes')}.`)
   if (done.refused > 0)
     print(
       `It refused ${done.refused}. Their senders get back at home what they wrote, with the reason: holdfast set-aside`,

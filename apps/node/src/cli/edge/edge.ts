@@ -206,7 +206,9 @@ async function status(reference: string, flags: RemoteFlags): Promise<void> {
   if (edge.node !== null) print(`follows:   ${edge.node}`)
   if (edge.remote !== '') print(`address:   ${edge.remote}`)
   if (edge.version !== '') print(`version:   ${edge.version}`)
-  print(`channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${edge.days} days of their past`}`)
+  print(
+    `channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${count(edge.days, 'day')} of their past`}`,
+  )
   if (!edge.isRelay) for (const fact of [`takes:     ${costText(cost)}`, ...lineFacts(edge)]) print(fact)
   print(`invited:   ${dateTime(edge.createdAt)} by ${edge.createdBy}`)
   if (edge.joinedAt !== null) print(`joined:    ${dateTime(edge.joinedAt)}`)

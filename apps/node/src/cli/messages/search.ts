@@ -41,8 +41,11 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
   }
   if (hits.length === 0 && !flags.json) print('Nothing was found.')
   if (more) note('There is more: narrow the search, or raise --limit.')
-  if (lag > 0) note(`The ${lag} newest entries are not searchable yet.`)
+  if (lag > 0) note(lagText(lag))
 }
+
+export const lagText = (lag: number): string =>
+  lag === 1 ? 'The newest entry is not searchable yet.' : `The ${lag} newest entries are not searchable yet.`
 
 /** The hits stand between U+2068 and U+2069. */
 function marked(snippet: string): string {

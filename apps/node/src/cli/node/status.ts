@@ -3,7 +3,7 @@ import type { StatusView } from '@holdfast/api/contract/overview'
 import type { Command } from 'commander'
 import { newestText } from '../backup/text.ts'
 import { disconnectedText } from '../messages/conversation.ts'
-import { age, bytes, dateTime, facts, print, printJson, red } from '../output.ts'
+import { age, bytes, count, dateTime, facts, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 export function statusCommand(): Command {
@@ -31,7 +31,7 @@ function show(view: StatusView, backups: BackupStatus | null): void {
     ['Addresses', view.addresses.join(' ')],
     ['CA fingerprint', view.caFingerprint],
     ['Certificate', `until ${dateTime(view.certificateExpiresAt)}`],
-    ['People', `${view.people} (${sample.peopleOnline} here, ${sample.connections} connections)`],
+    ['People', `${view.people} (${sample.peopleOnline} here, ${count(sample.connections, 'connection')})`],
     ['Devices', atHome(`${devices.approved} approved, ${devices.pending} waiting`)],
     ['Channels', view.channels],
     ['Messages', `${view.messages} (${sample.messagesPerSecond.toFixed(1)}/s)`],
