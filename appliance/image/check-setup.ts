@@ -1,10 +1,13 @@
 /** Says of a set-up file what a machine would say of it: one line and exit code 1, or nothing and 0. */
 import { readFileSync } from 'node:fs'
+import { decodeEdgeCode, decodeJoinCode, isEdgeCode } from '../../apps/node/src/cluster/join-code.ts'
 import { parseSetupFile } from '../../apps/node/src/machine/setup-file.ts'
 
 const [file = ''] = process.argv.slice(2)
 try {
-  parseSetupFile(readFileSync(file), file)
+  const setup = parseSetupFile(readFileSync(file), file)
+  // A machine reads the code only when it joins.
+  if ('join' in setup) (isEdgeCode(setup.join) ? decodeEdgeCode : decodeJoinCode)(setup.join)
 } catch (error) {
   console.error((error as Error).message)
   process.exitCode = 1

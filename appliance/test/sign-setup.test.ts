@@ -66,3 +66,13 @@ it('the set-up itself is not written over', () => {
   expect(sign(setup, setup).said).toContain('is the set-up itself')
   expect(readFileSync(setup, 'utf8')).toBe(good)
 })
+
+it.each([
+  ['HFG1-', 'This is not a join code'],
+  ['HF1-', 'part of it is missing'],
+  ['HFE1-', 'part of it is missing'],
+])('regression: a code that no node can join with is not signed: %s', (prefix, why) => {
+  const setup = join(folder, 'setup.json')
+  writeFileSync(setup, JSON.stringify({ join: prefix + 'a'.repeat(100), nodeName: 'kaldvik-2' }))
+  expect(sign(setup, join(folder, 'out')).said).toContain(why)
+})
