@@ -61,3 +61,13 @@ test('the words that scripts depend on are there', async () => {
   expect(words('audit')).toEqual(['verify', 'checkpoint', 'keys', 'prove', 'check-proof', 'search', 'export'])
   expect(words('settings')).toEqual(['get', 'set'])
 })
+
+test('regression: a command that may ask for the password again takes a second factor from a file too', async () => {
+  const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)]
+  const asking = below(await buildWholeProgram()).filter(({ options }) =>
+    options.some(({ description }) => description.includes('asks for it again')),
+  )
+  const lacking = asking.filter(({ options }) => !options.some(({ long }) => long === '--code-file'))
+  expect(asking).not.toEqual([])
+  expect(lacking.map((command) => command.name())).toEqual([])
+})

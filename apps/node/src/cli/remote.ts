@@ -29,6 +29,8 @@ export interface RemoteFlags {
   passwordFile?: string
   /** Which flag names that file, where `--password-file` is about somebody else. */
   passwordFlag?: string
+  /** With a code of their app or a recovery code, which somebody with a second factor shows instead. */
+  codeFile?: string
 }
 
 /** A command with the flags of all that talk to a node. */
@@ -38,12 +40,19 @@ export function remoteCommand(name: string): Command {
     .option('--json', 'print JSON: one value, or one per line')
 }
 
+export const codeOption = [
+  '--code-file <file>',
+  'file with a code of your app or a recovery code, if it asks for your second factor instead',
+] as const
+
 /** A command that gives power or cannot be undone: the node may want to know again who is sitting here. */
 export function provenCommand(command: Command): Command {
-  return command.option(
-    '--password-file <file>',
-    'file with your password, if the node asks for it again; - reads standard input',
-  )
+  return command
+    .option(
+      '--password-file <file>',
+      'file with your password, if the node asks for it again; - reads standard input',
+    )
+    .option(...codeOption)
 }
 
 export interface Remote extends AsyncDisposable {
@@ -104,12 +113,13 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
   const credentials = { token, ...(deviceKey ? { deviceKey } : {}) }
   const prove = async (): Promise<ProveInput> => {
     const { showAgain } = await import('./session/show-factor.ts')
-    const { passwordFile, passwordFlag } = flags
+    const { passwordFile, passwordFlag, codeFile } = flags
     return showAgain(createApi({ urls: nodes, fetch, ...credentials }), {
       url: nodes.best,
       fetch,
       passwordFile,
       passwordFlag,
+      codeFile,
     })
   }
   let client: Client | undefined

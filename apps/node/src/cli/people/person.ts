@@ -5,7 +5,14 @@ import { Command } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { age, dateTime, facts, note, print, printJson, printRows } from '../output.ts'
-import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import {
+  codeOption,
+  openRemote,
+  provenCommand,
+  type Remote,
+  type RemoteFlags,
+  remoteCommand,
+} from '../remote.ts'
 import { allRows, findPerson } from '../resolve.ts'
 import { ask, readNewPassword } from '../secrets.ts'
 import { importCommand } from './import.ts'
@@ -25,6 +32,7 @@ export function personCommand(): Command {
         .option('--display-name <name>', 'name as people see it')
         .option('--password-file <file>', 'file with the first password; - reads standard input')
         .option('--own-password-file <file>', ownPassword)
+        .option(...codeOption)
         .option('--role <role>', roles.join(', '), oneOf(roles))
         .option('--service', 'a program, not a person')
         .option('--must-change', 'a new password must be chosen at the first login')
@@ -76,6 +84,7 @@ export function personCommand(): Command {
           'file with the password; - reads standard input; asked for without it',
         )
         .option('--own-password-file <file>', ownPassword)
+        .option(...codeOption)
         .action(setPassword),
     )
     .addCommand(
