@@ -32,6 +32,10 @@ test('what is asked of a role has its time; then nothing else works, and from th
   const talking = await node.connect(anna)
   const { settings } = node.owner.api
   const { version } = await settings.get.query()
+  const mistyped = { [anna.id.replace(/^p/, 'g')]: 'factor' } as const
+  await expect(settings.update.mutate({ version, factorRules: mistyped })).rejects.toEqual(
+    refused('not-found'),
+  )
   await settings.update.mutate({ version, factorRules: { operator: 'factor' }, factorGraceDays: 0 })
   await eventually('the end of her time', async () => {
     const { factorDue } = await anna.api.auth.me.query()

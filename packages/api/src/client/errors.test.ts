@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { HoldfastError } from '../contract/errors.ts'
-import { mayBeDone, UnreachableError } from './errors.ts'
+import { isFinal, mayBeDone, UnreachableError } from './errors.ts'
 
 test('a refusal changed nothing; a node in trouble, or one that went away, may have', () => {
   expect(mayBeDone(new HoldfastError('forbidden', ''))).toBe(false)
@@ -10,4 +10,8 @@ test('a refusal changed nothing; a node in trouble, or one that went away, may h
   expect(mayBeDone(new HoldfastError('shutting-down', ''))).toBe(true)
   expect(mayBeDone(new HoldfastError('internal', ''))).toBe(true)
   expect(mayBeDone(new UnreachableError(''))).toBe(true)
+})
+
+test('regression: a client does not try again when its person has to do something first', () => {
+  expect([isFinal('must-change-password'), isFinal('factor-required')]).toEqual([true, true])
 })

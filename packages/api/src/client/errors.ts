@@ -46,6 +46,7 @@ export function isFinal(code: ErrorCode): boolean {
     'proof-invalid',
     'session-ended',
     'must-change-password',
+    'factor-required',
     'forbidden',
   ]
   return final.includes(code)

@@ -1,4 +1,6 @@
 import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { roleSchema } from '@holdfast/api/contract/names'
 import type {
   FacilitySettings,
   NodeSettings,
@@ -44,6 +46,12 @@ export class SettingsService implements Part {
   }
 
   async update({ version, facility, ...policy }: SettingsUpdate, caller: Caller): Promise<FacilitySettings> {
+    // A rule for a mistyped id would protect nobody. One for a group that was deleted since may stay.
+    for (const of of Object.keys(policy.factorRules ?? {}))
+      if (
+        !(roleSchema.safeParse(of).success || this.directory.groups.has(of) || of in this.get().factorRules)
+      )
+        throw new HoldfastError('not-found', `There is no group with the id ${of}.`)
     const given = Object.fromEntries(Object.entries(policy).filter(([, value]) => value !== undefined))
     await this.proposer.propose('settings.update', callerActor(caller), {
       version,
