@@ -385,6 +385,8 @@ export class FollowedState implements RowReader {
   ): string {
     const [sender, clientId, after, body, kind, priority, target, revision, files, writtenAt, edge] = entry
     const key = messageKey(channelNo, seq)
+    // A later edit has the text: until it comes, the message stays as it is here.
+    const says = body === null ? this.#saysNow(messageKey(channelNo, Number(target))) : { body, files }
     const row = {
       key,
       clientId: String(clientId),
@@ -393,8 +395,8 @@ export class FollowedState implements RowReader {
       priority: Number(priority ?? 0),
       target: number(target),
       revision: number(revision),
-      body: String(body),
-      files: files == null ? null : String(files),
+      body: String(says.body),
+      files: says.files == null ? null : String(says.files),
       writtenAt: number(writtenAt),
     }
     const isText = row.kind === 0 || entryKinds[row.kind] === 'notice'
@@ -411,6 +413,11 @@ export class FollowedState implements RowReader {
     const fromId = this.all<{ id: string }>('SELECT id FROM person WHERE no = ?', sender)[0]?.id ?? ''
     const lostNode = edge == null ? null : this.#one<{ name: string | null }>(lostNodeSql, key).name
     return `{"t":"entry",${entryText({ ...row, fromId, lostNode }, channelId)}`
+  }
+
+  #saysNow(key: number): { body: string; files: string | null } {
+    const sql = 'SELECT body, files FROM message WHERE key = ?'
+    return this.all<{ body: string; files: string | null }>(sql, key)[0] ?? { body: '', files: null }
   }
 
   #storeMark([channelNo, personNo, delivered, read]: MarkRow, authors: AuthorsBetween): MovedMark | null {

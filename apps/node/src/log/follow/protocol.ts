@@ -105,7 +105,8 @@ export type WireRecord =
 
 /**
  * Sender's number, client id, time after that of the frame, text, kind, priority, target, revision, files as JSON, when it was
- * written, number of the edge node that it came through. Absent at the end: null or 0. An edit has the text and files that its target has now.
+ * written, number of the edge node that it came through. Absent at the end: null or 0. An edit has the text and files that its target has now;
+ * null for its text when a later edit replaces them.
  */
 export type WireEntry = (string | number | null)[]
 /** Channel number, sequence of the first, entries without a gap. */

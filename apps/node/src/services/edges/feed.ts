@@ -61,16 +61,15 @@ export class Feed {
   readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
   readonly #urgent: Database.Statement
-  readonly #edit: Database.Statement
   readonly #rows: { [Kind in FollowedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
     this.#db = db
     this.#directory = directory
     this.#changed = db.prepare('SELECT kind, id FROM change WHERE "index" > ? AND "index" <= ?')
-    // An edit has no text of its own: it says what its target says now.
+    // An edit has no text of its own: it says what its target says now. Only the last does, or short ones would each come with a long text.
     const ofTarget = (column: string) =>
-      `CASE WHEN m.kind = 1 THEN (SELECT t.${column} FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) ELSE m.${column} END AS ${column}`
+      `CASE WHEN m.kind = 1 THEN (SELECT t.${column} FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target AND (t.revision <= m.key % 4294967296 OR (t.body = '' AND t.files IS NULL))) ELSE m.${column} END AS ${column}`
     this.#entries = db.prepare(
       `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, ${ofTarget('body')}, ${ofTarget('files')}
        FROM message m WHERE m.key > ? AND m.key <= ? ORDER BY m.key LIMIT ?`,
@@ -90,11 +89,6 @@ export class Feed {
     this.#urgent = db
       .prepare(
         'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
-      )
-      .pluck()
-    this.#edit = db
-      .prepare(
-        'SELECT key FROM message WHERE key > ? AND key <= ? AND kind = 1 AND edge = ? ORDER BY key DESC LIMIT 1',
       )
       .pluck()
     const row = (kind: FollowedKind) =>
@@ -197,17 +191,8 @@ export class Feed {
     channelNo: number,
     { after, until, notFrom }: { after: number; until: number; notFrom: number | null },
   ): number | null {
-    const range = newestKeys(channelNo, after, until)
+    const range = [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
     const key = this.#urgent.get(...range, priorities.indexOf('urgent'), notFrom) as number | undefined
-    return key === undefined ? null : seqOf(key)
-  }
-
-  /** As `lastUrgent`, of the edits that came through an edge node. */
-  lastEdit(
-    channelNo: number,
-    { after, until, from }: { after: number; until: number; from: number },
-  ): number | null {
-    const key = this.#edit.get(...newestKeys(channelNo, after, until), from) as number | undefined
     return key === undefined ? null : seqOf(key)
   }
 
@@ -254,9 +239,6 @@ export class Feed {
     }
   }
 }
-
-const newestKeys = (channelNo: number, after: number, until: number): number[] =>
-  [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
 
 const inOrder = (changes: Change[]): Change[] => {
   const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))

@@ -31,6 +31,8 @@ class Site implements Disposable {
   /** Entries that each payer may have; `others` for those who are not named. */
   shares = new Map<Payer | 'others', number>([['others', Number.POSITIVE_INFINITY]])
   isLive = false
+  /** Of all frames, before compression. */
+  bytes = 0
   /** Questions of this line without an answer. */
   readonly asked = new Set<number>()
   #follower: Follower | null = null
@@ -85,6 +87,7 @@ class Site implements Disposable {
       let frame: StateFrame | null = null
       for (const kind of lineClasses) frame ??= follower.next(kind, this.room)
       if (frame === null) return true
+      this.bytes += JSON.stringify(frame).length
       this.#parts.push(JSON.parse(JSON.stringify(frame)) as StateFrame)
       if (frame.index !== undefined) this.state.store(this.#parts.splice(0))
       for (const [n] of frame.answers ?? []) this.asked.delete(n)
@@ -215,7 +218,7 @@ test("regression: others' entries do not wait for a writer whose own have gone",
   site.move(4, true)
   site.follow()
   site.shares.set(ben, 0)
-  const [, last] = [site.say(4, ben, long), site.say(4, olga, 'behind his')]
+  const [, last] = [site.say(4, ben, long), site.say(4, olga, 'behind them')]
   site.follow()
   expect(site.headThere(4)).toBe(0)
   site.shares.set(ben, 1)
@@ -223,23 +226,32 @@ test("regression: others' entries do not wait for a writer whose own have gone",
   expect(site.headThere(4)).toBe(last)
 })
 
-test('regression: edits from the site that gather behind a past come within its share, also on the next line', () => {
+test('regression: of edits that have gathered only the last comes with the text', () => {
+  using site = new Site()
+  site.move(4, true)
+  const target = site.say(4, anna, 'first')
+  site.follow()
+  for (let i = 0; i < 40; i++) site.apply([1, 4, anna, `e${i}`, target, i < 39 ? `${i}` : long, 1])
+  const [before, bodyThere] = [site.bytes, () => (entriesOf(site.edge, 4)[0] as unknown[])[4]]
+  site.room = 1
+  site.follow(3)
+  expect(bodyThere()).toBe('first')
+  site.room = 100_000
+  site.follow()
+  expect(bodyThere()).toBe(long)
+  expect(site.bytes - before).toBeLessThan(2 * long.length)
+})
+
+test('regression: what the site writes behind a past comes within its share', () => {
   using site = new Site()
   const past = site.say(4, ben, long) ?? 0
   site.shares.set('past', 0)
   site.move(4, true)
   site.follow()
-  // Each comes with the newest text.
-  const target = site.say(4, anna, 'first')
-  for (let i = 0; i < 40; i++) site.apply([1, 4, anna, `e${i}`, target, i < 39 ? `${i}` : long, 1])
-  site.shares.set('past', 1)
-  for (let line = 0; line < 2; line++) {
-    site.follow()
-    site.say(4, anna, 'now', true)
-    site.follow()
-    expect(site.headThere(4)).toBe(past)
-    site.cut()
-  }
+  for (let i = 0; i < 5; i++) site.say(4, anna, long)
+  site.shares.set('past', 2)
+  site.follow()
+  expect(site.headThere(4)).toBe(past + 1)
 })
 
 test('regression: a channel that is back after a cut does not wait for what the site has of it', () => {

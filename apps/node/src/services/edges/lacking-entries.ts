@@ -96,12 +96,10 @@ export class LackingEntries {
     const head = this.#heads.get(no)
     if (head === undefined) return
     this.#behind.add(no)
+    if (!mayBeUrgent) return
     const past = this.#held.pastUntil(no)
     const after = Math.max(head, past ?? 0, this.#urgent.get(no) ?? 0)
-    const edit = past === undefined ? null : this.#lastEdit(no, past)
-    if (mayBeUrgent || edit !== null) this.#findUrgent(no, { after, isPast: past !== undefined })
-    // Each edit comes with the newest text, for which its writer has paid once: behind a past, where they gather, they are part of it.
-    if (edit !== null && !this.#urgent.has(no)) this.#held.goesOn([no, edit])
+    this.#findUrgent(no, { after, isPast: past !== undefined })
   }
 
   /** The next entries, in about `room` bytes before compression. Channels take turns, so that a long one keeps no other from the site. */
@@ -132,10 +130,6 @@ export class LackingEntries {
     const seq = this.#o.feed.lastUrgent(no, { after, until: this.#newest(no), notFrom })
     if (seq !== null) this.#urgent.set(no, seq)
     return seq !== null
-  }
-
-  #lastEdit(no: number, after: number): number | null {
-    return this.#o.feed.lastEdit(no, { after, until: this.#newest(no), from: this.#o.edgeNo ?? 0 })
   }
 
   /** If the edge node lacks more of the channel, its next turn comes last. */
