@@ -52,7 +52,7 @@ export function GrantsTab() {
             {...(may('grants.revoke')
               ? {
                   actions: (row: GrantView) =>
-                    row.used < row.uses && row.expiresAt > now
+                    (row.used < row.uses && row.expiresAt > now) || row.invitations > 0
                       ? [{ title: 'Revoke…', onClick: () => setRevoking(row) }]
                       : [],
                 }
@@ -73,7 +73,8 @@ export function GrantsTab() {
           }}
           onClose={() => setRevoking(null)}
         >
-          “{revoking.title}”: its code is of no use from then on.
+          “{revoking.title}”: its code is of no use from then on
+          {revoking.invitations > 0 && ', nor are the open invitations that were made with it'}.
         </ConfirmDialog>
       )}
     </Card>

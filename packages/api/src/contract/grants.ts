@@ -41,6 +41,8 @@ export interface GrantView {
   uses: number
   used: number
   usedAt: number | null
+  /** Invitations that were made with it and are open. They end when it is revoked. */
+  invitations: number
 }
 
 export interface GrantsApi {

@@ -27,7 +27,9 @@ export function grantCommand(): Command {
     .addCommand(remoteCommand('list').description('List grants, and what became of them.').action(list))
     .addCommand(
       remoteCommand('revoke')
-        .description('Revoke a grant: its code is of no use any more.')
+        .description(
+          'Revoke a grant: its code is of no use any more, nor are open invitations that were made with it.',
+        )
         .argument('<id>', 'as holdfast grant list shows it')
         .action(revoke),
     )
@@ -147,6 +149,11 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'what', value: (row) => row.title },
       { title: 'by', value: (row) => row.createdBy },
       { title: 'used', value: (row) => `${row.used} of ${row.uses}`, right: true },
+      {
+        title: 'open invitations',
+        value: (row) => (row.invitations === 0 ? '' : String(row.invitations)),
+        right: true,
+      },
       { title: 'last', value: (row) => (row.usedAt === null ? '' : dateTime(row.usedAt)) },
       { title: 'until', value: (row) => dateTime(row.expiresAt) },
     ],

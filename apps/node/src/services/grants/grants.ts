@@ -13,8 +13,9 @@ import type Database from 'better-sqlite3'
 import { encodeGrantCode, type FacilityCode, newSecret, secretHash } from '../../cluster/join-code.ts'
 import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
+import type { Clock } from '../../platform/clock.ts'
 import { newId } from '../../platform/random.ts'
-import type { GrantRow } from '../../state/apply/grants.ts'
+import { type GrantRow, openInvitationsSql } from '../../state/apply/grants.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 
@@ -24,6 +25,7 @@ export interface GrantsOptions {
   db: Database.Database
   directory: Directory
   proposer: Proposer
+  clock: Pick<Clock, 'now'>
   /** Resolves when this node knows what every node had acknowledged before the call. */
   newest: () => Promise<boolean>
   /** Where scripts reach the facility, and by what they know it. */
@@ -39,12 +41,15 @@ export class GrantsService implements Part, GrantsApi {
 
   constructor(options: GrantsOptions) {
     this.o = options
-    this.all = options.db.prepare('SELECT * FROM "grant" ORDER BY createdAt DESC, id')
+    this.all = options.db.prepare(
+      `SELECT *, ${openInvitationsSql} AS invitations FROM "grant" ORDER BY createdAt DESC, id`,
+    )
     this.byHash = options.db.prepare('SELECT * FROM "grant" WHERE hash = ?')
   }
 
   list(): GrantView[] {
-    return (this.all.all() as GrantRow[]).map((row) => this.view(row))
+    const rows = this.all.all({ at: this.o.clock.now() }) as (GrantRow & { invitations: number })[]
+    return rows.map((row) => this.view(row, row.invitations))
   }
 
   async create(
@@ -61,7 +66,7 @@ export class GrantsService implements Part, GrantsApi {
       lifeMs: days * dayMs,
     })
     const row = this.byHash.get(hash) as GrantRow
-    return { grant: this.view(row), code: encodeGrantCode({ ...this.o.facility(), secret }) }
+    return { grant: this.view(row, 0), code: encodeGrantCode({ ...this.o.facility(), secret }) }
   }
 
   async revoke({ id }: { id: string }, caller: Caller): Promise<void> {
@@ -99,12 +104,23 @@ export class GrantsService implements Part, GrantsApi {
     return this.byHash.get(hash) as GrantRow | undefined
   }
 
-  private view(row: GrantRow): GrantView {
+  private view(row: GrantRow, invitations: number): GrantView {
     const { id, createdAt, expiresAt, uses, used, usedAt } = row
     const call = callOf(row)
     const createdBy = this.o.directory.people.get(row.createdBy)?.name ?? ''
     const title = titleOf(call, this.o.directory)
-    return { id, action: call.action, title, createdBy, createdAt, expiresAt, uses, used, usedAt }
+    return {
+      id,
+      action: call.action,
+      title,
+      createdBy,
+      createdAt,
+      expiresAt,
+      uses,
+      used,
+      usedAt,
+      invitations,
+    }
   }
 }
 

@@ -5,6 +5,7 @@ import type { NodeRecord } from '../directory.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { rotationOf, rotationSetting } from '../rotation.ts'
 import { storeSetting } from '../store-setting.ts'
+import { grantOf } from './grant-of.ts'
 
 /** Where a node is reached. */
 export interface NodeAddresses {
@@ -176,6 +177,7 @@ const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = 
   const by = applying.directory.people.get(actor.id)
   if (presentRulesHold(applying.directory) && by?.role !== 'owner')
     refuse('forbidden', 'Only an owner lets another node in.')
+  const grantId = grantOf(applying, actor)
   const expiresAt = applying.at + p.lifeMs
   const open = applying.get<{ n: number }>(
     'SELECT count(*) AS n FROM invitation WHERE usedAt IS NULL AND expiresAt >= ?',
@@ -185,12 +187,13 @@ const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = 
     refuse('too-many', `There are ${openInvitations} open invitations; revoke one first.`)
   applying.run('DELETE FROM invitation WHERE expiresAt < ?', applying.at - keptMs)
   applying.run(
-    'INSERT INTO invitation (id, hash, createdBy, createdAt, expiresAt) VALUES (?, ?, ?, ?, ?)',
+    'INSERT INTO invitation (id, hash, createdBy, createdAt, expiresAt, grantId) VALUES (?, ?, ?, ?, ?, ?)',
     p.id,
     p.hash,
     actor.name,
     applying.at,
     expiresAt,
+    grantId,
   )
   applying.audit(actor, {
     action: 'cluster.invited',

@@ -2,6 +2,7 @@
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
+import { grantOf } from './grant-of.ts'
 import { awayMs, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
 import { endSessionsOn, noteShown } from './places.ts'
 
@@ -34,6 +35,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
   if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', 'The life of an invitation is a number of ms.')
   for (const id of p.channels ?? []) if (!channels.has(id)) refuse('not-found', 'There is no such channel.')
   for (const id of p.groups ?? []) if (!groups.has(id)) refuse('not-found', 'There is no such group.')
+  const grantId = grantOf(applying, actor)
   const before = [...edges.values()].find(({ name }) => name === p.name)
   if (before !== undefined && before.key !== null)
     refuse('name-taken', `There is an edge node ${p.name} already; to replace it, remove it first.`)
@@ -41,7 +43,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
   else if (edges.size >= maxEdges) refuse('too-many', `A facility can have ${maxEdges} edge nodes.`)
   const expiresAt = applying.at + p.lifeMs
   applying.run(
-    'INSERT INTO edge (id, no, name, channels, groups, days, hash, createdBy, createdAt, expiresAt, isRelay, isGateway) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+    'INSERT INTO edge (id, no, name, channels, groups, days, hash, createdBy, createdAt, expiresAt, isRelay, isGateway, grantId) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     p.id,
     nextEdgeNo(applying),
     p.name,
@@ -54,6 +56,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
     expiresAt,
     Number(p.isRelay === true),
     Number(p.isGateway === true),
+    grantId,
   )
   applying.changed('edge', p.id)
   applying.audit(actor, {
@@ -201,6 +204,12 @@ function forget(applying: Applying, id: string): void {
 export function dropEdgeInvitations(applying: Applying, by?: string): void {
   for (const { id, key, createdBy } of [...applying.directory.edges.values()])
     if (key === null && (by === undefined || createdBy === by)) forget(applying, id)
+}
+
+export function dropGrantedEdges(applying: Applying, grantId: string): void {
+  for (const { id, key } of [...applying.directory.edges.values()])
+    if (key === null && applying.get('SELECT 1 FROM edge WHERE id = ? AND grantId = ?', id, grantId))
+      forget(applying, id)
 }
 
 export const edgeHandlers = {

@@ -26,6 +26,35 @@ test('a grant is used as often as the owner said, until its end, and while they 
   expect(open()).toEqual({ n: 0 })
 })
 
+test('regression: the open invitations of a grant end with it, also when it is used up', () => {
+  using machine = new TestMachine().setUp().populate()
+  const withGrant = { ...owner, grant: id }
+  const invite = (n: number, by: typeof owner) => {
+    const both = { hash: `i${n}`, lifeMs: 9e9 }
+    const edge = { id: idOf('e', n), name: `far${n}`, channels: null, days: null }
+    return [
+      machine.control('invitation.create', { ...both, id: idOf('i', n) }, by),
+      machine.control('edge.invite', { ...both, ...edge }, by),
+    ]
+  }
+  const open = () =>
+    machine.db
+      .prepare(
+        "SELECT hash FROM invitation WHERE hash GLOB 'i?' UNION ALL SELECT hash FROM edge WHERE hash GLOB 'i?'",
+      )
+      .pluck()
+      .all()
+  machine.control('grant.create', { ...grant, uses: 1 })
+  machine.control('grant.use', { id }, withGrant)
+  invite(7, withGrant)
+  invite(8, owner)
+  expect(open().toSorted()).toEqual(['i7', 'i7', 'i8', 'i8'])
+  expect(machine.control('grant.revoke', { id })).toEqual(done)
+  // Its use was counted before.
+  expect(invite(9, withGrant)).toEqual([refused('wrong-code'), refused('wrong-code')])
+  expect(open()).toEqual(['i8', 'i8'])
+})
+
 test('only owners grant, and a grant makes no other', () => {
   using machine = new TestMachine().setUp().populate()
   expect(machine.control('grant.create', grant, { id: anna, name: 'anna', remote: '' })).toEqual(

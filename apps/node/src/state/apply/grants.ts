@@ -1,11 +1,16 @@
 /** Grants as the state machine changes them. One is good as long as the owner who gave it is one. */
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
+import { dropGrantedEdges } from './edges.ts'
 
 /** Grants that can be used at the same time. */
 const openGrants = 200
 /** A grant that ended is listed for so long. */
 const keptMs = 30 * 24 * 60 * 60_000
+
+/** Within a query of grants: how many invitations that were made with one are open at the time `@at`. */
+export const openInvitationsSql = `(SELECT count(*) FROM invitation i WHERE i.grantId = "grant".id AND i.usedAt IS NULL AND i.expiresAt >= @at)
+  + (SELECT count(*) FROM edge e WHERE e.grantId = "grant".id AND e.key IS NULL AND e.expiresAt >= @at)`
 
 export interface GrantRow {
   id: string
@@ -62,9 +67,13 @@ const create: Handler<GrantPayload> = (applying, p, actor) => {
   applying.audit(actor, { action: 'grant.created', target: p.id, detail: { action, input, uses, expiresAt } })
 }
 
+/** Its open invitations end with it, also when it is used up: a thief of its code may have made them. */
 const revoke: Handler<{ id: string }> = (applying, { id }, actor) => {
-  const { changes } = applying.run('DELETE FROM "grant" WHERE id = ? AND used < uses', id)
+  const sql = `DELETE FROM "grant" WHERE id = @id AND (used < uses OR ${openInvitationsSql} > 0)`
+  const { changes } = applying.run(sql, { id, at: applying.at })
   if (changes === 0) refuse('not-found', 'There is no open grant with this id.')
+  applying.run('DELETE FROM invitation WHERE grantId = ? AND usedAt IS NULL', id)
+  dropGrantedEdges(applying, id)
   applying.audit(actor, { action: 'grant.revoked', target: id })
 }
 

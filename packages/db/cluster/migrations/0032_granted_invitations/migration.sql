@@ -1,0 +1,5 @@
+-- AlterTable
+ALTER TABLE "edge" ADD COLUMN "grantId" TEXT;
+
+-- AlterTable
+ALTER TABLE "invitation" ADD COLUMN "grantId" TEXT;
