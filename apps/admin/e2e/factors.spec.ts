@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { holdfast, nodeName, owner, runHoldfast, startNode } from './node.ts'
+import { addChannel, write } from './talk.ts'
 
 /** The facility's domain, as it is made from its name. */
 const site = 'north-harbour.internal'
@@ -243,6 +244,31 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   await expectAccessible(page)
   await addApp(page)
   await expect(overview(page)).toBeVisible()
+})
+
+test('regression: messages connect without a reload when a factor was added after its time', async ({
+  browser,
+}) => {
+  await using node = await startNode()
+  await using context = await browser.newContext()
+  const page = await context.newPage()
+  await keepPasskeys(page)
+  const person = await addPerson(node)
+  const channel = await addChannel(node, { members: [person.id] })
+  await signIn(context, node)
+  const { version } = (await (await context.request.get(`${node.url}/trpc/settings.get`)).json()).result.data
+  await asOwner(node, (call) =>
+    call('settings.update', { version, factorRules: { member: 'factor' }, factorGraceDays: 0 }),
+  )
+  await page.goto(`https://${site}:${node.port}/login?next=/messages%3Fid%3D${channel.id}`)
+  await enterPassword(page, person)
+  await expect(page.getByRole('heading', { name: 'Add a second factor to go on' })).toBeVisible({
+    timeout: 60_000,
+  })
+  await page.getByRole('button', { name: 'Add a passkey' }).click()
+  await page.getByRole('button', { name: 'Make the passkey' }).click()
+  await expect(page.getByRole('textbox', { name: `Message ${channel.name}` })).toBeVisible()
+  await write(page, channel.name, 'Back again')
 })
 
 test('the helpdesk resets a factor with the approval of a second person', async ({ browser }) => {

@@ -20,10 +20,12 @@ const backoffMaxMs = 5_000
 /** One connection for messages under all pages, so that each can say that there is news. */
 export function MessagingProvider({ children }: { children: ReactNode }) {
   const may = useAllowed()
+  // Until a second factor is added the node refuses the connection, and a client does not try again.
+  const isRefused = useSession().factorDue?.isOver === true
   const [messaging, setMessaging] = useState<Messaging | null>(null)
   return (
     <MessagingContext value={messaging}>
-      {may('frame.sync') && <Connection onChange={setMessaging} />}
+      {may('frame.sync') && !isRefused && <Connection onChange={setMessaging} />}
       {children}
     </MessagingContext>
   )
