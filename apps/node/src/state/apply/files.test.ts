@@ -208,6 +208,9 @@ test('the files of an erased person are gone, also where others sent them on, an
   const removed = [plan.id, idOf('f', 3)]
   expect(effects).toContainEqual({ e: 'files', added: [], removed })
   expect(filesOf(machine)).toEqual([own.id])
+  // Regression: edge nodes get these messages again.
+  for (const key of [first, second].map((seq) => 2 ** 32 + seq))
+    expect(effects).toContainEqual({ e: 'changed', kind: 'messages', id: `${key}-${key}` })
   expect(JSON.parse(carried(machine, first) as string)).toEqual([{ ...view, expired: true }])
   expect(JSON.parse(carried(machine, second) as string)).toEqual([
     { ...view, expired: true },

@@ -270,6 +270,7 @@ export function eraseFilesOf(applying: Applying, personNo: number): void {
       gone.has(view.id) ? expiredView(view) : view,
     )
     applying.run('UPDATE message SET files = ? WHERE key = ?', JSON.stringify(views), key)
+    applying.changed('messages', `${key}-${key}`)
   }
   applying.run(`DELETE FROM file_use WHERE fileId IN (${ofPerson})`, personNo)
   forgetUnused(applying, ids)
