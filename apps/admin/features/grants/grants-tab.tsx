@@ -18,6 +18,7 @@ const columns: Column<GrantView>[] = [
   { key: 'title', title: 'What', cell: (row) => row.title, modifier: 'breakWord' },
   { key: 'by', title: 'By', cell: (row) => row.createdBy, modifier: 'breakWord' },
   { key: 'used', title: 'Used', cell: (row) => `${row.used} of ${row.uses}` },
+  { key: 'open', title: 'Open invitations', cell: (row) => row.invitations || '–' },
   {
     key: 'last',
     title: 'Last used',
