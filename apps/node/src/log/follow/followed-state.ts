@@ -12,15 +12,14 @@ import { channelLists } from './channel-lists.ts'
 import {
   columns,
   type FollowedKind,
-  mostStale,
   type Place,
   type StateFrame,
   type WireBranches,
   type WireEntries,
   type WireEntry,
-  type WirePast,
   type WireRecord,
 } from './protocol.ts'
+import { WantedEntries } from './wanted-entries.ts'
 import { newestOf } from './writers.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
@@ -36,9 +35,6 @@ const unique: { readonly [Kind in FollowedKind]?: string } = {
 /** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
 const followedSetting = 'followed'
 const refusedSetting = 'refused'
-/** Two more, with `Place.stale` and `Place.pasts`. */
-const staleSetting = 'stale'
-const pastsSetting = 'pasts'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 
 /** What the main thread is told of a frame. */
@@ -57,6 +53,10 @@ export class FollowedState implements RowReader {
   readonly #db: Database.Database
   readonly #statements = new Map<string, Database.Statement>()
   readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
+  readonly #wanted = new WantedEntries(
+    { get: (key) => this.#ownSetting(key), set: (key, value) => this.#setOwn(key, value) },
+    this,
+  )
   #index = 0
 
   constructor(db: Database.Database) {
@@ -85,14 +85,11 @@ export class FollowedState implements RowReader {
 
   /** What a new line goes on from. */
   place(): Place {
-    const stale = this.#stale().slice(-mostStale)
-    const pasts = this.#pasts()
     const left = this.all<{ no: number }>(
       'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
     ).map(({ no }) => no)
     return {
-      ...(stale.length > 0 && { stale }),
-      ...(pasts.length > 0 && { pasts }),
+      ...this.#wanted.place,
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       at: this.at,
@@ -217,8 +214,8 @@ export class FollowedState implements RowReader {
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
     // Home may give their sequences to new entries. It names again those that go on.
-    if (branches || back) this.#setOwn(pastsSetting, null)
-    if (pasts) this.#setOwn(pastsSetting, JSON.stringify([...new Map([...this.#pasts(), ...pasts])]))
+    if (branches || back) this.#wanted.forgetPasts()
+    if (pasts) this.#wanted.waitFor(pasts)
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
     const authors = new AuthorsBetween(this)
     const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
@@ -267,7 +264,7 @@ export class FollowedState implements RowReader {
       'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND target <= ?',
       ...[messageKey(channelNo, 0), ...range, head],
     ).map(({ key }) => key)
-    if (revised.length > 0) this.#setOwn(staleSetting, JSON.stringify([...this.#stale(), ...revised]))
+    this.#wanted.areStale(revised)
     changed.hasStale ||= revised.length > 0
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
     // What comes next must not lie below the floor.
@@ -358,9 +355,7 @@ export class FollowedState implements RowReader {
     }
     const head = first + list.length - 1
     if (head <= channel.head) {
-      const isOther = (key: number) => key < messageKey(channelNo, first) || key > messageKey(channelNo, head)
-      const stale = this.#stale()
-      if (stale.length > 0) this.#setOwn(staleSetting, JSON.stringify(stale.filter(isOther)))
+      this.#wanted.areFresh(messageKey(channelNo, first), messageKey(channelNo, head))
       return
     }
     // What came before the first entry that is here stays at home.
@@ -385,8 +380,9 @@ export class FollowedState implements RowReader {
   ): string {
     const [sender, clientId, after, body, kind, priority, target, revision, files, writtenAt, edge] = entry
     const key = messageKey(channelNo, seq)
-    // A later edit has the text: until it comes, the message stays as it is here.
-    const says = body === null ? this.#saysNow(messageKey(channelNo, Number(target))) : { body, files }
+    const targetKey = messageKey(channelNo, Number(target))
+    // A later edit has the text. Until it comes the message stays as it is here, and is asked for: home may lose that edit.
+    const says = body === null ? this.#saysNow(targetKey) : { body, files }
     const row = {
       key,
       clientId: String(clientId),
@@ -405,11 +401,14 @@ export class FollowedState implements RowReader {
       ...[key, sender, row.clientId, row.at, row.kind, row.priority, row.target, row.revision],
       ...[isText ? row.body : '', isText ? row.files : null, row.writtenAt, number(edge)],
     )
-    if (!isText && row.target !== null)
+    if (!isText && row.target !== null) {
       this.#run(
         'UPDATE message SET body = ?, files = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
-        ...[row.body, row.files, seq, messageKey(channelNo, row.target)],
+        ...[row.body, row.files, seq, targetKey],
       )
+      if (body === null) this.#wanted.areStale([targetKey])
+      else this.#wanted.areFresh(targetKey)
+    }
     const fromId = this.all<{ id: string }>('SELECT id FROM person WHERE no = ?', sender)[0]?.id ?? ''
     const lostNode = edge == null ? null : this.#one<{ name: string | null }>(lostNodeSql, key).name
     return `{"t":"entry",${entryText({ ...row, fromId, lostNode }, channelId)}`
@@ -437,17 +436,6 @@ export class FollowedState implements RowReader {
     )
     const from = after.read > before.read ? before.read : before.delivered
     return { channelNo, personNo, ...after, authors: authors.of(channelNo, from, after.delivered) }
-  }
-
-  #stale(): number[] {
-    return JSON.parse(this.#ownSetting(staleSetting) ?? '[]') as number[]
-  }
-
-  /** Those that are not here yet. */
-  #pasts(): WirePast[] {
-    return (JSON.parse(this.#ownSetting(pastsSetting) ?? '[]') as WirePast[]).filter(
-      (past) => this.all('SELECT 1 FROM channel WHERE no = ? AND head < ?', ...past).length > 0,
-    )
   }
 
   #ownSetting(key: string): string | null {

@@ -61,6 +61,7 @@ export class Feed {
   readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
   readonly #urgent: Database.Statement
+  readonly #through: Database.Statement
   readonly #rows: { [Kind in FollowedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
@@ -90,6 +91,9 @@ export class Feed {
       .prepare(
         'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
       )
+      .pluck()
+    this.#through = db
+      .prepare('SELECT key FROM message WHERE key > ? AND key <= ? AND edge = ? ORDER BY key DESC LIMIT 1')
       .pluck()
     const row = (kind: FollowedKind) =>
       db
@@ -191,8 +195,14 @@ export class Feed {
     channelNo: number,
     { after, until, notFrom }: { after: number; until: number; notFrom: number | null },
   ): number | null {
-    const range = [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
+    const range = newestKeys(channelNo, { after, until })
     const key = this.#urgent.get(...range, priorities.indexOf('urgent'), notFrom) as number | undefined
+    return key === undefined ? null : seqOf(key)
+  }
+
+  /** As `lastUrgent`, of the entries that came through an edge node. */
+  lastThrough(edgeNo: number, channelNo: number, range: { after: number; until: number }): number | null {
+    const key = this.#through.get(...newestKeys(channelNo, range), edgeNo) as number | undefined
     return key === undefined ? null : seqOf(key)
   }
 
@@ -239,6 +249,9 @@ export class Feed {
     }
   }
 }
+
+const newestKeys = (channelNo: number, { after, until }: { after: number; until: number }): number[] =>
+  [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
 
 const inOrder = (changes: Change[]): Change[] => {
   const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))

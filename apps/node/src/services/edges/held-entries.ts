@@ -10,7 +10,7 @@ const pieceBytes = 8 * 1024
  * Which entries wait at home, because the line to an edge node has a bound for an hour. Each has one payer:
  *
  * - The past of a channel that has come to the site: a part of the hour for all pasts. A member brings one by joining, however long it is.
- * - What was written at that site: nobody, since it was counted there. What has gathered in a channel that waits is part of the past.
+ * - What was written at that site: nobody, since it was counted there.
  * - Everything else: its writer.
  */
 export class HeldEntries {
@@ -97,8 +97,7 @@ export class HeldEntries {
 
   #payerOf(channelNo: number, seq: number, { 0: sender, 10: edgeNo }: WireEntry): Payer | null {
     if (seq <= (this.#pasts.get(channelNo) ?? 0)) return 'past'
-    if (edgeNo == null || edgeNo !== this.#edgeNo) return Number(sender)
-    return this.#held.has(channelNo) ? 'past' : null
+    return edgeNo != null && edgeNo === this.#edgeNo ? null : Number(sender)
   }
 }
 

@@ -27,6 +27,8 @@ export class LackingEntries {
   readonly #behind = new Set<number>()
   /** Those with urgent ones among them, and the last of these. An urgent entry brings all before it along. */
   readonly #urgent = new Map<number, number>()
+  /** Up to where the entries behind a past were looked through. */
+  readonly #searched = new Map<number, number>()
   readonly #held: HeldEntries
 
   constructor(options: LackingEntriesOptions) {
@@ -88,6 +90,7 @@ export class LackingEntries {
   end(no: number): boolean {
     this.#behind.delete(no)
     this.#urgent.delete(no)
+    this.#searched.delete(no)
     this.#held.end(no)
     return this.#heads.delete(no)
   }
@@ -96,10 +99,16 @@ export class LackingEntries {
     const head = this.#heads.get(no)
     if (head === undefined) return
     this.#behind.add(no)
-    if (!mayBeUrgent) return
+    const { feed, edgeNo = 0 } = this.#o
     const past = this.#held.pastUntil(no)
     const after = Math.max(head, past ?? 0, this.#urgent.get(no) ?? 0)
-    this.#findUrgent(no, { after, isPast: past !== undefined })
+    if (mayBeUrgent) this.#findUrgent(no, { after, isPast: past !== undefined })
+    if (past === undefined || this.#urgent.has(no)) return
+    // What the site writes behind a past is part of it: the shares of many hours would come back at once.
+    const range = { after: Math.max(past, this.#searched.get(no) ?? 0), until: this.#newest(no) }
+    this.#searched.set(no, range.until)
+    const last = feed.lastThrough(edgeNo, no, range)
+    if (last !== null) this.#held.goesOn([no, last])
   }
 
   /** The next entries, in about `room` bytes before compression. Channels take turns, so that a long one keeps no other from the site. */
