@@ -94,7 +94,7 @@ export async function installEtcd(root, { required }) {
 }
 
 function triedRecently(file) {
-  return existsSync(file) && Date.now() - statSync(file).mtimeMs < retryAfterMs
+  return Date.now() - (statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0) < retryAfterMs
 }
 
 function pinOf(entry) {

@@ -227,6 +227,11 @@ describe('how files look', () => {
     expect(files.filter((file) => hasty.test(file.text)).map((file) => file.path)).toEqual([])
   })
 
+  it('no file is measured after asking whether it is there: it may be gone by then', () => {
+    const twice = /\bexistsSync\((\w+)\).*\bstatSync\(\1\)/
+    expect(files.filter((file) => twice.test(file.text)).map((file) => file.path)).toEqual([])
+  })
+
   it('no comment switches the type checker off', () => {
     const mark = new RegExp(`@ts-(${['ignore', 'nocheck'].join('|')})`)
     expect(files.filter((file) => mark.test(file.text)).map((file) => file.path)).toEqual([])

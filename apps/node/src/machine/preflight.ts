@@ -1,7 +1,8 @@
 /** The checks before an update is installed. Each finding says what is wrong and how to fix it. */
-import { existsSync, readdirSync, statfsSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { sizeText } from '@holdfast/api/contract/size-text'
+import { bytesOf } from '../platform/partial-file.ts'
 import { sentence } from '../platform/sentence.ts'
 import { compareVersions } from '../platform/versions.ts'
 import type { Bundle, BundleContents } from './bundle.ts'
@@ -241,5 +242,5 @@ export function databaseBytesIn(folder: string): number {
   if (!existsSync(folder)) return 0
   return readdirSync(folder)
     .filter((name) => /^(cluster|node)\.db(-wal|-shm)?$/.test(name))
-    .reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
+    .reduce((sum, name) => sum + bytesOf(join(folder, name)), 0)
 }

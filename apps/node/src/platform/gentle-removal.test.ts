@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { removeGently } from './gentle-removal.ts'
+import { bytesOf } from './partial-file.ts'
 
 const mebibyte = 1024 * 1024
 let folder: string
@@ -27,10 +28,11 @@ afterEach(() => rmSync(folder, { recursive: true }))
 
 test('a large file shrinks piece by piece, and is gone in the end', async () => {
   const sizes = new Set<number>()
-  const watching = setInterval(() => existsSync(file) && sizes.add(statSync(file).size), 1)
-  await removeGently(file)
-  clearInterval(watching)
+  const watching = setInterval(() => sizes.add(bytesOf(file)), 1)
+  await removeGently(file).finally(() => clearInterval(watching))
   expect(existsSync(file)).toBe(false)
+  // Without the look that came too late.
+  sizes.delete(0)
   expect(sizes.size).toBeGreaterThan(3)
 })
 

@@ -1,5 +1,5 @@
 /** A large file that comes in parts, one after the other, and may go on after a break. */
-import { existsSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { mkdir, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -9,7 +9,7 @@ const ownerOnlyFolder = 0o700
 
 /** Bytes of a file that are here; 0 without it. */
 export function bytesOf(path: string): number {
-  return existsSync(path) ? statSync(path).size : 0
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0
 }
 
 /**

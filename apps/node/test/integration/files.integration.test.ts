@@ -17,6 +17,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { download, uploadStack } from '@holdfast/api/client/node-files'
 import { upload as sendFile } from '@holdfast/api/client/upload'
 import { expect, test } from 'vitest'
+import { bytesOf } from '../../src/platform/partial-file.ts'
 import { command, runCommand } from '../command.ts'
 import { announce, ask, begunDownload, patch, upload } from '../file-client.ts'
 import { eventually, ownerName, sharedNode, startNode, testPassword } from '../harness.ts'
@@ -461,7 +462,7 @@ test('regression: a download that was interrupted leaves nothing in the next fil
   await client.say(channel, 'both', { files: [big, other] })
   const copy = join(home, 'plan.pdf')
   const parts = () => readdirSync(home).filter((name) => name.endsWith('.part'))
-  const hasBegun = () => parts().some((name) => statSync(join(home, name)).size > 0)
+  const hasBegun = () => parts().some((name) => bytesOf(join(home, name)) > 0)
   await interrupt(['files', 'get', big, '--out', copy], 'SIGINT', hasBegun)
   expect(parts()).toHaveLength(1)
   await json('files', 'get', other, '--out', copy)
@@ -482,7 +483,7 @@ test('regression: an upload that is interrupted is cancelled at the node, and on
   const code = await interrupt(['send', 'films', '--file', film], 'SIGINT', hasBegun)
   expect({ code, uploads: uploads() }).toEqual({ code: 130, uploads: before })
   const begun = () => uploads().find((name) => !before.includes(name) && !name.includes('.')) ?? ''
-  const hasContent = () => begun() !== '' && statSync(join(node.dataDir, 'uploads', begun())).size > 100_000
+  const hasContent = () => begun() !== '' && bytesOf(join(node.dataDir, 'uploads', begun())) > 100_000
   await interrupt(['send', 'films', '--file', film], 'SIGKILL', hasContent)
   const id = begun()
   await json('send', 'films', '--file', film)

@@ -137,7 +137,9 @@ export class RolloutMember {
     if (last !== undefined && last.phase !== 'installed' && last.phase !== 'trial')
       return { state: 'failed', reason: last.reason ?? `the update was ${last.phase}` }
     const request = join(paths.uploads, requestFile)
-    const isLeft = existsSync(request) && Date.now() - statSync(request).mtimeMs > pickUpMs
+    // Root takes it away at any moment.
+    const waiting = statSync(request, { throwIfNoEntry: false })
+    const isLeft = waiting !== undefined && Date.now() - waiting.mtimeMs > pickUpMs
     if (!isLeft) return { state: 'waiting', reason: null }
     rmSync(request, { force: true })
     return {
