@@ -111,6 +111,7 @@ export function LostDialog({ edge, onClose }: { edge: FormerEdgeView; onClose: (
   })
   return (
     <FormDialog form={form} isQuestion title={`Was “${name}” lost?`} confirm="Mark" onClose={onClose}>
+      <Content component="p">The sessions that were used through it end.</Content>
       <SinceField field={form.field('since')} />
     </FormDialog>
   )

@@ -1,5 +1,6 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
+import { throughEdge } from '../../platform/networks.ts'
 import { Pages } from '../../reader/pages.ts'
 import { systemActor } from '../../state/commands.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
@@ -50,6 +51,20 @@ class Facility extends TestMachine {
       null,
       ...(edgeNo === undefined ? [] : [null, null, edgeNo]),
     ])
+  }
+
+  /** Anna signs in, at home or through an edge node, which tells nothing of it. */
+  signIn(no: number, through?: string): string {
+    const [id, personId] = [idOf('s', no), idOf('p', 2)]
+    const remote = through ? throughEdge('10.1.0.9', { remote: '10.0.0.2', name: through }) : '10.0.0.9'
+    const session = { id, personId, tokenHash: id, deviceId: null, userAgent: '', remote, expiresAt: 9e9 }
+    this.at(1000, [4, 'session.create', { id: personId, name: 'anna', remote }, session])
+    expect(this.has(id)).toBe(true)
+    return id
+  }
+
+  has(sessionId: string): boolean {
+    return this.machine.directory.sessions.has(sessionId)
   }
 
   get now(): number {
@@ -130,4 +145,19 @@ test('another edge node with the same name is another one', () => {
   home.invite(idOf('e', 2), 'pier')
   expect(home.say('new', 2)).toBe(5)
   expect(home.doubted()).toEqual(['old'])
+})
+
+test.each([
+  ['at once', [{ isLost: true }]],
+  ['after it was removed', [{ isLost: false }, { isLost: true }]],
+])('regression: said to be lost %s, an edge node loses every session that it has seen', (_, removals) => {
+  using home = new Facility()
+  const sessions = [home.signIn(51, 'pier'), home.signIn(52), home.signIn(53), home.signIn(54, 'hut')]
+  home.at(0, [4, 'edge.shown', systemActor, { edge, session: sessions[1] }])
+  for (const removal of removals) home.control('edge.remove', { id: edge, ...removal })
+  expect(sessions.map((id) => home.has(id))).toEqual([false, false, true, true])
+  // Through the next one of its name.
+  const later = home.signIn(55, 'pier')
+  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  expect(home.has(later)).toBe(true)
 })

@@ -3,8 +3,8 @@ import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
 import { grantOf } from './grant-of.ts'
-import { awayMs, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
-import { endSessionsOn, noteShown } from './places.ts'
+import { awayMs, endSessionsThrough, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
+import { noteShown } from './places.ts'
 
 /** Edge nodes of a facility, invited ones included. */
 export const maxEdges = 500
@@ -162,11 +162,8 @@ interface RemovePayload {
 const remove: Handler<RemovePayload> = (applying, p, actor) => {
   const { since: told = null } = p
   if (told !== null && !Number.isSafeInteger(told)) refuse('bad-request', 'A time is a number of ms.')
-  const { directory } = applying
-  const edge = directory.edges.get(p.id)
-  const before = directory.sessions.size
+  const edge = applying.directory.edges.get(p.id)
   if (edge !== undefined) {
-    if (p.isLost) endSessionsOn(applying, p.id)
     forget(applying, p.id)
     if (edge.key !== null) rememberEdge(applying, edge)
   }
@@ -181,16 +178,13 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
     return 0
   }
   const since = p.since === undefined ? former.trustedAt : p.since
+  const isFound = edge === undefined && since === null
+  const sessionsEnded = isFound ? 0 : endSessionsThrough(applying, former)
   const messages = markSince(applying, former, { since, actor })
   applying.audit(actor, {
-    action: edge === undefined && since === null ? 'edge.found' : 'edge.lost',
+    action: isFound ? 'edge.found' : 'edge.lost',
     target: p.id,
-    detail: {
-      name: former.name,
-      since,
-      messages,
-      ...(edge && { metAt: edge.metAt, sessionsEnded: before - directory.sessions.size }),
-    },
+    detail: { name: former.name, since, messages, sessionsEnded, ...(edge && { metAt: edge.metAt }) },
   })
   return messages
 }

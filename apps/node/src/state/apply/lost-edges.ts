@@ -2,6 +2,7 @@
  * Edge nodes that were removed, and from when on somebody else may have had them. Entries have the number of the edge node that they
  * came through: so one row marks them all, and takes that back.
  */
+import { addressesOf } from '../../platform/networks.ts'
 import { firstSince } from '../agreed-time.ts'
 import type { Applying } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -9,6 +10,7 @@ import type { EdgeRecord } from '../directory.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import { append } from './entries.ts'
 import { timeAtSql } from './messages.ts'
+import { removeSession, wasShownOn } from './places.ts'
 
 /** So many are remembered, and all that were lost. */
 const remembered = 100
@@ -17,6 +19,7 @@ interface FormerEdge {
   id: string
   no: number
   name: string
+  removedAt: number
   /** Until when it was in good hands, as far as its line tells. */
   trustedAt: number
   lostAt: number | null
@@ -60,7 +63,20 @@ export function rememberEdge(applying: Applying, edge: EdgeRecord): void {
 }
 
 export const formerEdge = (applying: Applying, id: string): FormerEdge | undefined =>
-  applying.get('SELECT id, no, name, trustedAt, lostAt FROM former_edge WHERE id = ?', id)
+  applying.get('SELECT id, no, name, removedAt, trustedAt, lostAt FROM former_edge WHERE id = ?', id)
+
+/**
+ * Ends the sessions that an edge node has spoken for, and those that were opened through it: of these a thief tells nothing.
+ * @returns how many
+ */
+export function endSessionsThrough(applying: Applying, { id, name, removedAt }: FormerEdge): number {
+  const ending = [...applying.directory.sessions.values()].filter(
+    (session) =>
+      wasShownOn(session, id) || (addressesOf(session.remote)[2] === name && session.createdAt <= removedAt),
+  )
+  for (const session of ending) removeSession(applying, session.id)
+  return ending.length
+}
 
 /**
  * Marks what came through an edge node since a time, and nothing with null. The channels concerned are told.
