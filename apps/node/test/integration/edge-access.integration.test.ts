@@ -4,6 +4,7 @@ import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
+import { SoftPasskey } from '../../src/services/factors/passkey-fixture.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, startNode, testPassword } from '../harness.ts'
 
@@ -92,4 +93,34 @@ test('regression: a token that is bound to networks is not good from elsewhere t
     return (await edge.node.http().call('/api/v1/messages.post', { method: 'POST', headers, body })).status
   }
   expect([await statusFrom('10.1.0.5'), await statusFrom('10.9.0.5')]).toEqual([200, 403])
+})
+
+test('regression: an edge node cannot sign in past its line with a passkey that was shown to it', async () => {
+  await using home = await startNode()
+  await using pier = await startEdge(home)
+  await using dock = await startEdge(home, { name: 'dock' })
+  const anna = await home.newPerson()
+  const device = new SoftPasskey()
+  const host = 'pier.testbed.internal'
+  const page = { origin: `https://${host}` }
+  const passkey = device.create(await anna.api.factors.newPasskey.mutate({ host }), page)
+  await anna.api.factors.addPasskey.mutate({ name: 'laptop', passkey })
+  const show = async () => device.show(await home.api().factors.passkeyRequest.mutate({ host }), page)
+  const { terminals } = pier.node.api()
+  const { code, secret } = await terminals.ask.mutate()
+  await terminals.confirm.mutate({ code, passkey: await show() })
+  const { ticket = '' } = (await terminals.answer.mutate({ secret })) ?? {}
+  const tokens: string[] = []
+  for (const factor of [
+    { kind: 'passkey', passkey: await show() },
+    { kind: 'ticket', ticket },
+  ] as const) {
+    for (const node of [home, dock.node])
+      await expect(node.api().auth.loginWithPasskey.mutate({ factor })).rejects.toThrow('counts only there')
+    const { token = '' } = await pier.node.api().auth.loginWithPasskey.mutate({ factor })
+    expect(await home.api(token).auth.me.query()).toMatchObject({ personId: anna.id })
+    tokens.push(token)
+  }
+  await home.owner.api.edges.remove.mutate({ id: pier.id, isLost: true })
+  for (const token of tokens) await expect(home.api(token).auth.me.query()).rejects.toThrow('sign in')
 })

@@ -57,7 +57,7 @@ export function signInServices(core: Authority, { home, lineShares, openSessions
   const newest = () => sessions.newest()
   const passkeys = new Passkeys({
     clock,
-    names: () => passkeyNames(core),
+    names: (remote) => passkeyNames(core, remote),
     facility: () => directory.setting('facility', ''),
   })
   const factors = new FactorsService({

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { idOf, ownerId } from '../../state/machine-fixture.ts'
 import { codePeriodMs } from '../../trust/one-time-codes.ts'
 import { codeOf, FactorNodes, ownerCaller } from './factors-fixture.ts'
+import { SoftPasskey } from './passkey-fixture.ts'
 
 async function withApp(count = 1): Promise<FactorNodes> {
   const nodes = new FactorNodes(count)
@@ -129,7 +130,9 @@ test('regression: a ticket is good as long as its passkey is', async () => {
   const passkey = { id: idOf('fa', 1), kind: 'passkey', name: 'key', key: 'k', credentialId: 'cred' }
   const place = { relyingParty: 'localhost', counter: 0, drift: 0, keepSession: ownerCaller.sessionId }
   expect(machine.control('factor.add', { ...passkey, ...place })).toEqual({ value: null })
-  const proof = { kind: 'ticket', ticket: await nodes.at(0).ticketFor('cred') } as const
+  const request = nodes.at(0).passkeyRequest({ host: 'localhost' })
+  const shown = { ...new SoftPasskey().show(request, { origin: 'https://localhost' }), id: 'cred' }
+  const proof = { kind: 'ticket', ticket: await nodes.at(0).ticketFor(shown) } as const
   expect(await nodes.at(0).ownerOf(proof)).toMatchObject({ id: ownerId })
   expect(machine.control('factor.remove', { id: passkey.id })).toEqual({ value: null })
   expect(await nodes.at(0).ownerOf(proof)).toBeUndefined()

@@ -7,7 +7,13 @@ import type {
   FactorView,
   PasskeyProof,
 } from '@holdfast/api/contract/factors'
-import type { AddPasskey, PageInput, PasskeyCreation, PasskeyRequest } from '@holdfast/api/contract/passkeys'
+import type {
+  AddPasskey,
+  PageInput,
+  PasskeyCreation,
+  PasskeyRequest,
+  PasskeyResponse,
+} from '@holdfast/api/contract/passkeys'
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../log/proposer.ts'
 import { isWithoutMajority } from '../../log/settle.ts'
@@ -140,9 +146,16 @@ export class FactorsService implements FactorsApi {
     accepts: 'log' | 'log-or-node' = 'log',
   ): Promise<boolean> {
     const actor: Actor = { id: person.id, name: person.name, remote }
-    const owner = proof.kind === 'passkey' || proof.kind === 'ticket' ? await this.ownerOf(proof) : person
-    if (owner?.id !== person.id) return false
-    if (proof.kind === 'ticket') return true
+    if (proof.kind === 'ticket') {
+      const ticket = this.ticket(proof.ticket)
+      if (ticket?.personId !== person.id) return false
+      this.passkeys.checkPage(ticket.page, remote)
+      return true
+    }
+    if (proof.kind === 'passkey') {
+      if ((await this.ownerOf(proof))?.id !== person.id) return false
+      this.passkeys.checkPage(this.passkeys.pageOf(proof.passkey), remote)
+    }
     const use = await this.useOf(actor, proof)
     return use !== null && this.accepted(use, accepts)
   }
@@ -176,7 +189,7 @@ export class FactorsService implements FactorsApi {
   /** Whose passkey or ticket it claims to be; `prove` tells whether it is. */
   async ownerOf(proof: PasskeyProof): Promise<PersonRecord | undefined> {
     const { people } = this.o.directory
-    if (proof.kind === 'ticket') return people.get(this.ticketOwner(proof.ticket) ?? '')
+    if (proof.kind === 'ticket') return people.get(this.ticket(proof.ticket)?.personId ?? '')
     const row = await this.asOfNow(() => this.passkey.get(proof.passkey.id) as FactorRow | undefined)
     return row && people.get(row.personId)
   }
@@ -192,15 +205,21 @@ export class FactorsService implements FactorsApi {
   }
 
   /** Stands for a passkey that was just shown, at every node, for a few minutes, and as long as its owner has it. */
-  ticketFor(passkeyId: string): Promise<string> {
-    return this.key.seal(JSON.stringify([passkeyId, this.o.clock.now()]), ticketPlace)
+  ticketFor(passkey: PasskeyResponse): Promise<string> {
+    const stated = [passkey.id, this.o.clock.now(), this.passkeys.pageOf(passkey)]
+    return this.key.seal(JSON.stringify(stated), ticketPlace)
   }
 
-  private ticketOwner(ticket: string): string | null {
+  private ticket(sealed: string): { personId: string; page: string } | null {
     try {
-      const [passkeyId, at] = JSON.parse(this.key.unseal(ticket, ticketPlace)) as [string, number]
+      const [passkeyId, at, page] = JSON.parse(this.key.unseal(sealed, ticketPlace)) as [
+        string,
+        number,
+        string,
+      ]
       if (Math.abs(this.o.clock.now() - at) >= freshMs) return null
-      return (this.passkey.get(passkeyId) as FactorRow | undefined)?.personId ?? null
+      const row = this.passkey.get(passkeyId) as FactorRow | undefined
+      return row === undefined ? null : { personId: row.personId, page }
     } catch {
       return null
     }

@@ -3,12 +3,15 @@ import { domainNames } from '../../data/own-names.ts'
 import type { StateView } from '../../data/state-view.ts'
 import { knownNames } from '../../state/ca-change.ts'
 
-/** Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first. */
-export function passkeyNames({
-  folder,
-  directory,
-  clock,
-}: Pick<StateView, 'folder' | 'directory' | 'clock'>): string[] {
+/**
+ * Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first.
+ * @param remote only those whose passkeys count when they come from this address. What is shown on the page of an edge node counts
+ * within its line alone: so the session is known to be its, and ends when it is lost.
+ */
+export function passkeyNames(
+  { folder, directory, clock }: Pick<StateView, 'folder' | 'directory' | 'clock'>,
+  remote?: string,
+): string[] {
   const { domain, ca, isOverlap } = knownNames(directory, clock.now())
   const { nodeName } = folder.identity
   const former = isOverlap && ca ? domainNames(ca.formerDomain, nodeName) : []
@@ -18,7 +21,10 @@ export function passkeyNames({
   const edges = [...directory.edges.values()]
   const hasGateways = edges.some(({ isGateway }) => isGateway)
   // By the name that an owner gave each, not by those that it claims; one that is removed has none.
-  const joined = edges.filter(({ key }) => key !== null)
+  const through = remote === undefined ? undefined : directory.edgeOf(remote)
+  const joined = edges
+    .filter(({ key }) => key !== null)
+    .filter(({ id, isRelay }) => remote === undefined || isRelay || id === through?.id)
   const ofEdges = [domain, isOverlap ? ca?.formerDomain : null].flatMap((each) =>
     each == null ? [] : joined.map(({ name }) => hostOf(name, each)),
   )

@@ -17,8 +17,8 @@ import { ownOrigin, relyingParty } from '../../trust/relying-party.ts'
 
 export interface PasskeysOptions {
   clock: Pick<Clock, 'monotonic'>
-  /** Host names under which browsers reach this node without a warning. */
-  names: () => readonly string[]
+  /** Host names under which browsers reach this node without a warning; with an address, those whose passkeys count from there. */
+  names: (remote?: string) => readonly string[]
   facility: () => string
 }
 
@@ -130,6 +130,16 @@ export class Passkeys {
     )
     if (!verified) throw invalid('its signature is wrong')
     return authenticationInfo.newCounter
+  }
+
+  /** Host name of the page that a passkey says it was shown on. @throws HoldfastError `proof-invalid` */
+  pageOf({ response }: PasskeyResponse): string {
+    return new URL(this.#from(response.clientDataJSON).origin).hostname
+  }
+
+  /** @throws HoldfastError `proof-invalid` when what was shown on this page does not count from this address */
+  checkPage(page: string, remote: string): void {
+    if (!this.#o.names(remote).includes(page)) throw invalid(`it was shown at ${page}, and counts only there`)
   }
 
   /** Runs the library's check; the challenge is used up only when all else was right. */

@@ -13,7 +13,7 @@ function terminals() {
   const factors = {
     ownerOf: async () => anna,
     prove: async (_: unknown, proof: { kind: string }) => 'passkey' in proof && proof.passkey === passkey,
-    ticketFor: async (id: string) => `ticket of ${id}`,
+    ticketFor: async ({ id }: PasskeyResponse) => `ticket of ${id}`,
   }
   return { clock, node: new Terminals({ clock, factors, host: () => 'node1.hall.internal' }) }
 }

@@ -75,7 +75,7 @@ export class Terminals implements TerminalsApi {
     const person = await factors.ownerOf(proof)
     if (person?.status !== 'active' || !(await factors.prove(person, proof, origin)))
       throw new HoldfastError('wrong-credentials', 'Nobody here has this passkey any more.')
-    request.answer = { ticket: await factors.ticketFor(passkey.id), name: person.name }
+    request.answer = { ticket: await factors.ticketFor(passkey), name: person.name }
   }
 
   /** @throws HoldfastError `not-found` when it is too late */
