@@ -33,6 +33,15 @@ const dayMs = 86_400_000
 /** What an answer is about, by channel and sequence: the edge gets it after that. `all`: after everything. */
 export type About = readonly [channelNo: number, seq: number] | 'all' | null
 
+/** How a channel begins, by what the edge says it has. Any other one is new to the site, and what it holds is its past. */
+type Beginning =
+  /** Nobody has brought it, so it has no past: it is of the first copy, or was empty. */
+  | { as: 'copy' }
+  /** It came back while the line was cut. The edge still has it up to `head`. */
+  | { as: 'back'; head: number }
+  /** Nothing of its past came on an earlier line. What is urgent behind `old` still is. */
+  | { as: 'past'; old: number }
+
 export interface FollowerOptions {
   edgeId: string
   feed: Feed
@@ -59,12 +68,8 @@ export class Follower {
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
   readonly #entries: LackingEntries
-  /** Channels that begin without having come to the site: the first copy, and those that were empty. */
-  readonly #unbegun = new Set<number>()
-  /** How far the edge still has the channels that came back while its line was cut. */
-  readonly #kept = new Map<number, number>()
-  /** Pasts of which nothing came on an earlier line: what is urgent behind them still is. */
-  readonly #toldPasts = new Map<number, number>()
+  /** By the numbers of channels, until they begin. */
+  readonly #beginnings = new Map<number, Beginning>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
   #looked = { at: 0, before: 0 }
   #due: Change[] = []
@@ -115,7 +120,7 @@ export class Follower {
     }
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
     for (const channel of isNew ? directory.channels.values() : [])
-      if (this.#isInScope(channel)) this.#unbegun.add(channel.no)
+      if (this.#isInScope(channel)) this.#beginnings.set(channel.no, { as: 'copy' })
     this.#due.push(...this.#rescoped())
     this.#again.push(...(place.stale ?? []).map((key) => `${key}-${key}`))
   }
@@ -321,14 +326,14 @@ export class Follower {
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
   #begin(channel: ChannelRecord): void {
     const { feed, clock } = this.#o
+    const how = this.#beginnings.get(channel.no)
+    this.#beginnings.delete(channel.no)
     this.#unmarked.push(channel.no)
     this.#entries.begin(channel.no, {
-      after: Math.max(this.#beforeDays(channel, clock.now()), this.#kept.get(channel.no) ?? 0),
-      old: this.#toldPasts.get(channel.no) ?? feed.firstSince(channel, this.#looked.before) - 1,
-      isPast: !this.#unbegun.delete(channel.no),
+      after: Math.max(this.#beforeDays(channel, clock.now()), how?.as === 'back' ? how.head : 0),
+      old: how?.as === 'past' ? how.old : feed.firstSince(channel, this.#looked.before) - 1,
+      isPast: how?.as !== 'copy',
     })
-    this.#kept.delete(channel.no)
-    this.#toldPasts.delete(channel.no)
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
@@ -369,22 +374,21 @@ export class Follower {
         if (channel?.kind !== 'direct') records.push(['left', no])
         continue
       }
-      // It has come back into the scope, and begins again.
-      const isBack = empty.has(no) && channel.members.size > 0
-      // Of one without entries nothing is there yet: it may begin later than home's.
-      if (head === 0 && !isBack && !pastOf.has(no)) this.#unbegun.add(no)
       // They go back with the entries.
       if (known < head) {
         this.#unmarked.push(no)
         lost[channel.id] = [known + 1, head]
       }
-      if (isBack) this.#kept.set(no, known)
       // A restored home gives the sequences of a past to new entries.
       const past = Math.min(pastOf.get(no) ?? 0, channel.head, shared?.(no) ?? channel.head)
-      if (head === 0 && !isBack && pastOf.has(no)) this.#toldPasts.set(no, past)
-      if (head === 0 || isBack) continue
-      const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
-      this.#entries.goOn(no, { head: from, past })
+      if (empty.has(no) && channel.members.size > 0) this.#beginnings.set(no, { as: 'back', head: known })
+      // Of one without entries nothing is there yet: it may begin later than home's.
+      else if (head === 0)
+        this.#beginnings.set(no, pastOf.has(no) ? { as: 'past', old: past } : { as: 'copy' })
+      else {
+        const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
+        this.#entries.goOn(no, { head: from, past })
+      }
     }
     if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {
