@@ -4,6 +4,8 @@ import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { NewEntries } from '../log/follow/new-entries.ts'
+import { systemClock } from '../platform/clock.ts'
 import type { Conversations } from '../services/messages/conversations.ts'
 import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
@@ -13,14 +15,33 @@ import type { Gateway } from './gateway.ts'
 import { WriteOrder } from './write-order.ts'
 
 const busy = new HoldfastError('busy', 'Not now.')
+const overShare = new HoldfastError('rate-limited', 'Not in this hour.')
 
 /** The outbox of the SDK and the frames of a node, with a wire between them on which each frame moves when it is told to. */
-function clientAndNode() {
+function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const outbox = new Outbox()
   const [up, down, stored]: [FrameOf<'send'>[], ServerFrame[], number[]] = [[], [], []]
   const cancelled = new Set<number>()
   let [isBusy, count] = [false, 0]
-  const send: Conversations['send'] = (_by, { id }, settled) => {
+  // A gateway that is busy has room for urgent messages.
+  const toHome = new NewEntries({
+    ...{
+      waiting: null,
+      clock: systemClock,
+      isLive: () => true,
+      closed: () => null,
+      whenSilent: () => () => {},
+    },
+    usage: { allowedBytes: () => 1, isUsedUp: () => false },
+    shares: { refusal: (_, isUrgent) => (isBusy && !isUrgent ? overShare : null), takes: () => {} },
+    say: ([, , , id], answered) => answered([0, stored.push(Number(id)), 0]),
+  })
+  const send: Conversations['send'] = (_by, { id, priority }, settled) => {
+    if (isGateway)
+      return toHome.write({
+        ...{ entry: [0, 1, 1, id, 'x', priority === 'urgent' ? 2 : 0, null], at: 0, sessionId: undefined },
+        settle: (error, seq) => settled(error, { seq: Number(seq) }, 0),
+      })
     if (isBusy) throw busy
     settled(null, { seq: stored.push(Number(id)) }, 0)
   }
@@ -36,7 +57,9 @@ function clientAndNode() {
   const push = (text: string) => down.push(JSON.parse(text))
   const connection = { inflight: 0, order: new WriteOrder(), push } as unknown as Connection
   const steps = {
-    add: () => void outbox.add({ t: 'send', channel: 'c_1', id: `${count++}`, body: 'x' }).catch(() => {}),
+    add: (priority: 'normal' | 'urgent' = 'normal') =>
+      void outbox.add({ t: 'send', channel: 'c_1', id: `${count++}`, body: 'x', priority }).catch(() => {}),
+    urgent: () => steps.add('urgent'),
     cancel: () => {
       const [oldest] = outbox.unacknowledged()
       if (oldest === undefined) return
@@ -62,10 +85,10 @@ function clientAndNode() {
 }
 
 test('regression: messages are stored in the order of the calls, whichever are refused for now or cancelled', () => {
-  const step = fc.constantFrom('add', 'add', 'write', 'arrive', 'refuse', 'answer', 'answer', 'cancel')
+  const step = fc.constantFrom('add', 'urgent', 'write', 'arrive', 'refuse', 'answer', 'answer', 'cancel')
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (names) => {
-      const { steps, wanted, stored } = clientAndNode()
+    fc.property(fc.array(step, { maxLength: 80, size: 'max' }), fc.boolean(), (names, isGateway) => {
+      const { steps, wanted, stored } = clientAndNode({ isGateway })
       for (const name of names) steps[name]()
       for (let i = 0; i < 4 * names.length; i++)
         for (const name of ['write', 'arrive', 'answer'] as const) steps[name]()
