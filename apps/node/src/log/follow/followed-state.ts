@@ -265,6 +265,9 @@ export class FollowedState implements RowReader {
       ...[messageKey(channelNo, 0), ...range, head],
     ).map(({ key }) => key)
     this.#wanted.areStale(revised)
+    // A new edit may get a lower sequence than the lost one had.
+    for (const key of revised)
+      this.#run('UPDATE message SET revision = min(revision, ?) WHERE key = ?', head, key)
     changed.hasStale ||= revised.length > 0
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
     // What comes next must not lie below the floor.

@@ -112,8 +112,11 @@ export type WireEntry = (string | number | null)[]
 /** Channel number, sequence of the first, entries without a gap. */
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]
 
-/** What was written in a channel before it came to the site: its number, and the last sequence of that. */
-export type WirePast = [channelNo: number, until: number]
+/**
+ * What a channel held when it came to the site, up to the sequence `old`, and what the site has written behind that, up to `until`.
+ * Without `old` both are the same.
+ */
+export type WirePast = [channelNo: number, until: number, old?: number | undefined]
 
 /** Number, id, time, entries, index, whole; and channel number, branch number, head. */
 export interface WireBranches {

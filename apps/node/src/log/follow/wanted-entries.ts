@@ -18,13 +18,13 @@ export class WantedEntries {
   }
 
   get place(): Pick<Place, 'stale' | 'pasts'> {
-    const [stale, pasts] = [this.#list<number>('stale').slice(-mostStale), this.#pasts()]
+    const [stale, pasts] = [this.#stale().slice(-mostStale), this.#pasts()]
     return { ...(stale.length > 0 && { stale }), ...(pasts.length > 0 && { pasts }) }
   }
 
   /** Messages with these keys may say something else at home. */
   areStale(keys: readonly number[]): void {
-    if (keys.length > 0) this.#keep('stale', [...new Set([...this.#list('stale'), ...keys])])
+    if (keys.length > 0) this.#keep('stale', [...new Set([...this.#stale(), ...keys])])
   }
 
   /** Messages from one key up to another have come as they are at home. */
@@ -35,17 +35,24 @@ export class WantedEntries {
   }
 
   waitFor(pasts: readonly WirePast[]): void {
-    this.#keep('pasts', [...new Map([...this.#pasts(), ...pasts])])
+    this.#keep('pasts', [...new Map([...this.#pasts(), ...pasts].map((past) => [past[0], past])).values()])
   }
 
   forgetPasts(): void {
     this.#keep('pasts', [])
   }
 
+  /** Those that are here: home says nothing of one that has expired. */
+  #stale(): number[] {
+    const sql = 'SELECT key FROM message WHERE key IN (SELECT value FROM json_each(?))'
+    return this.#state.all<{ key: number }>(sql, this.#settings.get('stale') ?? '[]').map(({ key }) => key)
+  }
+
   /** Those that are not here yet. */
   #pasts(): WirePast[] {
     return this.#list<WirePast>('pasts').filter(
-      (past) => this.#state.all('SELECT 1 FROM channel WHERE no = ? AND head < ?', ...past).length > 0,
+      ([no, until]) =>
+        this.#state.all('SELECT 1 FROM channel WHERE no = ? AND head < ?', no, until).length > 0,
     )
   }
 

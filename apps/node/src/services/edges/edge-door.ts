@@ -39,7 +39,7 @@ export const placeSchema = z.object({
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     at: z.number().optional(),
     left: z.array(z.int().min(0)).optional(),
-    pasts: z.array(z.tuple([z.int().min(0), z.int().min(0)])).optional(),
+    pasts: z.array(z.tuple([z.int().min(0), z.int().min(0), z.int().min(0).optional()])).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),
   }),

@@ -60,6 +60,7 @@ export class Feed {
   readonly #marksOf: Database.Statement
   readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
+  readonly #revision: Database.Statement
   readonly #urgent: Database.Statement
   readonly #through: Database.Statement
   readonly #rows: { [Kind in FollowedKind]: Database.Statement }
@@ -87,6 +88,7 @@ export class Feed {
       .raw()
     this.#lists = channelLists.map((list) => list.reader(db))
     this.#at = db.prepare('SELECT at FROM message WHERE key = ?').pluck()
+    this.#revision = db.prepare('SELECT revision FROM message WHERE key = ?').pluck()
     this.#urgent = db
       .prepare(
         'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
@@ -180,6 +182,11 @@ export class Feed {
     const rows = this.#entries.all(...range, limit) as MessageRow[]
     const [first] = rows
     return [channelNo, first ? seqOf(first.key) : until + 1, rows.map((row) => wireEntry(row, at))]
+  }
+
+  /** The sequence of the last edit or deletion of the message with a key; 0: there is none. */
+  revisionOf(key: number): number {
+    return (this.#revision.get(key) as number | null | undefined) ?? 0
   }
 
   /** Undefined: there is no such entry. */

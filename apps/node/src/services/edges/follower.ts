@@ -122,7 +122,10 @@ export class Follower {
     for (const channel of isNew ? directory.channels.values() : [])
       if (this.#isInScope(channel)) this.#beginnings.set(channel.no, { as: 'copy' })
     this.#due.push(...this.#rescoped())
-    this.#again.push(...(place.stale ?? []).map((key) => `${key}-${key}`))
+    // An edit that is still to come brings the text, within its share.
+    const heads = new Map(place.heads)
+    for (const key of place.stale ?? [])
+      if (feed.revisionOf(key) <= (heads.get(channelNoOf(key)) ?? 0)) this.#again.push(`${key}-${key}`)
   }
 
   /** Channels may have come into the scope, or left it, although they have not changed. */
@@ -154,6 +157,10 @@ export class Follower {
 
   written(channelNo: number, mayBeUrgent = false): void {
     this.#entries.written(channelNo, mayBeUrgent)
+    if (!mayBeUrgent) return
+    // It is new, also if a node whose clock is behind this one's has dated it.
+    const at = this.#o.directory.channelsByNo.get(channelNo)?.lastAt ?? Number.POSITIVE_INFINITY
+    this.#looked = { at: Math.min(this.#looked.at, at), before: Math.min(this.#looked.before, at) }
   }
 
   moved(marks: readonly MovedMark[]): void {
@@ -364,7 +371,7 @@ export class Follower {
     const back: [number, number][] = []
     const records: WireRecord[] = []
     const lost: LostAtEdge['entries'] = {}
-    const [empty, pastOf] = [new Set(left), new Map(pasts)]
+    const [empty, pastOf] = [new Set(left), new Map(pasts?.map((past) => [past[0], past]))]
     for (const [no, head] of heads) {
       const channel = directory.channelsByNo.get(no)
       const isOther = newest?.[0] === no && (feed.nameAt(no, newest[1]) ?? newest[2]) !== newest[2]
@@ -380,11 +387,13 @@ export class Follower {
         lost[channel.id] = [known + 1, head]
       }
       // A restored home gives the sequences of a past to new entries.
-      const past = Math.min(pastOf.get(no) ?? 0, channel.head, shared?.(no) ?? channel.head)
+      const [, told = 0, old = told] = pastOf.get(no) ?? []
+      const until = Math.min(told, channel.head, shared?.(no) ?? channel.head)
+      const past = { old: Math.min(old, until), until }
       if (empty.has(no) && channel.members.size > 0) this.#beginnings.set(no, { as: 'back', head: known })
       // Of one without entries nothing is there yet: it may begin later than home's.
       else if (head === 0)
-        this.#beginnings.set(no, pastOf.has(no) ? { as: 'past', old: past } : { as: 'copy' })
+        this.#beginnings.set(no, pastOf.has(no) ? { as: 'past', old: past.old } : { as: 'copy' })
       else {
         const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
         this.#entries.goOn(no, { head: from, past })

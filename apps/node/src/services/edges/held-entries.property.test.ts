@@ -4,10 +4,11 @@ import { lineClasses } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FollowedState } from '../../log/follow/followed-state.ts'
-import type { Place, StateFrame } from '../../log/follow/protocol.ts'
+import type { StateFrame } from '../../log/follow/protocol.ts'
 import { beginRun } from '../../state/branches.ts'
 import { idOf, owner, TestMachine } from '../../state/machine-fixture.ts'
 import type { Payer } from '../budgets/line-shares.ts'
+import { placeSchema } from './edge-door.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
 
@@ -28,6 +29,8 @@ class Site implements Disposable {
   isBounded = true
   isTextUsedUp = false
   room = 100_000
+  /** How far the clock of the node with the line is ahead of the one that dates entries. */
+  aheadMs = 0
   /** Entries that each payer may have; `others` for those who are not named. */
   shares = new Map<Payer | 'others', number>([['others', Number.POSITIVE_INFINITY]])
   isLive = false
@@ -52,12 +55,13 @@ class Site implements Disposable {
     this.follow()
   }
 
-  /** @returns the sequence of the entry that it has made */
-  apply(command: unknown[]): number | null {
-    const { effects } = this.home.apply([command], ++this.#now)
-    const entries = effects.find((effect) => effect.e === 'entries')
-    if (entries) this.#follower?.written(entries.channelNo, entries.text.includes('"priority":"urgent"'))
-    return entries?.head ?? null
+  /** One commit. @returns the sequence of the last entry that it has made */
+  apply(...commands: unknown[][]): number | null {
+    const { effects } = this.home.apply(commands, ++this.#now)
+    const entries = effects.filter((effect) => effect.e === 'entries')
+    for (const { channelNo, text } of entries)
+      this.#follower?.written(channelNo, text.includes('"priority":"urgent"'))
+    return entries.at(-1)?.head ?? null
   }
 
   control(name: string, payload: object): void {
@@ -124,7 +128,7 @@ class Site implements Disposable {
     const left = (payer: Payer) => this.shares.get(payer) ?? this.shares.get('others') ?? 0
     this.#follower = new Follower({
       ...{ edgeId, feed: new Feed(db, machine.directory), log: machine, directory: machine.directory },
-      ...{ clock: { now: () => ++this.#now }, version: '1' },
+      ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
       isTextUsedUp: () => this.isBounded && this.isTextUsedUp,
       shares: {
         isBounded: () => this.isBounded,
@@ -133,7 +137,8 @@ class Site implements Disposable {
         takes: (payer) => void this.shares.set(payer, left(payer) - 1),
       },
     })
-    this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as Place)
+    const said = JSON.stringify({ t: 'place', place: this.state.place() })
+    this.#follower.begin(placeSchema.parse(JSON.parse(said)).place)
     return this.#follower
   }
 
@@ -144,7 +149,10 @@ class Site implements Disposable {
 }
 
 const entriesOf = ({ db }: TestMachine, no: number) =>
-  db.prepare('SELECT key, sender, clientId, kind, body FROM message WHERE key >> 32 = ?').raw().all(no)
+  db
+    .prepare('SELECT key, sender, clientId, kind, body, revision FROM message WHERE key >> 32 = ?')
+    .raw()
+    .all(no)
 
 test('without a new line, a site gets all that has waited; and what is urgent at home never waits', () => {
   const no = fc.constantFrom(...channels)
@@ -258,6 +266,58 @@ test('regression: what the site writes behind a past comes within its share', ()
   expect(site.headThere(4)).toBe(past + 1)
 })
 
+test.each([false, true])(
+  'regression: a busy channel arrives although the site writes in it (cuts: %s)',
+  (isCut) => {
+    using site = new Site()
+    for (let i = 0; i < 4; i++) site.say(4, ben, long)
+    site.shares.set('past', 0)
+    site.move(4, true)
+    site.follow()
+    let last: number | null = null
+    for (let hour = 0; hour < 6; hour++) {
+      for (let i = 0; i < 3; i++) site.say(4, ben, 'more than a past may have')
+      last = site.say(4, anna, 'seen')
+      site.shares.set('past', 2)
+      site.follow()
+      if (isCut) site.cut()
+    }
+    expect(site.headThere(4)).toBe(last)
+  },
+)
+
+test('regression: an urgent entry from home is no part of a past that the site makes longer', () => {
+  using site = new Site()
+  site.say(4, ben, long)
+  site.shares.set('past', 0)
+  site.move(4, true)
+  site.follow()
+  const through = (id: string) => [0, 4, anna, id, id, 0, null, null, null, 1]
+  // The change in between parts the entries of this commit.
+  const change = [
+    4,
+    'channel.addMembers',
+    owner,
+    { id: idOf('c', 5), members: [idOf('p', anna)], groups: [] },
+  ]
+  site.apply(through('before'), change, [0, 4, ben, 'fire', 'fire', 2, null], through('after'))
+  site.follow()
+  expect(entriesOf(site.edge, 4).at(-1)).toContain('fire')
+})
+
+test('regression: an urgent entry behind a join is new also when a slower clock has dated it', () => {
+  using site = new Site()
+  site.aheadMs = 1500
+  site.shares.set('past', 0)
+  site.say(5, ben, 'old', true)
+  for (const no of [4, 5]) site.say(no, ben, long)
+  site.follow()
+  for (const no of [4, 5]) site.move(no, true)
+  const seq = site.say(4, ben, 'fire', true)
+  site.follow()
+  expect([site.headThere(4), site.headThere(5)]).toEqual([seq, 0])
+})
+
 test('regression: a channel without a past does not wait for the share of pasts', () => {
   using site = new Site()
   site.move(4, true)
@@ -281,10 +341,39 @@ test('regression: an edit that came without text gets it when home has lost the 
   site.apply([1, 4, ben, 'e2', target, 'third'])
   site.shares.set(ben, 1)
   site.follow()
+  // A new line does not bring the text of the edit that waits.
+  site.cut()
+  site.follow()
+  expect(entriesOf(site.edge, 4)[0]).toContain('first')
   restore()
   site.follow()
   expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
   expect(site.state.place().stale).toBeUndefined()
+})
+
+test('regression: a message does not keep the revision of an edit that home has lost', () => {
+  using site = new Site()
+  site.move(4, true)
+  const target = site.say(4, ben, 'first')
+  const restore = site.backUp()
+  for (const id of ['e1', 'e2']) site.apply([1, 4, ben, id, target, 'lost'])
+  site.follow()
+  restore()
+  site.apply([1, 4, ben, 'e3', target, 'second'])
+  site.follow()
+  site.cut()
+  site.follow()
+  expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
+})
+
+test('regression: a site does not ask for a message that has expired', () => {
+  using site = new Site()
+  const target = site.say(4, ben, 'first')
+  const edit = site.apply([1, 4, ben, 'e1', target, 'second'])
+  site.control('channel.expire', { id: idOf('c', 4), floor: edit })
+  site.move(4, true)
+  site.follow()
+  expect([site.headThere(4), site.state.place().stale]).toEqual([edit, undefined])
 })
 
 test('regression: a channel that is back after a cut does not wait for what the site has of it', () => {

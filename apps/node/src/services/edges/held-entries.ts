@@ -6,18 +6,24 @@ const shortPast = { entries: 20, bytes: 2048 } as const
 /** Of what is counted in one frame: how much of the hour it has taken is known only afterwards. */
 const pieceBytes = 8 * 1024
 
+/** As `WirePast` has it. */
+export interface Past {
+  old: number
+  until: number
+}
+
 /**
  * Which entries wait at home, because the line to an edge node has a bound for an hour. Each has one payer:
  *
  * - The past of a channel that has come to the site: a part of the hour for all pasts. A member brings one by joining, however long it is.
- * - What was written at that site: nobody, since it was counted there.
+ * - What was written at that site: nobody, since it was counted there. What has gathered behind a past is part of it.
  * - Everything else: its writer.
  */
 export class HeldEntries {
   readonly #shares: DeliveryShares | undefined
   readonly #edgeNo: number | undefined
-  /** The last sequence of each past that is not there yet, by the number of its channel. */
-  readonly #pasts = new Map<number, number>()
+  /** Those that are not there yet, by the numbers of their channels. */
+  readonly #pasts = new Map<number, Past>()
   /** Pasts that the edge node has not been told of. It names them on its next line, which may be to another node. */
   #untold: WirePast[] = []
   /** Channels that have had to wait since the edge node last had all of them, and who pays for the next entry; null: not known. */
@@ -30,18 +36,18 @@ export class HeldEntries {
   }
 
   /** A channel has come to the site. @param oldest gives so many entries of its past */
-  comes([channelNo, until]: WirePast, oldest: (limit: number) => WireEntry[]): void {
+  comes(channelNo: number, until: number, oldest: (limit: number) => WireEntry[]): void {
     if (!this.#shares?.isBounded()) return
     const entries = oldest(shortPast.entries + 1)
     if (entries.length > shortPast.entries || bytesOf(entries) > shortPast.bytes)
-      this.goesOn([channelNo, until])
+      this.goesOn(channelNo, { old: until, until })
   }
 
   /** A past is not there yet. */
-  goesOn(past: WirePast): void {
+  goesOn(channelNo: number, past: Past): void {
     if (!this.#shares?.isBounded()) return
-    this.#pasts.set(...past)
-    this.#untold.push(past)
+    this.#pasts.set(channelNo, past)
+    this.#untold.push([channelNo, past.until, past.old])
   }
 
   /** Once each. */
@@ -49,8 +55,8 @@ export class HeldEntries {
     return this.#untold.splice(0)
   }
 
-  /** The last sequence of a channel's past; undefined: the edge node has it. */
-  pastUntil(channelNo: number): number | undefined {
+  /** Undefined: the edge node has it. */
+  pastOf(channelNo: number): Past | undefined {
     return this.#pasts.get(channelNo)
   }
 
@@ -85,7 +91,7 @@ export class HeldEntries {
 
   /** The edge node has a channel up to here. */
   reached(channelNo: number, seq: number): void {
-    if (seq >= (this.#pasts.get(channelNo) ?? Number.POSITIVE_INFINITY)) this.#pasts.delete(channelNo)
+    if (seq >= (this.#pasts.get(channelNo)?.until ?? Number.POSITIVE_INFINITY)) this.#pasts.delete(channelNo)
     if (this.#held.has(channelNo)) this.#held.set(channelNo, null)
   }
 
@@ -96,8 +102,10 @@ export class HeldEntries {
   }
 
   #payerOf(channelNo: number, seq: number, { 0: sender, 10: edgeNo }: WireEntry): Payer | null {
-    if (seq <= (this.#pasts.get(channelNo) ?? 0)) return 'past'
-    return edgeNo != null && edgeNo === this.#edgeNo ? null : Number(sender)
+    const { old = 0, until = 0 } = this.#pasts.get(channelNo) ?? {}
+    if (edgeNo != null && edgeNo === this.#edgeNo) return seq <= until ? 'past' : null
+    // Not `until`: a channel in which others write more than pasts may take would never arrive.
+    return seq <= old ? 'past' : Number(sender)
   }
 }
 

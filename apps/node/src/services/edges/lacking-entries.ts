@@ -2,7 +2,7 @@ import type { WireEntries, WireEntry, WirePast } from '../../log/follow/protocol
 import type { Directory } from '../../state/directory.ts'
 import type { DeliveryShares } from '../budgets/line-shares.ts'
 import type { Feed } from './feed.ts'
-import { HeldEntries } from './held-entries.ts'
+import { HeldEntries, type Past } from './held-entries.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
 const mostEntries = 200
@@ -65,11 +65,11 @@ export class LackingEntries {
 
   /**
    * The edge node goes on with a channel that it had on an earlier line.
-   * @param past up to here it lacks what was written before the channel came to the site
+   * @param past it may have all of it
    */
-  goOn(no: number, { head, past }: { head: number; past: number }): void {
+  goOn(no: number, { head, past }: { head: number; past: Past }): void {
     this.#heads.set(no, head)
-    if (head < past) this.#held.goesOn([no, past])
+    if (head < past.until) this.#held.goesOn(no, past)
     if (head < this.#newest(no)) this.written(no, true)
   }
 
@@ -83,7 +83,7 @@ export class LackingEntries {
     this.#behind.add(no)
     if (this.#findUrgent(no, { after: Math.max(after, old), isPast }) || !isPast) return
     const until = this.#newest(no)
-    this.#held.comes([no, until], (limit) => this.#o.feed.entries(no, { after, until, limit, at: 0 })[2])
+    this.#held.comes(no, until, (limit) => this.#o.feed.entries(no, { after, until, limit, at: 0 })[2])
   }
 
   /** @returns whether the edge node got the channel until now */
@@ -100,15 +100,15 @@ export class LackingEntries {
     if (head === undefined) return
     this.#behind.add(no)
     const { feed, edgeNo = 0 } = this.#o
-    const past = this.#held.pastUntil(no)
-    const after = Math.max(head, past ?? 0, this.#urgent.get(no) ?? 0)
+    const past = this.#held.pastOf(no)
+    const after = Math.max(head, past?.old ?? 0, this.#urgent.get(no) ?? 0)
     if (mayBeUrgent) this.#findUrgent(no, { after, isPast: past !== undefined })
     if (past === undefined || this.#urgent.has(no)) return
     // What the site writes behind a past is part of it: the shares of many hours would come back at once.
-    const range = { after: Math.max(past, this.#searched.get(no) ?? 0), until: this.#newest(no) }
+    const range = { after: Math.max(past.until, this.#searched.get(no) ?? 0), until: this.#newest(no) }
     this.#searched.set(no, range.until)
     const last = feed.lastThrough(edgeNo, no, range)
-    if (last !== null) this.#held.goesOn([no, last])
+    if (last !== null) this.#held.goesOn(no, { old: past.old, until: last })
   }
 
   /** The next entries, in about `room` bytes before compression. Channels take turns, so that a long one keeps no other from the site. */
