@@ -65,7 +65,7 @@ test('a good bundle is installed, tried and confirmed; nothing is lost, and the 
   // The package that runs is kept as the next way back, and nothing else of the update.
   expect(readdirSync(node.path('var/lib/holdfast-update')).toSorted()).toEqual([
     'history.jsonl',
-    expect.stringMatching(/^holdfast_0\.2\.0_.*\.deb$/),
+    expect.stringMatching(/^holdfast_0\.3\.0_.*\.deb$/),
     'state.json',
   ])
   await machine.must(['systemctl', 'is-active', 'holdfast-443.socket', 'holdfast-update.path'])
@@ -104,7 +104,7 @@ test('older, foreign, cut and changed bundles are refused with the reason, and n
 test('a version that does not serve is rolled back by itself, with the package that was kept', async () => {
   const bundle = await release('0.4.0', '--broken')
   const { code, stdout } = await machine.run(['holdfast', 'update', 'install', bundle])
-  expect(stdout).toMatch(/^0\.3\.0 was rolled back: the service is failed/)
+  expect(stdout).toMatch(/^0\.4\.0 was rolled back: the service is failed/)
   expect(code).toBe(1)
   expect(await node.installed()).toBe('0.3.0')
   await node.serves()
@@ -149,16 +149,16 @@ test('a machine that stops in the middle is settled at its start: the old versio
 
 test('an updater that is killed on the way is started again, and brings it to an end', async () => {
   const before = await node.installed()
-  const bundle = await release('0.5.0')
+  const bundle = await release('0.6.0')
   const asked = machine.run(['holdfast', 'update', 'install', bundle])
   await until('clients are kept out', isOnTrial)
   await machine.must(['systemctl', 'kill', '--signal=KILL', 'holdfast-update.service'])
   const { stdout } = await asked
   const last = (await history()).at(-1)
   expect(stdout).toMatch(
-    last?.phase === 'confirmed' ? /^from .* to 0\.5\.0, done/ : /^0\.5\.0 was rolled back/,
+    last?.phase === 'confirmed' ? /^from .* to 0\.6\.0, done/ : /^0\.6\.0 was rolled back/,
   )
-  expect(await node.installed()).toBe(last?.phase === 'confirmed' ? '0.5.0' : before)
+  expect(await node.installed()).toBe(last?.phase === 'confirmed' ? '0.6.0' : before)
   await node.serves()
   await machine.must(['systemctl', 'is-active', 'holdfast-443.socket'])
   expect(await machine.must(['dpkg', '--audit'])).toBe('')

@@ -231,7 +231,7 @@ describe('a bundle, opened by the image that runs', () => {
     const { stdout, stderr } = await unpack(await makeRelease('0.3.0'))
     expect(stderr).toBe('')
     expect(stdout).toContain('podman load -i /media/out/holdfast_0.3.0_amd64.oci.tar')
-    expect(stdout).toMatch(/HOLDFAST_VERSION=0\.2\.0 .*\.env.*\n +docker compose up -d/)
+    expect(stdout).toMatch(/HOLDFAST_VERSION=0\.3\.0 .*\.env.*\n +docker compose up -d/)
     const taken = readFileSync(join(to, 'out/holdfast_0.3.0_amd64.oci.tar'))
     expect(taken.equals(readFileSync(archive))).toBe(true)
     await podman.must(['load', '--input', join(to, 'out/holdfast_0.3.0_amd64.oci.tar')])
@@ -246,9 +246,12 @@ describe('a bundle, opened by the image that runs', () => {
     const bundle = join(to, 'releases/holdfast-0.3.0.raucb')
     const out = join(place, 'out')
     const flags = ['--to', out, '--load', 'podman', '--release-root', vendor]
-    const said = await must([join(repoRoot, 'bin/holdfast'), 'update', 'unpack', bundle, ...flags], { env })
-    expect(said).toContain('Loaded image: localhost/holdfast:')
-    expect(said).not.toContain('podman load')
+    const said = await run([join(repoRoot, 'bin/holdfast'), 'update', 'unpack', bundle, ...flags], { env })
+    expect([said.code, said.stderr]).toEqual([
+      0,
+      expect.stringContaining('Loaded image: localhost/holdfast:'),
+    ])
+    expect(said.stdout).not.toContain('podman load')
     const [image] = JSON.parse(
       await must(['podman', 'image', 'inspect', `localhost/holdfast@${digest}`], { env }),
     )

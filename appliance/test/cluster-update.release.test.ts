@@ -35,7 +35,7 @@ test('three machines are updated under load: no send fails, no message is lost, 
     const said = await patient.run('update', 'cluster', join(folder, 'holdfast-0.3.0.raucb'))
     const seconds = (performance.now() - startedAt) / 1000
     expect(said).toContain('Every node runs 0.3.0.')
-    for (const vm of machines) expect(vm.serial).toMatch(/UPDATE-CONFIRMED 0\.1\.0 to 0\.2\.0/)
+    for (const vm of machines) expect(vm.serial).toMatch(/UPDATE-CONFIRMED 0\.2\.0 to 0\.3\.0/)
     await load.recovered()
     const { longestGapMs, p99Ms, refusals } = await load.phase()
     const record = await load.stop()

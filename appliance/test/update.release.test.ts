@@ -52,20 +52,20 @@ afterAll(async () => {
 test('a good bundle on a stick is installed, tried, confirmed, and everything is still there', async () => {
   const started = performance.now()
   await vm.powerOn({ sticks: [stick('good', release('0.3.0'))] })
-  await vm.says(/UPDATE-INSTALL 0\.1\.0 to 0\.2\.0/, bootSeconds)
+  await vm.says(/UPDATE-INSTALL 0\.2\.0 to 0\.3\.0/, bootSeconds)
   const asked = performance.now()
-  await vm.says(/UPDATE-INSTALLED 0\.2\.0 in slot B/, installSeconds)
-  await vm.says(/UPDATE-TRIAL 0\.1\.0 to 0\.2\.0 in slot B/, bootSeconds)
-  await vm.says(/UPDATE-CONFIRMED 0\.1\.0 to 0\.2\.0/, bootSeconds)
+  await vm.says(/UPDATE-INSTALLED 0\.3\.0 in slot B/, installSeconds)
+  await vm.says(/UPDATE-TRIAL 0\.2\.0 to 0\.3\.0 in slot B/, bootSeconds)
+  await vm.says(/UPDATE-CONFIRMED 0\.2\.0 to 0\.3\.0/, bootSeconds)
   console.log(
     `update: ${((performance.now() - asked) / 1000).toFixed(0)} s from reading to confirmed, ${((performance.now() - started) / 1000).toFixed(0)} s with the start before`,
   )
   await untilReady(vm, bootSeconds)
   expect(await wellKnown(vm)).toMatchObject({ setUp: true })
   expect(await messages()).toContain('before every update')
-  expect(vm.serial).toMatch(/Holdfast 0\.2\.0, slot B/)
+  expect(vm.serial).toMatch(/Holdfast 0\.3\.0, slot B/)
   // The stick is still in: the same version is passed over, not refused and not installed again.
-  await vm.says(/UPDATE-PASSED holdfast-0\.2\.0\.raucb/, bootSeconds)
+  await vm.says(/UPDATE-PASSED holdfast-0\.3\.0\.raucb/, bootSeconds)
 })
 
 test('older, foreign, cut and changed bundles are refused with the reason', async () => {
@@ -80,7 +80,7 @@ test('older, foreign, cut and changed bundles are refused with the reason', asyn
   writeSync(openSync(changed, 'r+'), Buffer.from('x'), 0, 1, 50_000_000)
   rmSync(whole)
   for (const [bundle, reason] of [
-    [older, /UPDATE-REFUSED Version 0\.1\.5 is older than 0\.2\.0/],
+    [older, /UPDATE-REFUSED Version 0\.2\.5 is older than 0\.3\.0/],
     [foreign, /UPDATE-REFUSED .* is not signed by the vendor/],
     [cut, /UPDATE-REFUSED .* is incomplete/],
     [changed, /UPDATE-REFUSED .* is damaged or was changed/],
@@ -95,14 +95,14 @@ test('older, foreign, cut and changed bundles are refused with the reason', asyn
 
 test('a version that does not serve is rolled back by itself, and no client met it', async () => {
   await vm.powerOn({ sticks: [stick('broken', release('0.4.0', '--broken'))] })
-  await vm.says(/UPDATE-INSTALLED 0\.3\.0 in slot A/, bootSeconds + installSeconds)
-  await vm.says(/UPDATE-TRIAL 0\.2\.0 to 0\.3\.0 in slot A/, bootSeconds)
-  await vm.says(/HEALTH-FAILED slot A: .*going back to 0\.2\.0/, bootSeconds)
-  await vm.says(/UPDATE-ROLLED-BACK 0\.3\.0 to 0\.2\.0/, bootSeconds)
+  await vm.says(/UPDATE-INSTALLED 0\.4\.0 in slot A/, bootSeconds + installSeconds)
+  await vm.says(/UPDATE-TRIAL 0\.3\.0 to 0\.4\.0 in slot A/, bootSeconds)
+  await vm.says(/HEALTH-FAILED slot A: .*going back to 0\.3\.0/, bootSeconds)
+  await vm.says(/UPDATE-ROLLED-BACK 0\.4\.0 to 0\.3\.0/, bootSeconds)
   await vm.says(/HEALTH-OK slot B/, bootSeconds)
   expect(await messages()).toContain('before every update')
   // The stick is still in.
-  await vm.says(/UPDATE-PASSED holdfast-0\.3\.0\.raucb/, bootSeconds)
+  await vm.says(/UPDATE-PASSED holdfast-0\.4\.0\.raucb/, bootSeconds)
 })
 
 test('the plug pulled at any moment of an update leaves a version that serves, with every message', async () => {
