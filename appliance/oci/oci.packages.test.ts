@@ -322,24 +322,26 @@ describe('three nodes, as appliance/compose/cluster.yaml has them', () => {
     chownSync(file, uid, uid)
     const image = `localhost/holdfast@${digest}`
     const volume = (name: Name) => ['--tmpfs=/tmp', '--volume', `${name}:/data`]
+    // What the operator would give is left at its default.
+    const variables = (name: string) =>
+      Object.entries(services[name].environment as Record<string, string>).flatMap(([variable, value]) => [
+        '--env',
+        `${variable}=${value.replaceAll(/\$\{\w+:-(.*?)\}/g, '$1')}`,
+      ])
     const secret = '/run/secrets/admin-password'
     const facility = ['--facility', 'Port of Kaldvik', '--node', 'holdfast-1', '--admin', 'ingrid']
     const said = await podman.once(
       image,
       runtime,
-      [...volume('holdfast-1'), '--volume', `${file}:${secret}:ro`],
+      [...volume('holdfast-1'), ...variables('holdfast-1'), '--volume', `${file}:${secret}:ro`],
       ['init', '--data', '/data', ...facility, '--admin-password-file', secret],
     )
     fingerprint = /CA fingerprint:\s+(\S+)/.exec(said)?.[1] ?? ''
     const known = lan.hosts.flatMap(({ name, address }) => ['--add-host', `${name}:${address}`])
     for (const { name, network } of lan.hosts) {
-      // What the operator would give is left at its default: nothing.
-      const variables = Object.entries(services[name].environment as Record<string, string>)
-        .filter(([, value]) => !value.startsWith('${'))
-        .flatMap(([variable, value]) => ['--env', `${variable}=${value}`])
       const own = ['--hostname', services[name].hostname, '--network', network]
       const place = [...own, ...known, ...volume(name as Name)]
-      await podman.start(name, image, runtime, [...place, ...variables])
+      await podman.start(name, image, runtime, [...place, ...variables(name)])
     }
     for (const name of names) await serves(name)
   })
