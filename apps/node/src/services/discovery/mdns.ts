@@ -212,7 +212,11 @@ export class MdnsLink {
       if (this.#closing) return transmit(this.#cut(packet))
       if (!this.#answers.take('all')) return callback?.()
       const { min, max } = ANSWER_DELAY_MS
-      setTimeout(() => transmit(this.#cut(packet)), min + Math.random() * (max - min)).unref()
+      const answer = () => {
+        // Behind the goodbye it would take that back, and the library would announce again and again.
+        if (!this.#closing) transmit(this.#cut(packet))
+      }
+      setTimeout(answer, min + Math.random() * (max - min)).unref()
     }
   }
 
