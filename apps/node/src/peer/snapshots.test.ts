@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, readdirSync, statSync, writeFileSync } from
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { openDatabase } from '@holdfast/db'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { SnapshotError } from './errors.ts'
 import { generation, silent, TestPeer, until } from './peer-fixture.ts'
 import { markOf, setMark, sourceOf, TestFolder } from './snapshot-fixture.ts'
@@ -71,6 +71,7 @@ describe('a snapshot', () => {
     await using peers = await pair(maker)
     let revision = 1
     const writer = setInterval(() => setMark(db, String(++revision), revision), 1)
+    onTestFinished(() => clearInterval(writer))
     const progress: number[] = []
     const ready = await peers.download({ onProgress: (bytes) => progress.push(bytes) })
     const after = revision
@@ -139,6 +140,7 @@ describe('a snapshot', () => {
     let written = 0
     const insert = db.prepare('INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, 0)')
     const writer = setInterval(() => insert.run(`large ${++written}`, 'x'.repeat(50_000)), 1)
+    onTestFinished(() => clearInterval(writer))
     const copy = await taking
     clearInterval(writer)
     expect(written).toBeGreaterThan(10)

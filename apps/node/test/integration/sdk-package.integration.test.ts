@@ -186,9 +186,12 @@ test('a program waits for its node, and a wrong token is an error that says so',
       code: 'session-ended',
       message: expect.stringContaining('This token'),
     })
-  await expect(
-    connect({ url: node.url, onError, token, signal: AbortSignal.timeout(2000) }),
-  ).rejects.toThrow()
+  const givenUp = new AbortController()
+  const giveUp = (error: Error) => {
+    onError(error)
+    givenUp.abort()
+  }
+  await expect(connect({ url: node.url, onError: giveUp, token, signal: givenUp.signal })).rejects.toThrow()
   expect(told.at(-1)).toContain("the CA to trust is at the node's /ca.pem")
   await node.stop()
   await expect(connect({ ...options, token, signal: AbortSignal.timeout(300) })).rejects.toThrow(

@@ -361,7 +361,8 @@ describe('without a quorum', () => {
     for (const server of cluster.servers) server.mode = 'mute'
     const client = cluster.open()
     await client.live()
-    const sent = client.send(channel, 'x', { signal: AbortSignal.timeout(100) })
+    const cancel = new AbortController()
+    const sent = client.send(channel, 'x', { signal: cancel.signal, onDelayed: () => cancel.abort() })
     await expect(sent).rejects.toMatchObject({
       code: 'no-quorum',
       message: expect.stringMatching(/may still be stored.*There is no quorum\./),

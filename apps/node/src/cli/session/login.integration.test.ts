@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { command, type Result, runCommand } from '../../../test/command.ts'
-import { eventually, ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
+import { ownerName, sharedNode, testPassword } from '../../../test/harness.ts'
 
 const shared = sharedNode()
 let home: string
@@ -93,10 +93,10 @@ test('regression: who has to add a second factor is told, and until when', async
   const demand = async (auditor: 'factor' | 'passkey', factorGraceDays: number) => {
     const { version } = await settings.get.query()
     await settings.update.mutate({ version, factorRules: { auditor }, factorGraceDays })
-    await eventually(
-      'the demand',
-      async () => (await api.auth.me.query()).factorDue?.demand === auditor || null,
-    )
+    // The demand follows the rule at once; the node notes the end of the time a moment later.
+    await expect
+      .poll(async () => (await api.auth.me.query()).factorDue)
+      .toMatchObject({ demand: auditor, isOver: factorGraceDays === 0 })
   }
   await demand('factor', 14)
   expect((await login(name)).err).toMatch(/^Add a second factor by \d{4}-.*holdfast factor add/)

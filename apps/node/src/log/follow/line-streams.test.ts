@@ -93,7 +93,7 @@ test('a line that is cut ends what went through it, at both ends', async () => {
     server.emit('connection', stream)
   })
   const asked = ask(edge, Buffer.from('never answered'))
-  await new Promise((resolve) => setTimeout(resolve, 20))
+  await once(server, 'request')
   edge.cut()
   home.cut()
   await expect(asked).rejects.toThrow()

@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { hash as argon2 } from '@node-rs/argon2'
 import { expect, test } from 'vitest'
@@ -233,16 +232,17 @@ test.each(['busy', 'rate-limited', 'locked-out'] as const)(
   async (code) => {
     using node = await nodeBehind(() => {})
     node.refusals.set('hash', new HoldfastError(code, 'not now'))
-    let answered = 0
+    const startedAt = performance.now()
+    const waitedMs: number[] = []
     const all = Array.from({ length: 20 }, (_, i) =>
       node.login(`person${i}`).catch((error: HoldfastError) => {
-        answered += 1
+        waitedMs.push(performance.now() - startedAt)
         return error.code
       }),
     )
-    for (let turn = 0; turn < 20; turn += 1) await setImmediate()
-    expect(answered).toBe(0)
     expect(new Set(await Promise.all(all))).toEqual(new Set([code]))
+    // Half a second at least; a busy machine only adds to it.
+    expect(Math.min(...waitedMs)).toBeGreaterThan(400)
   },
 )
 
