@@ -69,12 +69,13 @@ test('headers and batches over the bound are refused', async () => {
 })
 
 test('a client that is slow with the handshake or the headers is disconnected', async () => {
-  await using server = await startHttp({ config: { ...testConfig, headersTimeoutMs: 200 } })
-  const silentTcp = connectTcp(server.port, 'localhost')
-  const silentTls = await server.connectTls()
+  // The handshakes that shall succeed have no more time either, on a busy machine too.
+  await using server = await startHttp({ config: { ...testConfig, headersTimeoutMs: 3000 } })
+  const silentTcp = readAll(connectTcp(server.port, 'localhost'))
+  const silentTls = readAll(await server.connectTls())
   const halfRequest = await server.connectTls()
   halfRequest.write('GET /healthz HTTP/1.1\r\nHost: localhost\r\nX-Slow: ')
-  const answers = await Promise.all([silentTcp, silentTls, halfRequest].map(readAll))
+  const answers = await Promise.all([silentTcp, silentTls, readAll(halfRequest)])
   expect(answers[0]).toBe('')
   expect(answers[2]).toMatch(/^HTTP\/1\.1 408 /)
   expect((await server.call('/healthz')).status).toBe(200)
