@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { PackageService } from '../../apps/node/src/machine/package-node.ts'
 import { type DebianMachine, until } from '../test/debian-machine.ts'
 import { buildPackage, PackagedNode } from '../test/packaged-node.ts'
 import { cacheFolder } from '../test/programs.ts'
@@ -162,6 +163,15 @@ test('an updater that is killed on the way is started again, and brings it to an
   await node.serves()
   await machine.must(['systemctl', 'is-active', 'holdfast-443.socket'])
   expect(await machine.must(['dpkg', '--audit'])).toBe('')
+  expect(await messages()).toContain('before every update')
+})
+
+test('regression: port 443 comes back when an updater was killed between closing it and stopping the node', async () => {
+  await machine.must(['systemctl', 'stop', 'holdfast-443.socket'])
+  await machine.must(['systemctl', 'is-active', 'holdfast.service'])
+  await new PackageService((tool, args) => machine.must([tool, ...args])).start()
+  await machine.must(['systemctl', 'is-active', 'holdfast-443.socket'])
+  await node.serves()
   expect(await messages()).toContain('before every update')
 })
 

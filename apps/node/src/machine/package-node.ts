@@ -23,15 +23,23 @@ export class PackageService implements NodeService {
     await this.#systemctl('reset-failed', service).catch(() => {})
     // The program that stopped it may be gone.
     const isEnabled = (await this.#systemctl('is-enabled', socket).catch(() => '')).trim() === 'enabled'
-    if (this.#hadSocket || isEnabled) await this.#systemctl('start', socket).catch(() => {})
+    if ((this.#hadSocket || isEnabled) && !(await this.#isListening())) {
+      // The daemon may have outlived it, and systemd opens no socket for a service that runs.
+      await this.#systemctl('stop', service).catch(() => {})
+      await this.#systemctl('start', socket).catch(() => {})
+    }
     // A version that does not start is noticed when its readiness is checked.
     await this.#systemctl('start', service).catch(() => {})
   }
 
   async stop(): Promise<void> {
-    this.#hadSocket ||= (await this.#systemctl('is-active', socket).catch(() => '')).trim() === 'active'
+    this.#hadSocket ||= await this.#isListening()
     if (this.#hadSocket) await this.#systemctl('stop', socket)
     await this.#systemctl('stop', service)
+  }
+
+  async #isListening(): Promise<boolean> {
+    return (await this.#systemctl('is-active', socket).catch(() => '')).trim() === 'active'
   }
 
   #systemctl(...args: string[]): Promise<string> {
