@@ -38,7 +38,7 @@ test('the credential of the hypervisor, then a signed stick, has machines join; 
     const client = new CommandLine(one, join(folder, 'client'))
     await client.login(await authority(one))
     await client.run('cluster', 'create', '--address', first!.address)
-    await one.says(/HEALTH-OK/, bootSeconds)
+    await one.untilHealthy(bootSeconds)
     const code = await invite(client)
     await client.run('channel', 'create', 'traffic', '--kind', 'group')
     await client.run('send', 'traffic', 'before the second node')

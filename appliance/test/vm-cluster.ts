@@ -60,7 +60,7 @@ export class VmCluster implements AsyncDisposable {
     this.ca = await authority(vm)
     this.client = new CommandLine(vm, join(folder, 'client'))
     await this.client.login(this.ca)
-    await vm.says(/HEALTH-OK/, bootSeconds)
+    await vm.untilHealthy(bootSeconds)
     await this.client.run('cluster', 'create', '--address', this.lan.plugs[0]!.address)
   }
 
@@ -68,7 +68,7 @@ export class VmCluster implements AsyncDisposable {
     const setup = { join: await invite(this.client), nodeName: `kaldvik-${number}` }
     const vm = await this.#switchOn(number, folder, setup)
     await vm.says(/JOINED /, bootSeconds)
-    await vm.says(/HEALTH-OK/, bootSeconds)
+    await vm.untilHealthy(bootSeconds)
     await untilReady(vm, bootSeconds)
   }
 

@@ -29,6 +29,8 @@ export class Vm implements AsyncDisposable {
   #log: WriteStream | null = null
   #startedAt = 0
   #read = 0
+  /** Where in it the machine was switched on last. */
+  #switchedOn = 0
   /** One for each time it was switched on. */
   readonly #captures: string[] = []
 
@@ -120,6 +122,12 @@ export class Vm implements AsyncDisposable {
     }
   }
 
+  /** Waits until the machine has found itself healthy since it was switched on, before or after whatever else it has said. */
+  async untilHealthy(seconds: number): Promise<void> {
+    const healthy = /HEALTH-OK/
+    if (!healthy.test(this.#serial.slice(this.#switchedOn))) await this.says(healthy, seconds)
+  }
+
   /** Types a line on the serial console. */
   type(line: string): void {
     this.#child?.stdin?.write(`${line}\r`)
@@ -174,6 +182,7 @@ export class Vm implements AsyncDisposable {
     await this.powerCut()
     Object.assign(this.#options, changed)
     this.#read = this.#serial.length
+    this.#switchedOn = this.#serial.length
     this.#spawn()
   }
 
