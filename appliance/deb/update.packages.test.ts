@@ -1,19 +1,10 @@
 /** One Debian machine with the package through the life of updates, each step from what the last one left. */
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  truncateSync,
-  writeSync,
-} from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { PackageService } from '../../apps/node/src/machine/package-node.ts'
 import { type DebianMachine, until } from '../test/debian-machine.ts'
+import { flipBit } from '../test/flip-bit.ts'
 import { buildPackage, PackagedNode } from '../test/packaged-node.ts'
 import { cacheFolder } from '../test/programs.ts'
 
@@ -80,7 +71,7 @@ test('older, foreign, cut and changed bundles are refused with the reason, and n
   const whole = await release('0.6.0')
   for (const name of ['cut', 'changed']) copyFileSync(node.path(whole), node.path(`root/${name}.raucb`))
   truncateSync(node.path('root/cut.raucb'), 10_000_000)
-  writeSync(openSync(node.path('root/changed.raucb'), 'r+'), Buffer.from('x'), 0, 1, 5_000_000)
+  await flipBit(node.path('root/changed.raucb'), 5_000_000)
   for (const [bundle, reason] of [
     [older, 'Version 0.2.5 is older than 0.3.0'],
     [foreign, 'is not signed by the vendor'],

@@ -1,10 +1,11 @@
 /** One machine through the life of updates: good, refused, broken, cut off. Each step starts from what the last one left. */
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, openSync, rmSync, truncateSync, writeSync } from 'node:fs'
+import { copyFileSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { built, root, testFolder } from './built.ts'
+import { flipBit } from './flip-bit.ts'
 import { CommandLine, readConsole, setUp, untilReady, wellKnown } from './node-over-https.ts'
 import { makeStick } from './sticks.ts'
 import { overlayOf, Vm } from './vm.ts'
@@ -77,7 +78,7 @@ test('older, foreign, cut and changed bundles are refused with the reason', asyn
   truncateSync(cut, 100_000_000)
   const changed = join(folder, 'holdfast-changed.raucb')
   copyFileSync(whole, changed)
-  writeSync(openSync(changed, 'r+'), Buffer.from('x'), 0, 1, 50_000_000)
+  await flipBit(changed, 50_000_000)
   rmSync(whole)
   for (const [bundle, reason] of [
     [older, /UPDATE-REFUSED Version 0\.2\.5 is older than 0\.3\.0/],
