@@ -102,7 +102,11 @@ export class FactorNodes implements Disposable {
       clock: this.clock,
       authorities: () => this.#authorities,
       newest: async () => this.catchUp(node),
-      passkeys: new Passkeys({ clock: this.clock, names: () => ['localhost'], facility: () => 'Testbed' }),
+      passkeys: new Passkeys({
+        clock: this.clock,
+        names: () => ['localhost', `node${node}.test`],
+        facility: () => 'Testbed',
+      }),
     })
   }
 

@@ -137,3 +137,15 @@ test('regression: a ticket is good as long as its passkey is', async () => {
   expect(machine.control('factor.remove', { id: passkey.id })).toEqual({ value: null })
   expect(await nodes.at(0).ownerOf(proof)).toBeUndefined()
 })
+
+test('regression: a ticket from the page of one node is good at another', async () => {
+  using nodes = await withApp(2)
+  const device = new SoftPasskey()
+  const [host, page] = [{ host: 'node0.test' }, { origin: 'https://node0.test' }]
+  const passkey = device.create(nodes.at(0).newPasskey(host, ownerCaller), page)
+  await nodes.at(0).addPasskey({ name: 'key', passkey }, ownerCaller)
+  const ticket = await nodes.at(0).ticketFor(device.show(nodes.at(0).passkeyRequest(host), page))
+  nodes.catchUp(1)
+  const person = nodes.machine(1).machine.directory.people.get(ownerId)!
+  expect(await nodes.at(1).prove(person, { kind: 'ticket', ticket }, ownerCaller)).toBe(true)
+})

@@ -47,6 +47,8 @@ export interface FactorsOptions {
   newest: () => Promise<unknown>
 }
 
+type Ticket = [passkeyId: string, at: number, edgePage: string | null]
+
 /** Showing a factor. */
 interface Use {
   /** What counts once; null: it cannot be shown again anyway. */
@@ -154,7 +156,7 @@ export class FactorsService implements FactorsApi {
     }
     if (proof.kind === 'passkey') {
       if ((await this.ownerOf(proof))?.id !== person.id) return false
-      this.passkeys.checkPage(this.passkeys.pageOf(proof.passkey), remote)
+      this.passkeys.checkPage(this.passkeys.edgePageOf(proof.passkey), remote)
     }
     const use = await this.useOf(actor, proof)
     return use !== null && this.accepted(use, accepts)
@@ -206,17 +208,13 @@ export class FactorsService implements FactorsApi {
 
   /** Stands for a passkey that was just shown, at every node, for a few minutes, and as long as its owner has it. */
   ticketFor(passkey: PasskeyResponse): Promise<string> {
-    const stated = [passkey.id, this.o.clock.now(), this.passkeys.pageOf(passkey)]
+    const stated: Ticket = [passkey.id, this.o.clock.now(), this.passkeys.edgePageOf(passkey)]
     return this.key.seal(JSON.stringify(stated), ticketPlace)
   }
 
-  private ticket(sealed: string): { personId: string; page: string } | null {
+  private ticket(sealed: string): { personId: string; page: string | null } | null {
     try {
-      const [passkeyId, at, page] = JSON.parse(this.key.unseal(sealed, ticketPlace)) as [
-        string,
-        number,
-        string,
-      ]
+      const [passkeyId, at, page] = JSON.parse(this.key.unseal(sealed, ticketPlace)) as Ticket
       if (Math.abs(this.o.clock.now() - at) >= freshMs) return null
       const row = this.passkey.get(passkeyId) as FactorRow | undefined
       return row === undefined ? null : { personId: row.personId, page }

@@ -34,6 +34,8 @@ export interface StoredPasskey {
 const algorithms = [-7, -257]
 const timeout = 5 * 60_000
 const clientExtensionResults = {}
+/** The address of somebody who comes through none. */
+const noEdge = ''
 
 export class Passkeys {
   readonly #o: PasskeysOptions
@@ -132,14 +134,19 @@ export class Passkeys {
     return authenticationInfo.newCounter
   }
 
-  /** Host name of the page that a passkey says it was shown on. @throws HoldfastError `proof-invalid` */
-  pageOf({ response }: PasskeyResponse): string {
-    return new URL(this.#from(response.clientDataJSON).origin).hostname
+  /**
+   * Host name of the edge node on whose page a passkey says it was shown; null: at home, and it counts from everywhere.
+   * @throws HoldfastError `proof-invalid`
+   */
+  edgePageOf({ response }: PasskeyResponse): string | null {
+    const { hostname } = new URL(this.#from(response.clientDataJSON).origin)
+    return this.#o.names(noEdge).includes(hostname) ? null : hostname
   }
 
   /** @throws HoldfastError `proof-invalid` when what was shown on this page does not count from this address */
-  checkPage(page: string, remote: string): void {
-    if (!this.#o.names(remote).includes(page)) throw invalid(`it was shown at ${page}, and counts only there`)
+  checkPage(page: string | null, remote: string): void {
+    if (page !== null && !this.#o.names(remote).includes(page))
+      throw invalid(`it was shown at ${page}, and counts only there`)
   }
 
   /** Runs the library's check; the challenge is used up only when all else was right. */
