@@ -59,7 +59,6 @@ class Facility extends TestMachine {
     const remote = through ? throughEdge('10.1.0.9', { remote: '10.0.0.2', name: through }) : '10.0.0.9'
     const session = { id, personId, tokenHash: id, deviceId: null, userAgent: '', remote, expiresAt: 9e9 }
     this.at(1000, [4, 'session.create', { id: personId, name: 'anna', remote }, session])
-    expect(this.has(id)).toBe(true)
     return id
   }
 
@@ -152,12 +151,33 @@ test.each([
   ['after it was removed', [{ isLost: false }, { isLost: true }]],
 ])('regression: said to be lost %s, an edge node loses every session that it has seen', (_, removals) => {
   using home = new Facility()
+  home.invite(idOf('e', 2), 'hut')
   const sessions = [home.signIn(51, 'pier'), home.signIn(52), home.signIn(53), home.signIn(54, 'hut')]
   home.at(0, [4, 'edge.shown', systemActor, { edge, session: sessions[1] }])
+  expect(sessions.every((id) => home.has(id))).toBe(true)
   for (const removal of removals) home.control('edge.remove', { id: edge, ...removal })
   expect(sessions.map((id) => home.has(id))).toEqual([false, false, true, true])
   // Through the next one of its name.
+  home.invite(idOf('e', 3), 'pier')
   const later = home.signIn(55, 'pier')
   home.control('edge.remove', { id: edge, isLost: true, since: 0 })
   expect(home.has(later)).toBe(true)
+})
+
+test('regression: a session that has gone on to another edge node ends when the one before is said to be lost', () => {
+  using home = new Facility()
+  const [session, hut] = [home.signIn(51), idOf('e', 2)]
+  home.invite(hut, 'hut')
+  home.at(0, [4, 'edge.shown', systemActor, { edge, session }])
+  home.control('edge.remove', { id: edge, isLost: false })
+  home.at(0, [4, 'edge.shown', systemActor, { edge: hut, session }])
+  expect(home.has(session)).toBe(true)
+  home.control('edge.remove', { id: edge, isLost: true })
+  expect(home.has(session)).toBe(false)
+})
+
+test('regression: a sign-in that was on its way when its edge node was removed opens no session', () => {
+  using home = new Facility()
+  home.control('edge.remove', { id: edge, isLost: true })
+  expect(home.has(home.signIn(51, 'pier'))).toBe(false)
 })

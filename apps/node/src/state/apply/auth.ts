@@ -1,5 +1,6 @@
 /** Sessions, failed logins and the making of the facility. */
 import type { FactorProof } from '@holdfast/api/contract/factors'
+import { addressesOf } from '../../platform/networks.ts'
 import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
@@ -89,6 +90,9 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   // Checking takes a while, and the node that asked may be behind.
   if (isPresent && s.checked !== undefined && s.checked !== checkedNow(applying, person.id))
     refuse('wrong-credentials', wrongPassword)
+  // It would outlive the edge node, whose sessions may have been ended a moment ago.
+  if (addressesOf(s.remote)[2] !== undefined && applying.directory.edgeOf(s.remote) === undefined)
+    refuse('forbidden', 'This edge node was removed; sign in at another node.')
   // The node that asked may not have known yet that there is a factor.
   if (person.factors.length > 0 && s.factor === undefined) refuse('code-needed', codeNeeded)
   // The passkey was checked a moment ago, and may have been removed since.

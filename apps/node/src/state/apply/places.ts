@@ -89,12 +89,15 @@ const sessionsOf = ({ directory }: Applying, { id, personId }: SessionPayload): 
 export function noteShown(applying: Applying, sessionId: string, deviceId: string): void {
   const session = applying.directory.sessions.get(sessionId)
   if (session === undefined || wasShownOn(session, deviceId)) return
-  // Gateways come and go for years, and the token of a program outlives them.
-  const { edges } = applying.directory
+  // Gateways come and go for years, and the token of a program outlives them. One that is remembered may yet be said to be lost.
+  const isEdge = (id: string) => id.startsWith('e_')
+  const isKnown = (id: string) =>
+    applying.directory.edges.has(id) ||
+    applying.get('SELECT 1 FROM former_edge WHERE id = ?', id) !== undefined
   const shown = [...session.shownOn.trim().split(' '), deviceId].filter((id) =>
-    id.startsWith('e_') ? edges.has(id) : id !== '',
+    isEdge(id) ? isKnown(id) : id !== '',
   )
-  if (shown.filter((id) => !edges.has(id)).length > maxShown) {
+  if (shown.filter((id) => !isEdge(id)).length > maxShown) {
     removeSession(applying, sessionId)
     return
   }
