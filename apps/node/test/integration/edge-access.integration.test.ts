@@ -107,7 +107,9 @@ test('regression: an edge node cannot sign in past its line with a passkey that 
   await anna.api.factors.addPasskey.mutate({ name: 'laptop', passkey })
   const show = async () => device.show(await home.api().factors.passkeyRequest.mutate({ host }), page)
   const { terminals } = pier.node.api()
-  const { code, secret } = await terminals.ask.mutate()
+  const { code, secret, host: named } = await terminals.ask.mutate()
+  // The terminal sends its person to the page of the site.
+  expect(named).toBe(host)
   await terminals.confirm.mutate({ code, passkey: await show() })
   const { ticket = '' } = (await terminals.answer.mutate({ secret })) ?? {}
   const tokens: string[] = []

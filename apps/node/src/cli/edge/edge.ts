@@ -101,7 +101,7 @@ export function edgeCommand(): Command {
           `
 Messages that came through a lost edge node say that it is not certain who wrote them, and their channels are told. What the product
 knows is when its line was cut for more than a minute before its last contact. Say --since when it was out of your hands earlier.
-With an edge node that is removed already, --lost and --since end its sessions too, and change what is marked.`,
+With an edge node that is removed already, --lost ends its sessions too, and --since changes what is marked.`,
         )
         .action(remove),
     )

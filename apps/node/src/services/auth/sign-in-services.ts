@@ -84,7 +84,7 @@ export function signInServices(core: Authority, { home, lineShares, openSessions
     newest,
     home,
   })
-  const terminals = new Terminals({ clock, factors, host: () => passkeys.host() })
+  const terminals = new Terminals({ clock, factors, host: (remote) => passkeys.host(remote) })
   return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals }
 }
 

@@ -28,5 +28,8 @@ export function passkeyNames(
   const ofEdges = [domain, isOverlap ? ca?.formerDomain : null].flatMap((each) =>
     each == null ? [] : joined.map(({ name }) => hostOf(name, each)),
   )
-  return [...(hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]), ...ofEdges]
+  const ofHome = hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
+  // People at a site may reach nothing but their edge node.
+  const ofSite = through?.isGateway === false && domain !== null ? [hostOf(through.name, domain)] : []
+  return [...ofSite, ...ofHome, ...ofEdges]
 }

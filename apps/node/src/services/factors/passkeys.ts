@@ -176,9 +176,9 @@ export class Passkeys {
     )
   }
 
-  /** A name at which passkeys work. */
-  host(): string {
-    const names = this.#o.names().filter((name) => name !== 'localhost')
+  /** A name at which passkeys work; with an address, for somebody who comes from there. */
+  host(remote?: string): string {
+    const names = this.#o.names(remote).filter((name) => name !== 'localhost')
     return names.find((name) => name.includes('.') && !name.endsWith('.local')) ?? names[0] ?? 'localhost'
   }
 

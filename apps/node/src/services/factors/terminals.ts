@@ -29,8 +29,8 @@ interface Request {
 export interface TerminalsOptions {
   clock: Clock
   factors: Pick<FactorsService, 'ownerOf' | 'prove' | 'ticketFor'>
-  /** The best name under which browsers reach this node. */
-  host: () => string
+  /** The best name under which browsers reach this node from an address. */
+  host: (remote: string) => string
 }
 
 /** Requests of terminals for a passkey that is shown in a browser. They are in the memory of the node that was asked. */
@@ -58,7 +58,7 @@ export class Terminals implements TerminalsApi {
       at: clock.monotonic(),
       answer: null,
     })
-    return { code, secret, host: host(), expiresAt: clock.now() + requestMs }
+    return { code, secret, host: host(remote), expiresAt: clock.now() + requestMs }
   }
 
   /** @throws HoldfastError `wrong-code`, `rate-limited` */
