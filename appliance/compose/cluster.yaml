@@ -1,7 +1,7 @@
 # Three nodes of one cluster on one machine: to try a cluster out, or to update without a pause. Against the loss of the
 # machine each node needs one of its own; docs/operating/containers.md says how.
 x-node: &node
-  image: localhost/holdfast:${HOLDFAST_VERSION:-0.2.0}
+  image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
   pull_policy: never
   restart: always
   read_only: true

@@ -1,7 +1,7 @@
 # One node in a container. docs/operating/containers.md says how to load the image and what to do first.
 services:
   holdfast:
-    image: localhost/holdfast:${HOLDFAST_VERSION:-0.2.0}
+    image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
     pull_policy: never
     restart: always
     read_only: true

@@ -2,7 +2,7 @@
 # name or address of the machine; docs/operating/containers.md says how they become a cluster.
 services:
   holdfast:
-    image: localhost/holdfast:${HOLDFAST_VERSION:-0.2.0}
+    image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
     pull_policy: never
     restart: always
     read_only: true

@@ -1,7 +1,7 @@
 # One node in many containers: each service in one of its own, and two gateways, which alone are reached by clients. In front of them runs
 # the machine's own HAProxy, with haproxy.cfg from this folder; docs/operating/containers.md says how to begin.
 x-process: &process
-  image: localhost/holdfast:${HOLDFAST_VERSION:-0.2.0}
+  image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
   pull_policy: never
   restart: always
   read_only: true
