@@ -13,6 +13,7 @@ import { expect, test } from 'vitest'
 import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
+import { TestClock } from '../trust/clock-fixture.ts'
 import { httpBounds } from './bounds.ts'
 import { startHttp, type TestServer, testCaller, testConfig, upgradeStatus } from './http-fixture.ts'
 
@@ -120,7 +121,10 @@ test('one person has some live pages, all people leave a reserve for staff', asy
 })
 
 test('an address without a session is told to wait, while people who are signed in there are served', async () => {
+  // The clock stands still: on a busy machine a real one refills the budget faster than these requests use it.
+  const clock = new TestClock()
   await using server = await startHttp({
+    budgets: new Budgets({ clock, logger: createLogger({ level: 'silent' }), factorOf: () => 1 }),
     config: { ...testConfig, maxConnectionsPerAddress: 1000, trustedProxies: ['127.0.0.1'] },
   })
   const agent = new Agent({ keepAlive: true, maxSockets: 1, ca: server.tls.ca, servername: 'localhost' })
@@ -140,15 +144,13 @@ test('an address without a session is told to wait, while people who are signed 
   for (; answer.statusCode === 200; answer = await ask(taken % 2 ? '/healthz' : '/trpc/setup.state')) taken++
   expect(taken).toBeGreaterThanOrEqual(rates.requests.burst)
   expect([answer.statusCode, answer.headers.connection]).toEqual([429, 'close'])
-  for (const path of ['/trpc/setup.state', '/hooks/a', '/api/v1/auth.me']) {
-    let status: number | undefined
-    for (let i = 0; i < rates.requests.burst && status !== 429; i++)
-      status = (await ask(path, {}, 'PUT')).statusCode
-    expect(status, path).toBe(429)
-  }
+  for (const path of ['/trpc/setup.state', '/hooks/a', '/api/v1/auth.me'])
+    expect((await ask(path, {}, 'PUT')).statusCode, path).toBe(429)
   const headers = { ...signIn(server, 'ada'), origin: `https://127.0.0.1:${server.port}` }
   expect((await ask('/trpc/presence.list', headers)).statusCode).toBe(200)
   expect((await server.call('/healthz')).status).toBe(200)
+  clock.advance(1000)
+  expect((await ask('/healthz')).statusCode).toBe(200)
   agent.destroy()
 })
 
