@@ -1,130 +1,17 @@
-/** Backups of real nodes under load, killed in the middle, of a cluster's member; each is restored and served. */
+/** Backups of real nodes: downloaded, killed in the middle, scheduled, and of a cluster's member. */
 import { randomBytes } from 'node:crypto'
-import {
-  copyFileSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BackupFile } from '@holdfast/api/contract/backups'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { restoredFolder } from '../../src/data/install-restored.ts'
 import { newRecoveryKey, type RecoveryKey } from '../../src/services/backup/recovery-key.ts'
 import { newPorts, portFlags, startCluster } from '../cluster-harness.ts'
 import { ask, upload } from '../file-client.ts'
-import { eventually, ownerName, type Person, startNode, type TestNode } from '../harness.ts'
+import { eventually, ownerName, type Person, startNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
-import { type Finished, holdfast, keepQuiet } from '../node-process.ts'
-
-function folder(): string {
-  const path = mkdtempSync(join(tmpdir(), 'holdfast-backups-'))
-  onTestFinished(() => rmSync(path, { recursive: true, force: true }))
-  return path
-}
-
-async function withKey(node: TestNode): Promise<{ key: RecoveryKey; keyFile: string; path: string }> {
-  const key = await newRecoveryKey()
-  const { version } = (await node.owner.api.backups.status.query()).settings
-  await node.owner.api.backups.setKey.mutate({
-    version,
-    recipient: key.recipient,
-    signingKey: key.signingKey,
-  })
-  const path = folder()
-  const keyFile = join(path, 'key')
-  writeFileSync(keyFile, key.secret, { mode: 0o600 })
-  return { key, keyFile, path }
-}
-
-/** Makes a backup and waits until it is listed. */
-async function backUp(node: TestNode, api = node.owner.api): Promise<BackupFile> {
-  const { startedAt } = await api.backups.create.mutate()
-  return eventually('the backup', async () => {
-    const { running, failure } = await api.backups.status.query()
-    if (failure !== null && failure.at >= startedAt) throw new Error(failure.message)
-    if (running !== null) return null
-    const { files } = await api.backups.list.query()
-    return files.find((file) => file.createdAt >= startedAt)
-  })
-}
-
-/** Every entry of a channel, by the procedures. */
-async function entriesOf(api: Person['api'], channel: string) {
-  const entries: { seq: number; id: string }[] = []
-  for (;;) {
-    const page = await api.messages.page.query({ channel, after: entries.at(-1)?.seq ?? 0, limit: 200 })
-    if (page.entries.length === 0) return entries
-    entries.push(...page.entries.map(({ seq, id }) => ({ seq, id })))
-  }
-}
-
-const done = (finished: Finished): string => {
-  if (finished.code !== 0) throw new Error(`it ended with ${finished.code}: ${finished.stderr}`)
-  return finished.stdout
-}
-
-test('a backup under load has every message acknowledged before it began, and is served elsewhere', async () => {
-  await using node = await startNode()
-  const { keyFile, path } = await withKey(node)
-  const anna = await node.newPerson()
-  const channel = await node.newChannel([anna])
-  const sender = node.sdk(anna)
-  const acknowledged = new Map<string, number>()
-  const busy = { going: true }
-  const senders = Array.from({ length: 4 }, async (_, n) => {
-    for (let i = 0; busy.going; i += 1) {
-      const { id, seq } = await sender.send(channel, `${n}/${i} ${'x'.repeat(300)}`)
-      acknowledged.set(id, seq)
-    }
-  })
-  const backups: { file: BackupFile; before: Map<string, number> }[] = []
-  for (let n = 0; n < 2; n += 1) {
-    await eventually('some load', async () => acknowledged.size > (n + 1) * 200)
-    await anna.api.messages.pin.mutate({ channel, seq: 1, pinned: true })
-    const before = new Map(acknowledged)
-    backups.push({ before, file: await backUp(node) })
-  }
-  busy.going = false
-  await Promise.all(senders)
-  const { before, file } = backups[1]!
-  const from = join(node.dataDir, 'backups', file.file)
-
-  const verified = JSON.parse(
-    done(await holdfast(['backup', 'verify', from, '--key-file', keyFile, '--no-record', '--json'])),
-  )
-  expect(verified).toMatchObject({ proven: true, auditOk: true, index: file.index })
-
-  const dataDir = join(path, 'data')
-  done(await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile, '--json']))
-  await using restored = await startNode({ setUp: false, dataDir })
-  // Sessions have ended; the password is what it was.
-  await expect(restored.api(node.owner.token).auth.me.query()).rejects.toThrow(/restore of a backup on/)
-  const owner = await restored.signIn(ownerName)
-  const reader = await restored.signIn(anna.name)
-  const { channels } = await (await restored.raw()).authenticate(reader.token)
-  expect(channels).toMatchObject([{ id: channel, pins: [1] }])
-  const entries = await entriesOf(reader.api, channel)
-  expect(entries.map(({ seq }) => seq)).toEqual(entries.map((_, i) => i + 1))
-  const there = new Map(entries.map(({ id, seq }) => [id, seq]))
-  const lost = [...before].filter(([id, seq]) => there.get(id) !== seq)
-  expect(lost).toEqual([])
-  expect(await owner.api.audit.verify.mutate()).toMatchObject({ ok: true, faults: [] })
-  const { rows } = await owner.api.audit.search.query({ action: 'backup.restored' })
-  expect(rows).toMatchObject([{ detail: { index: file.index, sha256: file.sha256 } }])
-  expect((await restored.http().call('/ca.pem')).body).toBe(node.ca)
-  const { seq } = await restored.sdk(reader).send(channel, 'after')
-  expect(seq).toBe(entries.length + 1)
-  // Sequences after the backup are used again: a client that had those entries receives the ones that are there now.
-  const ahead = restored.sdk(reader, { since: { [channel]: seq + 5 }, branch: sender.branch ?? '' })
-  const next = await ahead.entries().next()
-  expect(next.value).toMatchObject({ seq, body: 'after' })
-  expect(ahead.branch).not.toBe(sender.branch)
-})
+import { holdfast, keepQuiet } from '../node-process.ts'
+import { backUp, done, entriesOf, folder, withKey } from './backup-steps.ts'
 
 test('a backup leaves its node by download, and comes back in the set-up of a new one', async () => {
   const dataDir = folder()

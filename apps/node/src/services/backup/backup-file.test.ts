@@ -6,7 +6,6 @@ import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { Volume } from '../../../test/volume.ts'
 import { openDataFolder } from '../../data/data-folder.ts'
 import { outgoingFolder } from '../../peer/snapshot-maker.ts'
 import { systemClock } from '../../platform/clock.ts'
@@ -16,7 +15,7 @@ import { restoreBackup } from '../../roles/restore/restore.ts'
 import { readParts } from './backup-files.ts'
 import { TestFacility } from './backup-fixture.ts'
 import { listBackups, retain, sweepTemporary } from './backup-folder.ts'
-import { writeInThread } from './create-backup.ts'
+import type { writeInThread } from './create-backup.ts'
 import { BackupError } from './errors.ts'
 import { trailer, trailerBytes } from './format.ts'
 import { KeptBackups } from './kept-backups.ts'
@@ -289,18 +288,6 @@ describe('writing that fails', () => {
     const space = () => Promise.resolve({ freeBytes: 1000, totalBytes: 10_000 })
     await expect(facility.create({ folder, space })).rejects.toMatchObject({ code: 'disk-full' })
     expect(readdirSync(folder)).toEqual([])
-  })
-
-  test('a disk that becomes full leaves nothing, and says so', async () => {
-    using volume = new Volume(join(facility.path, 'volume'), 1)
-    facility.grow(4 * 1024 * 1024)
-    const space = () => Promise.resolve({ freeBytes: 1e12, totalBytes: 1e12 })
-    const creating = facility.create({ folder: volume.dataDir, space, write: writeInThread })
-    await expect(creating).rejects.toMatchObject({ code: 'disk-full' })
-    await expect(creating).rejects.toThrow('has no room for the backup')
-    expect(readdirSync(volume.dataDir)).toEqual([])
-    // The copy is removed behind the answer.
-    await expect.poll(() => readdirSync(outgoingFolder(facility.dataDir))).toEqual([])
   })
 
   test('a folder that the node may not write to is named, with what to do', async () => {

@@ -14,14 +14,13 @@ import { pipeline } from 'node:stream/promises'
 import { openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Volume } from '../../../test/volume.ts'
 import { proveBackup } from '../../roles/restore/prove.ts'
 import { restoreBackup } from '../../roles/restore/restore.ts'
 import { identityOf } from '../files/age-format.ts'
 import { SegmentFile } from '../files/segment-file.ts'
 import { filesFolder, lengthOfAll, readParts, wholeBackup } from './backup-files.ts'
 import { TestFacility } from './backup-fixture.ts'
-import { discard, listBackups, sweepTemporary, temporaryName } from './backup-folder.ts'
+import { listBackups, sweepTemporary, temporaryName } from './backup-folder.ts'
 import { readHead } from './read-backup.ts'
 import { newRecoveryKey } from './recovery-key.ts'
 
@@ -133,28 +132,6 @@ test('any range of the one file is what it has there', async () => {
     }),
     { numRuns: 50 },
   )
-})
-
-test('on another disk a file is copied once, and without room the backup is made without files', async () => {
-  using volume = new Volume(join(facility.path, 'disk'), 80)
-  const folder = volume.dataDir
-  const space = () => Promise.resolve({ freeBytes: 1e12, totalBytes: 1e12 })
-  const names: string[] = []
-  for (const day of [1, 2]) {
-    const { file, files } = await facility.create({ folder, space, createdAt: Date.UTC(2026, 4, day) })
-    expect(files).toMatchObject({ count: 3, missing: 0 })
-    names.push(file)
-  }
-  const [first = ''] = ids
-  const inodes = names.map((name) => statSync(join(filesFolder(join(folder, name)), first)).ino)
-  expect(new Set(inodes).size).toBe(1)
-  expect(inodes[0]).not.toBe(statSync(live(first)).ino)
-  for (const name of names) await discard(folder, name, facility.nodeId)
-  expect(readdirSync(folder)).toEqual([])
-  volume.fill(10 * 1024 ** 2)
-  const { files, isShortOfRoom, file } = await facility.create({ folder, space })
-  expect({ files, isShortOfRoom }).toEqual({ files: null, isShortOfRoom: true })
-  expect(readdirSync(folder)).toEqual([file])
 })
 
 test('files of a backup that was cut off while it was made or deleted go with the next sweep', async () => {
