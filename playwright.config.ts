@@ -1,4 +1,5 @@
 import './scripts/lib/test-environment.ts'
+import { availableParallelism } from 'node:os'
 import { defineConfig } from '@playwright/test'
 
 // Hang guards, not expectations: two cores run the browser, the node and the tests.
@@ -26,7 +27,7 @@ const rootArgs = process.getuid?.() === 0 ? ['--no-sandbox'] : []
 export default defineConfig({
   testDir: 'apps/admin/e2e',
   outputDir: 'test-results/e2e',
-  workers: 2,
+  workers: availableParallelism(),
   retries: 0,
   forbidOnly: true,
   timeout: testTimeoutMs,

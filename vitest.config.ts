@@ -1,4 +1,5 @@
 import './scripts/lib/test-environment.ts'
+import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
@@ -8,11 +9,8 @@ const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
 /** Of `expect.poll`, which by itself gives up after a second. */
 const expect = { poll: { timeout: 30_000 } }
-/**
- * Files at once, on two cores. Tests of nodes wait for two thirds of their time, for elections, reports and restarts; unit tests
- * compute. A browser and a virtual machine run beside them.
- */
-const workers = { integration: 4, unit: 2 }
+/** One file per core: more would starve the nodes that the tests start. */
+const maxWorkers = availableParallelism()
 
 /**
  * Threads strip the types of what they load by WebAssembly, and V8 may free a wrapper of it that another thread is about to
@@ -65,7 +63,7 @@ export default defineConfig({
           exclude: ignored,
           pool: 'forks',
           execArgv,
-          maxWorkers: workers.integration,
+          maxWorkers,
           testTimeout: integrationTimeoutMs,
           hookTimeout: integrationTimeoutMs,
           expect,
@@ -83,7 +81,7 @@ export default defineConfig({
           unstubEnvs: true,
           restoreMocks: true,
           execArgv: [...execArgv, tlsFirst],
-          maxWorkers: workers.unit,
+          maxWorkers,
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,
           hookTimeout: unitTimeoutMs,

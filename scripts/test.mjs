@@ -1,95 +1,113 @@
-// `npm test [-- NAME…]`: installs what is missing, runs every test, and ends with the slowest files and one line that sums
-// them up. The virtual machine and the browser run beside the others.
+// `npm test` and `npm run test:full`: installs what is missing, runs groups of tests one after another, and ends with the
+// slowest files and one line of totals.
 import { readFileSync } from 'node:fs'
+import { parseArgs } from 'node:util'
 import { installPrograms } from './lib/debian.mjs'
 import { installOlderNodes } from './lib/older-nodes.mjs'
 import { prepare, root } from './lib/prepare.mjs'
 import { StepError, seconds } from './lib/run.mjs'
-import * as runners from './lib/runners.mjs'
-import { changed, named, runnerNames } from './lib/selection.mjs'
+import { runGroup } from './lib/runners.mjs'
+import { changedFiles, full, named, quick, rest, runnerNames, slowTestsOf } from './lib/selection.mjs'
 
-const help = `npm test                 every test but packages, which takes some 25 minutes on two cores
-npm test -- NAME…        those of a runner (${runnerNames.join(', ')}) or with this in their file's name
-npm test -- --changed    those that can be affected by what differs from this branch's upstream, or else from main:
-                         commits, and what is not committed yet. The first line says what runs, and why.`
+const help = `npm test                    the quick run: every layer with real parts
+npm test -- --changed       the quick run, and the slow tests of the areas that differ from the upstream branch or main
+npm test -- --since COMMIT  the same for the areas that differ from this commit
+npm test -- NAME…           the tests of a runner (${runnerNames.join(', ')}),
+                            or those with NAME in their path
+npm run test:full           the quick and the slow tests; needs root
+npm test -- --rest          only the slow tests; with --changed or --since, only those of the changed areas
+--list                      prints the selected files and runs nothing`
 const slowestCount = 10
+const startedAt = performance.now()
 
-const wanted = process.argv.slice(2)
-if (wanted.some((word) => word.startsWith('-')) && wanted.join() !== '--changed') {
-  console.log(help)
-  process.exit(wanted.join() === '--help' ? 0 : 2)
-}
-const selection = select()
+const { flags, words } = readArguments()
+const groups = select()
 /** One line each in the closing table. */
 const outcomes = []
-await runAll()
-report()
+if (flags.list) {
+  for (const { runner, files = [''] } of groups)
+    for (const path of files) console.log(`${runner.padEnd(12)}${path}`.trimEnd())
+} else {
+  if (await outcome('prepare', prepareAll))
+    for (const group of groups) await outcome(titleOf(group), () => runGroup(group))
+  report()
+}
+
+function readArguments() {
+  const flag = { type: 'boolean' }
+  const options = { changed: flag, since: { type: 'string' }, full: flag, rest: flag, list: flag, help: flag }
+  try {
+    const { values, positionals } = parseArgs({ options, allowPositionals: true })
+    if (!values.help) return { flags: values, words: positionals }
+  } catch (error) {
+    stop(`${error.message}\n\n${help}`)
+  }
+  console.log(help)
+  process.exit(0)
+}
+
+function stop(message) {
+  console.error(message)
+  process.exit(2)
+}
 
 function select() {
+  const isByChange = flags.changed || flags.since !== undefined
+  if (words.length > 0) {
+    if (isByChange || flags.rest)
+      stop(`Names cannot be combined with --changed, --since or --rest.\n\n${help}`)
+    return named(words)
+  }
+  if (isByChange) return [...(flags.rest ? [] : quick()), ...slowTestsOfChange()]
+  if (!flags.full && !flags.rest) return quick()
+  if (!flags.list && process.getuid() !== 0)
+    stop('The slow tests create network namespaces and mounts: run them as root. `npm test` needs no root.')
+  return flags.rest ? rest() : full()
+}
+
+function slowTestsOfChange() {
   try {
-    return wanted.length === 1 && wanted[0] === '--changed' ? changed() : named(wanted)
+    const { base, files } = changedFiles(flags.since)
+    const { groups: slow, areaNames } = slowTestsOf(files)
+    const count = slow.flatMap((group) => group.files).length
+    const areas = areaNames.join(', ') || 'none'
+    console.log(
+      `Files changed since ${base.slice(0, 9)}: ${files.length}. Areas: ${areas}. Slow test files: ${count}.`,
+    )
+    return slow
   } catch (error) {
-    console.error(error instanceof StepError ? error.message : error)
-    process.exit(2)
+    return stop(error instanceof StepError ? error.message : error)
   }
 }
 
-async function runAll() {
-  const { runners: selected, vitest, playwright, why } = selection
-  if (why) console.log(why)
-  const needs = (...names) => names.some((name) => selected.has(name))
-  const ready = await outcome('prepare', async () => {
-    // The admin's types come with its build, its tests run against it, and the node's tests serve it.
-    await prepare({
-      admin: needs('typecheck', 'e2e', 'integration', 'packages', 'vm'),
-      etcd: needs('integration', 'vm'),
-    })
-    await installPrograms([...selected, ...(selected.has('vm') ? ['image'] : [])])
-    if (needs('integration')) await installOlderNodes(root)
-    return null
+function titleOf({ runner, part }) {
+  return part === 'rest' ? `${runner} (slow)` : runner
+}
+
+async function prepareAll() {
+  const needs = (...names) => groups.some(({ runner }) => names.includes(runner))
+  const programSets = groups.map(({ runner, part }) => (part === 'quick' ? 'quick' : runner))
+  await installPrograms([...programSets, ...(needs('vm') ? ['image'] : [])])
+  // The admin's types come with its build, its tests run against it, and the node's tests serve it.
+  await prepare({
+    admin: needs('typecheck', 'e2e', 'integration', 'packages', 'vm'),
+    etcd: needs('integration', 'e2e', 'vm'),
   })
-  if (!ready) return
-  // Clusters mostly wait for each other: beside them there is time for an emulated machine and a browser.
-  const beside = []
-  const start = (name, work) => {
-    const sum = timed(work)
-    // Told below, when its turn comes.
-    sum.catch(() => {})
-    beside.push({ name, sum })
-  }
-  if (selected.has('vm')) start('vm', runners.virtualMachine)
-  const isBrowserBeside = selected.has('e2e') && selected.has('integration')
-  if (isBrowserBeside) start('e2e', () => runners.playwright(playwright, { isBeside: true }))
-  if (selected.has('lint')) await outcome('lint', runners.lint)
-  if (selected.has('typecheck')) {
-    await outcome('typecheck', runners.typecheck)
-    await outcome('typecheck admin', runners.typecheckAdmin)
-  }
-  if (selected.has('drift')) await outcome('drift', runners.drift)
-  for (const { projects, ...which } of vitest)
-    await outcome(projects.join(' + '), () => runners.vitest(projects, which))
-  if (selected.has('e2e') && !isBrowserBeside) await outcome('e2e', () => runners.playwright(playwright))
-  for (const { name, sum } of beside) await outcome(name, () => sum)
-}
-
-/** The sum of what runs beside the others, with the time of its own instead of that of the wait for it. */
-async function timed(work) {
-  const startedAt = performance.now()
-  const sum = await work()
-  return { ...sum, tookMs: performance.now() - startedAt }
+  if (programSets.includes('integration')) await installOlderNodes(root)
+  return null
 }
 
 /** Runs one part and keeps its sum; what it throws is one failure. Returns whether the part could be run. */
 async function outcome(name, work) {
   console.log(`\n== ${name}`)
-  const startedAt = performance.now()
+  const beganAt = performance.now()
   try {
     const sum = await work()
-    if (sum) outcomes.push({ name, tookMs: performance.now() - startedAt, ...sum })
+    if (sum) outcomes.push({ name, tookMs: performance.now() - beganAt, ...sum })
     return true
   } catch (error) {
     console.error(error instanceof StepError ? error.message : error)
-    outcomes.push({ name, passed: 0, failed: 1, skipped: 0, tookMs: performance.now() - startedAt })
+    outcomes.push({ name, passed: 0, failed: 1, skipped: 0, tookMs: performance.now() - beganAt })
     return false
   }
 }
@@ -109,9 +127,10 @@ function report() {
     console.log(`${name.padEnd(20)}${line(sum)} (${seconds(tookMs)})`)
   }
   console.log(`${'processor time'.padEnd(20)}${seconds(processorMs())}`)
-  if (total.passed + total.failed + total.skipped === 0) {
+  console.log(`${'elapsed time'.padEnd(20)}${seconds(performance.now() - startedAt)}`)
+  if (words.length > 0 && total.passed + total.failed + total.skipped === 0) {
     console.error(
-      `no test matches ${wanted.join(' ')}: give a runner (${runnerNames.join(', ')}) or part of a file name`,
+      `no test matches ${words.join(' ')}: give a runner (${runnerNames.join(', ')}) or part of a file name`,
     )
     total.failed = 1
   }

@@ -1,7 +1,7 @@
 // Programs of Debian that tests use beside the packages of npm.
 import { existsSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import { must, StepError, step } from './run.mjs'
+import { must, run, StepError, step } from './run.mjs'
 
 /** Where Debian puts libraries of this kind of machine. */
 const libraries = `/usr/lib/${{ x64: 'x86_64', arm64: 'aarch64' }[process.arch]}-linux-gnu`
@@ -9,22 +9,26 @@ const libraries = `/usr/lib/${{ x64: 'x86_64', arm64: 'aarch64' }[process.arch]}
 /** Where Debian puts modules of Python. */
 const modules = '/usr/lib/python3/dist-packages'
 
-/** A program (or the whole path of a file), the package that brings it, and the runners that need it. */
+/** A program (or the whole path of a file), the package that brings it, and the runners that need it; `quick` is `npm test`. */
 const programs = [
-  { program: 'openssl', package: 'openssl', runners: ['unit', 'integration'] },
+  { program: 'openssl', package: 'openssl', runners: ['quick', 'unit', 'integration', 'e2e'] },
   // One-time codes as an app makes them.
-  { program: 'oathtool', package: 'oathtool', runners: ['unit', 'e2e'] },
-  { program: 'ip', package: 'iproute2', runners: ['unit', 'integration'] },
-  { program: 'curl', package: 'curl', runners: ['integration', 'packages'] },
-  { program: 'dbus-daemon', package: 'dbus', runners: ['unit', 'integration'] },
-  { program: 'avahi-daemon', package: 'avahi-daemon', runners: ['unit', 'integration'] },
-  { program: 'avahi-browse', package: 'avahi-utils', runners: ['unit', 'integration'] },
+  { program: 'oathtool', package: 'oathtool', runners: ['quick', 'unit', 'e2e'] },
+  { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration'] },
+  { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'packages'] },
+  { program: 'dbus-daemon', package: 'dbus', runners: ['integration'] },
+  { program: 'avahi-daemon', package: 'avahi-daemon', runners: ['integration'] },
+  { program: 'avahi-browse', package: 'avahi-utils', runners: ['integration'] },
   // Links that drop and narrow what they carry, and clocks that jump; `tc` comes with iproute2.
   { program: 'nft', package: 'nftables', runners: ['integration', 'packages'] },
-  { program: `${libraries}/faketime/libfaketime.so.1`, package: 'libfaketime', runners: ['integration'] },
-  { program: 'named-checkzone', package: 'bind9-utils', runners: ['unit'] },
-  { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['unit'] },
-  { program: 'chromium-headless-shell', package: 'chromium-headless-shell', runners: ['e2e'] },
+  {
+    program: `${libraries}/faketime/libfaketime.so.1`,
+    package: 'libfaketime',
+    runners: ['quick', 'integration'],
+  },
+  { program: 'named-checkzone', package: 'bind9-utils', runners: ['quick', 'unit'] },
+  { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit'] },
+  { program: 'chromium-headless-shell', package: 'chromium-headless-shell', runners: ['quick', 'e2e'] },
   { program: 'clamd', package: 'clamav-daemon', runners: ['integration', 'e2e'] },
   // Devices that raise alarms.
   { program: 'snmptrap', package: 'snmp', runners: ['integration'] },
@@ -32,7 +36,8 @@ const programs = [
   { program: 'mosquitto_pub', package: 'mosquitto-clients', runners: ['integration'] },
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },
-  // What examples/client.py needs; the packages bring /usr/bin/python3.
+  { program: '/usr/bin/python3', package: 'python3', runners: ['quick', 'unit', 'integration'] },
+  // What examples/client.py needs.
   { program: `${modules}/websockets/__init__.py`, package: 'python3-websockets', runners: ['integration'] },
   {
     program: `${modules}/cryptography/__init__.py`,
@@ -56,7 +61,7 @@ const programs = [
   {
     program: 'mksquashfs',
     package: 'squashfs-tools',
-    runners: ['image', 'unit', 'integration', 'packages', 'vm'],
+    runners: ['image', 'quick', 'unit', 'integration', 'packages', 'vm'],
   },
   { program: 'mkfs.vfat', package: 'dosfstools', runners: ['image', 'vm'] },
   { program: 'mcopy', package: 'mtools', runners: ['image', 'vm'] },
@@ -76,21 +81,43 @@ const programs = [
 /** Daemons stand outside the PATH of people who are not root. */
 const systemFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin']
 
-/** Installs what the runners need and the machine lacks, when it may; otherwise says what to install. */
+/** Installs the programs that the runners need and the machine lacks: as root, or else through sudo. */
 export async function installPrograms(runners) {
-  const missing = programs
-    .filter((entry) => entry.runners.some((runner) => runners.includes(runner)) && !onPath(entry.program))
-    .map((entry) => entry.package)
+  const lacking = programs.filter(
+    (entry) => entry.runners.some((runner) => runners.includes(runner)) && !onPath(entry.program),
+  )
+  const missing = [...new Set(lacking.map((entry) => entry.package))]
   if (missing.length === 0) return
-  const byHand = `apt-get install ${missing.join(' ')}`
+  const byHand = `apt-get install --no-install-recommends ${missing.join(' ')}`
   if (!onPath('apt-get')) throw new StepError(`these tests need Debian's packages: ${missing.join(' ')}`)
-  if (process.getuid?.() !== 0) throw new StepError(`these tests need more of Debian, run as root: ${byHand}`)
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
-  const advice = `see that apt reaches its mirror, or install by hand: ${byHand}`
+  const isRoot = process.getuid() === 0
+  if (!isRoot) await authorizeSudo(missing, byHand)
+  const apt = (...args) => {
+    const [command, ...rest] = [
+      ...(isRoot ? [] : ['sudo']),
+      'env',
+      'DEBIAN_FRONTEND=noninteractive',
+      'apt-get',
+    ]
+    return must(command, [...rest, ...args], {
+      advice: `see that apt reaches its mirror, or install by hand: ${byHand}`,
+    })
+  }
   await step(`Installing ${missing.join(', ')}`, async () => {
-    await must('apt-get', ['update', '-q'], { env, advice })
-    await must('apt-get', ['install', '-qy', '--no-install-recommends', ...missing], { env, advice })
+    await apt('update', '-q')
+    await apt('install', '-qy', '--no-install-recommends', ...missing)
   })
+}
+
+/** Lets sudo ask for the password on a line of its own, after the user has seen what it is for. */
+async function authorizeSudo(missing, byHand) {
+  if (onPath('sudo')) {
+    console.log(`These tests need Debian packages, which sudo will install: ${missing.join(', ')}`)
+    if ((await run('sudo', ['true'], { show: true })).status === 0) return
+  }
+  throw new StepError(
+    `these tests need more of Debian, and sudo is not available to you. Run as root: ${byHand}`,
+  )
 }
 
 function onPath(program) {

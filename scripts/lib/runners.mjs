@@ -1,5 +1,5 @@
 // The test runners: each returns how many of its tests passed, failed and were skipped, read from its own report.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { pinnedNode, root, toolEnv } from './prepare.mjs'
@@ -13,12 +13,36 @@ async function check(command, args, options = {}) {
   return status === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 }
 }
 
-export const lint = () => check('biome', ['check', '--error-on-warnings', '.'])
-export const typecheck = () => check('tsc', ['--noEmit', '-p', 'tsconfig.json'])
-export const typecheckAdmin = () => check('tsc', ['--noEmit', '-p', 'apps/admin/tsconfig.json'])
-/** Whether the database schemas are what their migrations make. */
-export const drift = () =>
-  check(pinnedNode, ['scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') })
+/** The quick run tries this fraction of the generated cases: apps/node/test/effort.ts. */
+const quickEffort = '0.1'
+
+/**
+ * Runs a group of scripts/lib/selection.mjs.
+ * @param {import('./selection.mjs').Group} group
+ */
+export function runGroup({ runner, files, part }) {
+  const env = { ...(part === 'quick' && { TEST_EFFORT: quickEffort }), ...toolEnv() }
+  switch (runner) {
+    case 'lint':
+      return check('biome', ['check', '--error-on-warnings', '.'])
+    case 'typecheck':
+      return check('npm', ['run', '--silent', 'typecheck'])
+    // Whether the database schemas are what their migrations make.
+    case 'drift':
+      return check(pinnedNode, ['scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') })
+    case 'e2e':
+      return playwright(files, part)
+    case 'vm':
+      return vitest(
+        'vm',
+        [process.execPath, join(root, 'scripts/test-appliance.mjs'), 'vm'],
+        files,
+        process.env,
+      )
+    default:
+      return vitest(runner, ['vitest', 'run', '--allowOnly=false', '--project', runner], files, env)
+  }
+}
 
 const vitestSums = (report) => ({
   passed: report.numPassedTests,
@@ -51,63 +75,24 @@ const failure = (file, title, why) => {
   return [`${file}: ${title}`, ...lines.slice(0, shownLines).map((each) => `    ${each}`)].join('\n')
 }
 
-/** `npm run test:vm`; what it printed last is shown at its end, because others print meanwhile. */
-export async function virtualMachine() {
-  const file = freshReport('vm.json')
+/** Runs a command that starts vitest, with these files. */
+async function vitest(name, [command, ...args], files, env) {
+  const file = freshReport(`${name}.json`)
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`]
-  const { status, output } = await run(
-    process.execPath,
-    [join(root, 'scripts/test-appliance.mjs'), 'vm', ...reporters],
-    { cwd: root },
-  )
-  console.log(output)
+  const { status } = await run(command, [...args, ...reporters, ...files], { cwd: root, env, show: true })
   return settle(status, readReport(file), vitestSums)
 }
 
-/**
- * @param projects projects of vitest.config.ts
- * @param which.filters parts of file names
- * @param which.related modules and tests instead: these tests, and those that import one of these modules
- */
-export async function vitest(projects, { filters = [], related }) {
-  const file = freshReport(`${projects.join('-')}.json`)
-  const { status } = await run(
-    'vitest',
-    [
-      ...(related ? ['related', '--run'] : ['run']),
-      '--passWithNoTests',
-      '--allowOnly=false',
-      '--reporter=default',
-      '--reporter=json',
-      `--outputFile.json=${file}`,
-      ...projects.flatMap((project) => ['--project', project]),
-      ...(related ?? filters),
-    ],
-    { cwd: root, env: toolEnv(), show: true },
-  )
-  return settle(status, readReport(file), vitestSums)
-}
-
-/** Names of the browser's test files. */
-export function specFiles() {
-  const folder = join(root, 'apps/admin/e2e')
-  const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
-  return names.filter((name) => name.endsWith('.spec.ts'))
-}
-
-/**
- * @param args parts of file names, or options of Playwright
- * @param options.isBeside others run and print meanwhile: one test at a time, and what it printed last is shown at its end
- */
-export async function playwright(args, { isBeside = false } = {}) {
+/** Stories with the tag @quick belong to the quick run. */
+async function playwright(files, part) {
   const file = freshReport('playwright.json')
-  const workers = isBeside ? ['--workers=1'] : []
-  const { status, output } = await run('playwright', ['test', '--pass-with-no-tests', ...workers, ...args], {
+  const tags =
+    { quick: ['--grep=@quick'], rest: ['--grep-invert=@quick', '--pass-with-no-tests'] }[part] ?? []
+  const { status } = await run('playwright', ['test', ...tags, ...files], {
     cwd: root,
     env: { ...toolEnv(), PLAYWRIGHT_JSON_OUTPUT_FILE: file },
-    show: !isBeside,
+    show: true,
   })
-  if (isBeside) console.log(output)
   return settle(status, readReport(file), ({ config, stats, errors, suites }) => ({
     // A flaky test passed only when it was tried again, which is not good enough.
     passed: stats.expected,

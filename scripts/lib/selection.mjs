@@ -1,120 +1,146 @@
-// Which tests `npm test` runs: all, those that were named, or those that the changes of the checkout can affect.
+// Selects the groups of tests for a run: the quick run, the full run, the slow tests of a change, or tests by name.
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { affected } from './areas.mjs'
 import { root } from './prepare.mjs'
 import { StepError } from './run.mjs'
-import { specFiles } from './runners.mjs'
-
-const ordinary = ['lint', 'typecheck', 'drift', 'unit', 'integration', 'e2e', 'vm']
-export const runnerNames = [...ordinary, 'packages']
-const vitestProjects = ['unit', 'integration', 'packages']
 
 /**
- * @typedef {object} Selection
- * @property {Set<string>} runners
- * @property {{ projects: string[], filters?: string[], related?: string[] }[]} vitest its calls: see `runners.vitest`
- * @property {string[]} playwright its arguments
+ * Tests that run together. Groups run one after another.
+ * @typedef {object} Group
+ * @property {string} runner one of `runnerNames`
+ * @property {string[]} [files] paths from the root; checks such as `lint` have none
+ * @property {'quick' | 'rest'} [part] the part that the quick run covers, or the part that it leaves; by default both
  */
 
-/** @param {string[]} words names of runners and parts of file names; none: every test but the packages */
-export function named(words) {
-  const runners = new Set(words.length === 0 ? ordinary : words.filter((word) => runnerNames.includes(word)))
-  const filters = words.filter((word) => !runnerNames.includes(word))
-  if (runners.size === 0) {
-    // Only parts of names: every runner that has such a file.
-    runners.add('unit').add('integration')
-    const specs = specFiles()
-    if (filters.some((word) => specs.some((spec) => spec.includes(word)))) runners.add('e2e')
-  }
-  const projects = vitestProjects.filter((name) => runners.has(name))
-  return { runners, vitest: projects.length > 0 ? [{ projects, filters }] : [], playwright: filters }
+const checks = ['lint', 'typecheck', 'drift']
+/** The first suffix that matches decides. Release tests have a command of their own. */
+const suffixes = {
+  integration: '.integration.test.ts',
+  vm: '.vm.test.ts',
+  packages: '.packages.test.ts',
+  release: '.release.test.ts',
+  e2e: '.spec.ts',
+  unit: '.test.ts',
 }
+const fullRunners = ['unit', 'integration', 'e2e', 'vm']
+export const runnerNames = [...checks, ...fullRunners, 'packages']
 
 /**
- * Runners whose every test a changed file may affect, although none imports it: tests start the daemon as a process, open
- * the built browser UI and boot the image. The first rule that fits a file counts.
+ * The integration tests of the quick run. Every other one belongs to the full run. A file in this list needs neither root
+ * nor a large program, and `npm test` must stay within 8 minutes on two cores.
  */
-const rules = [
-  {
-    what: 'what all tests run on',
-    files: /^(package(-lock)?|tsconfig.*)\.json$|^(vitest|playwright)\.config\.ts$|^(scripts|\.ci)\//,
-    runners: ['drift', 'unit', 'integration', 'e2e', 'vm'],
-  },
-  { what: 'tests', files: /\.(test|spec)\.ts$|-fixture\.ts$|^apps\/admin\/e2e\//, runners: [] },
-  { what: 'documents', files: /\.(md|png)$/, runners: [] },
-  // Some are programs that tests start, or are imported by one.
-  { what: 'the laboratory', files: /^apps\/node\/test\/(lab|chaos)\//, runners: ['integration'] },
-  { what: 'tools of tests', files: /^apps\/node\/test\//, runners: ['integration', 'e2e'] },
-  { what: 'the databases', files: /^packages\/db\//, runners: ['drift', 'unit', 'integration', 'e2e'] },
-  {
-    what: 'the image',
-    files: /^(appliance|apps\/node\/src\/machine)\//,
-    runners: ['unit', 'integration', 'vm'],
-  },
-  { what: 'the daemon', files: /^(apps\/node|packages|bin)\//, runners: ['integration', 'e2e'] },
-  { what: 'the examples', files: /^examples\//, runners: ['integration'] },
-  { what: 'the browser UI', files: /^apps\/admin\//, runners: ['e2e'] },
+export const quickIntegration = [
+  // One node.
+  'apps/node/src/cli/cli.integration.test.ts',
+  'apps/node/src/http/cross-site.integration.test.ts',
+  'apps/node/src/http/endpoints.integration.test.ts',
+  'apps/node/test/integration/api.integration.test.ts',
+  'apps/node/test/integration/files.integration.test.ts',
+  'apps/node/test/integration/hooks.integration.test.ts',
+  'apps/node/test/integration/messaging.integration.test.ts',
+  'apps/node/test/integration/policy.integration.test.ts',
+  'apps/node/test/integration/sdk.integration.test.ts',
+  'apps/node/test/integration/sessions.integration.test.ts',
+  // A crash and a restore.
+  'apps/node/test/chaos/kill.integration.test.ts',
+  'apps/node/test/integration/restore.integration.test.ts',
+  // A cluster of three that loses a node, and an edge node.
+  'apps/node/test/integration/sdk-cluster.integration.test.ts',
+  'apps/node/test/integration/edge.integration.test.ts',
 ]
 
-/** @returns {Map<string, Set<string>>} those runners, and what has changed for each */
-function affectedWhole(files) {
-  const causes = new Map()
-  for (const file of files) {
-    const { what, runners = [] } = rules.find((rule) => rule.files.test(file)) ?? {}
-    for (const runner of runners) causes.set(runner, (causes.get(runner) ?? new Set()).add(what))
-  }
-  return causes
+const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/
+const filesBelow = (folder) =>
+  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    if (!entry.isDirectory()) return [`${folder}/${entry.name}`]
+    return resultFolders.test(entry.name) ? [] : filesBelow(`${folder}/${entry.name}`)
+  })
+const runnerOf = (path) => Object.keys(suffixes).find((runner) => path.endsWith(suffixes[runner]))
+const allFiles = ['packages', 'apps', 'bench', 'appliance'].flatMap(filesBelow)
+const filesOf = (runner) => allFiles.filter((path) => runnerOf(path) === runner)
+const contains = (path, text) => readFileSync(join(root, path), 'utf8').includes(text)
+const isBenchmark = (path) => path.startsWith('bench/')
+/** The quick run gives such a file fewer generated cases. */
+const scalesWithEffort = (path) => contains(path, "/effort.ts'")
+const withTests = (groups) => groups.filter(({ files }) => files === undefined || files.length > 0)
+
+/** @returns {Group[]} */
+export function quick() {
+  return [
+    ...checks.map((runner) => ({ runner })),
+    { runner: 'unit', part: 'quick', files: filesOf('unit').filter((path) => !isBenchmark(path)) },
+    { runner: 'integration', part: 'quick', files: quickIntegration },
+    { runner: 'e2e', part: 'quick', files: filesOf('e2e').filter((path) => contains(path, '@quick')) },
+  ]
 }
 
-/** @returns {Selection & { why: string }} */
-export function changed({ base, files } = changedFiles()) {
-  const present = files.filter((path) => existsSync(join(root, path)))
-  const whole = affectedWhole(files)
-  const specs = files.some((file) => file.startsWith('apps/admin/e2e/'))
-  const all = ['unit', 'integration'].filter((name) => whole.has(name))
-  const some = ['unit', 'integration'].filter((name) => !whole.has(name))
-  const causes = [...whole].map(([runner, what]) => `${runner} (${[...what].join(', ')})`)
-  return {
-    runners: new Set([
-      'lint',
-      'typecheck',
-      'unit',
-      'integration',
-      ...whole.keys(),
-      ...(specs ? ['e2e'] : []),
-    ]),
-    vitest: [
-      ...(some.length > 0 ? [{ projects: some, related: [...present, ...readers()] }] : []),
-      ...(all.length > 0 ? [{ projects: all }] : []),
-    ],
-    playwright: whole.has('e2e') ? [] : [`--only-changed=${base}`],
-    why: `${files.length} files differ from ${base.slice(0, 9)}: lint, types, what imports them${causes.map((each) => `, all of ${each}`).join('')}`,
+/** @returns {Group[]} the full run without the tests that the quick run has covered in full */
+export function rest() {
+  const isLeft = {
+    unit: (path) => isBenchmark(path) || scalesWithEffort(path),
+    integration: (path) => !quickIntegration.includes(path) || scalesWithEffort(path),
+    e2e: () => true,
+    vm: () => true,
   }
+  return fullRunners.map((runner) => ({
+    runner,
+    part: 'rest',
+    files: filesOf(runner).filter(isLeft[runner]),
+  }))
+}
+
+/** @returns {Group[]} */
+export const full = () => named([...checks, ...fullRunners])
+
+/**
+ * @param {string[]} words names of runners and parts of paths
+ * @returns {Group[]}
+ */
+export function named(words) {
+  const runners = runnerNames.filter((name) => words.includes(name))
+  const parts = words.filter((word) => !runnerNames.includes(word))
+  const isWanted = (path) => parts.length === 0 || parts.some((part) => path.includes(part))
+  return withTests(
+    (runners.length > 0 ? runners : ['unit', 'integration', 'e2e']).map((runner) =>
+      checks.includes(runner) ? { runner } : { runner, files: filesOf(runner).filter(isWanted) },
+    ),
+  )
 }
 
 /**
- * Files that differ from the branch that this one goes to, its upstream or else main: what is not committed, new and deleted files, and
- * what the commits since then changed.
+ * The part of `rest` that covers the areas of these files.
+ * @returns {{ groups: Group[], areaNames: string[] }}
  */
-function changedFiles() {
-  const branch = ['@{upstream}', 'main', 'origin/main'].find((name) =>
-    git('rev-parse', '--verify', '-q', name),
+export function slowTestsOf(changedFiles) {
+  const slow = rest()
+  const { areaNames, tests } = affected(
+    changedFiles,
+    slow.flatMap(({ files }) => files),
   )
-  const [base] = (branch && git('merge-base', 'HEAD', branch)) ?? []
-  if (!base) throw new StepError('git knows no upstream and no branch main to compare with: run npm test')
+  const groups = slow.map((group) => ({
+    ...group,
+    files: group.files.filter((path) => tests.includes(path)),
+  }))
+  return { groups: withTests(groups), areaNames }
+}
+
+/**
+ * Files that differ from a commit, including uncommitted, new and deleted ones.
+ * @param {string} [since] by default the upstream of this branch, or else main
+ */
+export function changedFiles(since) {
+  const candidates = since === undefined ? ['@{upstream}', 'main', 'origin/main'] : [since]
+  const known = candidates.find((name) => git('rev-parse', '--verify', '-q', `${name}^{commit}`))
+  const [base] = (known && git('merge-base', 'HEAD', known)) ?? []
+  if (!base) throw new StepError(`git cannot compare with ${candidates.join(' or ')}: run npm run test:full`)
   const differ = git('diff', '--name-only', '--no-renames', base) ?? []
   const untracked = git('ls-files', '--others', '--exclude-standard') ?? []
   return { base, files: [...differ, ...untracked] }
 }
 
-/** Unit tests that read files of the repository, which they do not import. */
-function readers() {
-  const paths = git('grep', '-lE', 'import\\.meta\\.(dirname|url)|repoRoot', '--', '*.test.ts') ?? []
-  return paths.filter((path) => !/\.[a-z]+\.test\.ts$/.test(path))
-}
-
-/** Lines of its answer; null when it refuses. */
+/** The lines of its output; null when it fails. */
 function git(...args) {
   const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
   return status === 0 ? stdout.split('\n').filter(Boolean) : null

@@ -3,10 +3,9 @@ import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
 
-test('two people talk live: typing, delivery, reading, replies, edits and deletions', async ({
-  browser,
-  node,
-}) => {
+test('two people talk live: typing, delivery, reading, replies, edits and deletions', {
+  tag: '@quick',
+}, async ({ browser, node }) => {
   const ana = await addTalker(browser, node, 'Ana Keller')
   const ben = await addTalker(browser, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id], topic: 'The north gate' })

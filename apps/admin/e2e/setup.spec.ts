@@ -25,7 +25,7 @@ async function enterOwner(page: Page, secret = password) {
   await page.getByRole('button', { name: 'Set up the node' }).click()
 }
 
-test('first boot: from the code on the console to the overview', async ({ page }) => {
+test('first boot: from the code on the console to the overview', { tag: '@quick' }, async ({ page }) => {
   await using node = await startNode({ isSetUp: false })
   await page.goto(node.url)
   await expect(page).toHaveURL(/\/setup$/)

@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest'
-import { effort } from '../../test/effort.ts'
+import { cases, effort } from '../../test/effort.ts'
 import { type Damage, RaftSimulation } from './raft-simulation-fixture.ts'
 
-const seeds = 1000 * effort
+const seeds = cases(1000, 300)
 const steps = 150
 // A hang guard, which grows with the seeds.
-vi.setConfig({ testTimeout: 60_000 * effort })
+vi.setConfig({ testTimeout: 60_000 * Math.max(1, effort) })
 
 function* simulations(damages: readonly Damage[]): Generator<[number, RaftSimulation]> {
   for (let seed = 1; seed <= seeds; seed += 1)

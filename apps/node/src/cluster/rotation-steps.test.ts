@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cases } from '../../test/effort.ts'
 import { TestMachine } from '../state/machine-fixture.ts'
 import { type Rotation, rotationOf, stateIn } from '../state/rotation.ts'
 import { leaderStep, memberStep } from './rotation-steps.ts'
@@ -248,7 +249,7 @@ test('the authority is replaced through crashes at any point and changes of lead
         for (const node of nodes) expect(node).toMatchObject({ shows: rotation?.id, accepts: [rotation?.id] })
       },
     ),
-    { numRuns: 200, endOnFailure: true },
+    { numRuns: cases(200), endOnFailure: true },
   )
 })
 

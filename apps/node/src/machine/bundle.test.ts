@@ -1,6 +1,7 @@
 import { lstatSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { cases } from '../../test/effort.ts'
 import { type BundleContents, extractArtefact, readBundle, releaseNotes } from './bundle.ts'
 import type { BundleFault } from './bundle-errors.ts'
 import { BundleWorkshop } from './bundle-fixture.ts'
@@ -126,7 +127,7 @@ test('a bundle that ends anywhere before its end is refused', async () => {
       truncateSync(file, length)
       expect(['truncated', 'not-a-bundle']).toContain(await faultOf(file))
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   )
 })
 
@@ -145,7 +146,7 @@ test('a bundle with any one byte of its payload or tree changed is refused', asy
         expect(['altered', 'not-a-bundle']).toContain(await faultOf(file))
       },
     ),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   )
 })
 
@@ -167,7 +168,7 @@ test('a byte changed in the envelope of the signature is refused, or changes not
         else expect(['truncated', 'foreign-signature', 'altered', 'not-a-bundle']).toContain(outcome)
       },
     ),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   )
 })
 

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { cases } from '../../test/effort.ts'
 import { Machine } from './appliance-fixture.ts'
 import { BundleWorkshop } from './bundle-fixture.ts'
 import { PowerCut } from './cut-fixture.ts'
@@ -236,7 +237,7 @@ test('a power cut before any step leaves one whole version with its own database
       if (!chosen) expect(machine.version).toBe('0.1.0')
       expect(['confirmed', 'rolled-back', 'failed', undefined]).toContain(machine.journal.current()?.phase)
     }),
-    { numRuns: 30 },
+    { numRuns: cases(30) },
   )
 })
 
@@ -281,7 +282,7 @@ test('however starts are cut off, one version stays with its own databases, and 
         expect(machine.version).toBe(machine.journal.current()?.phase === 'confirmed' ? '0.2.0' : '0.1.0')
       },
     ),
-    { numRuns: 40 },
+    { numRuns: cases(40) },
   )
 })
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cases } from '../../test/effort.ts'
 import { forgetChanges } from './changes.ts'
 import { sensibleCommand } from './command-fixture.ts'
 import { channelNoOf, seqOf } from './keys.ts'
@@ -118,7 +119,7 @@ test('no row that leaves home changes without its note at the index of the batch
       const marks = rowsIn(machine, 'mark')
       expect(marks.filter((row) => Number(row.index) === 0)).toEqual([])
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   )
 })
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { cases } from '../../test/effort.ts'
 import { brokenCommand, commandKinds, sensibleCommand } from './command-fixture.ts'
 import { commandTypes } from './commands.ts'
 import type { Applied } from './machine.ts'
@@ -37,7 +38,7 @@ function run(
 }
 
 const command = fc.oneof({ weight: 12, arbitrary: sensibleCommand }, { weight: 1, arbitrary: brokenCommand })
-const runs = 60
+const runs = cases(60)
 
 /** Histories that are drawn at most until each command has succeeded; a fraction of them is enough. */
 const mostHistories = 2000
@@ -182,7 +183,7 @@ test('two machines that apply the same batches are equal in every byte, also whe
       }
       expect(other.db.serialize().equals(one.db.serialize())).toBe(true)
     }),
-    { numRuns: 40 },
+    { numRuns: cases(40) },
   )
 })
 
@@ -203,6 +204,6 @@ test('apply is total: no command, whatever it is, keeps the rest of its batch fr
         expect(auditFault(machine.db)).toBeNull()
       },
     ),
-    { numRuns: 150 },
+    { numRuns: cases(150) },
   )
 })

@@ -1,13 +1,13 @@
 import type Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
-import { effort } from '../../test/effort.ts'
+import { cases, effort } from '../../test/effort.ts'
 import { may } from './conversation.ts'
 import { channelNoOf, seqOf } from './keys.ts'
 import { auditFault, rowsOf, sequenceFault } from './machine-fixture.ts'
 import { founding, Simulation } from './simulation-fixture.ts'
 import { modelOf, untrue } from './simulation-model-fixture.ts'
 
-const seeds = 200 * effort
+const seeds = cases(200)
 const steps = 120
 
 /** Where every message stands, as `person id`. */
@@ -70,5 +70,5 @@ test(
     for (const what of ['written', 'acknowledged', 'restores', 'stops', 'failures', 'gaps'] as const)
       expect(seen[what], what).toBeGreaterThan(seeds / 10)
   },
-  300_000 * effort,
+  300_000 * Math.max(1, effort),
 )

@@ -3,11 +3,11 @@ import type { Client } from '@holdfast/api/client/client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
-import { effort } from '../effort.ts'
+import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 
-const kills = 8 * effort
+const kills = cases(8, 3)
 const senders = 4
 /** Messages of one sender that wait for their acknowledgement. */
 const window = 32

@@ -20,7 +20,7 @@ import { createKeyPair } from '../../src/trust/ca.ts'
 import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
 import { loadEdgeKey } from '../../src/trust/edge-key.ts'
 import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.ts'
-import { effort } from '../effort.ts'
+import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 
@@ -381,7 +381,7 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
     edge.node.sdk(await edge.node.signIn(third!.name)),
   ]
   let rounds = 0
-  const isOver = () => rounds >= 12 * effort
+  const isOver = () => rounds >= cases(12, 8)
   const cutting = async () => {
     for (; !isOver(); rounds++) {
       // Within a handshake, or within what is said after it.

@@ -8,12 +8,12 @@ import { errorStatus } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { effort } from '../effort.ts'
+import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { nextId, type RawClient } from '../raw-client.ts'
 import { frameCount, type Hostile, hostileMessage, write } from './hostile-frames.ts'
 
-const wantedFrames = 10_000 * effort
+const wantedFrames = cases(10_000)
 const messagesPerRun = 120
 /** Between two looks at the number of frames, of which a run has about 2,000. */
 const runsAtOnce = 3

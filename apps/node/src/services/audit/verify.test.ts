@@ -14,6 +14,7 @@ import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { cases } from '../../../test/effort.ts'
 import { encodeHeader, encodeLine, segmentName } from '../../data/audit-files/segment-format.ts'
 import { encodeEvent, nextHash } from '../../state/audit/chain.ts'
 import {
@@ -102,7 +103,7 @@ describe('any change of the files is found', () => {
         const offset = content.lastIndexOf(0x0a, byte - 1) + 1
         expect(faults[0]).toContain(`${name} line ${line} (byte ${byte === 0 ? 0 : offset})`)
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     )
   })
 
@@ -114,7 +115,7 @@ describe('any change of the files is found', () => {
         const changed = Buffer.concat([content.subarray(0, byte), middle, content.subarray(byte + 1)])
         expect((await verifyFiles({ ...goodFiles(), [name]: changed })).ok).toBe(false)
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     )
   })
 
@@ -144,7 +145,7 @@ describe('any change of the files is found', () => {
         const files = Object.fromEntries(all.map((each) => [each.name, joinLines(each.lines)]))
         expect((await verifyFiles(files)).ok).toBe(false)
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     )
   })
 

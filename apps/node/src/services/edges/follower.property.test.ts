@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { type LineClass, lineClasses } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cases } from '../../../test/effort.ts'
 import { FollowedState } from '../../log/follow/followed-state.ts'
 import { columns, type FollowedKind, type Place, type StateFrame } from '../../log/follow/protocol.ts'
 import { beginRun } from '../../state/branches.ts'
@@ -176,7 +177,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
       expect(shared(edge.machine)).toEqual(shared(home))
       expect(marksOfMembers(home, edge.machine)).toEqual(marksOfMembers(home, home))
     }),
-    { numRuns: 100 },
+    { numRuns: cases(100) },
   )
 })
 

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { lineClasses } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cases } from '../../../test/effort.ts'
 import { FollowedState } from '../../log/follow/followed-state.ts'
 import type { StateFrame } from '../../log/follow/protocol.ts'
 import { beginRun } from '../../state/branches.ts'
@@ -217,7 +218,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
       for (const no of channels.filter(isThere))
         expect(entriesOf(site.edge, no)).toEqual(entriesOf(site.home, no))
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   )
 })
 
