@@ -39,8 +39,7 @@ describe('the documentation', () => {
   })
 
   it('names only files of the node that are there, in the recipes', () => {
-    const text = all.find(({ path }) => path === 'ARCHITECTURE.md')?.text ?? ''
-    const recipes = /^## Recipes$[\s\S]*?(?=^## )/m.exec(text)?.[0] ?? ''
+    const recipes = all.find(({ path }) => path === 'docs/internals/recipes.md')?.text ?? ''
     const named = [...recipes.matchAll(/`([\w./-]+\.ts)`/g)].map((match) => match[1] ?? '')
     expect(named.length).toBeGreaterThan(20)
     const found = named.filter(

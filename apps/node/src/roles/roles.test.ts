@@ -9,9 +9,9 @@ import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { single } from './single.ts'
 
-const architecture = join(import.meta.dirname, '../../../../ARCHITECTURE.md')
+const design = join(import.meta.dirname, 'DESIGN.md')
 
-test('ARCHITECTURE.md says what changed → who must know, as the parts do', async () => {
+test('DESIGN.md lists the listeners of each effect in dispatch order', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'holdfast-roles-'))
   try {
     const folder = await openDataFolder({
@@ -31,7 +31,7 @@ test('ARCHITECTURE.md says what changed → who must know, as the parts do', asy
       ([kind, parts]) => `| ${kind} | ${parts.join(', ')} |`,
     )
     await role.stop()
-    const written = readFileSync(architecture, 'utf8')
+    const written = readFileSync(design, 'utf8')
     expect(rows.length).toBeGreaterThan(5)
     expect(rows.filter((row) => !written.includes(row))).toEqual([])
   } finally {
