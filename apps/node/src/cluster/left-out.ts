@@ -1,5 +1,5 @@
 /**
- * Entries that a majority went on without (DESIGN.md, "A member that forgot"): the node that had them gives the messages
+ * Entries that a majority went on without (DESIGN.md, "A member that lost its Raft log"): the node that had them gives the messages
  * back to their senders (`set-aside.ts`), and tells the cluster, which begins a branch, so that clients that had them go back to what is
  * the same; and every node raises an alert.
  */

@@ -32,7 +32,7 @@ const drainMs = 3000
 
 /**
  * The log of a cluster: etcd's revision history (its Raft is the consensus). Each node writes its batches to its one key
- * and applies what all nodes wrote, in the order of the revisions, from a watch. docs/internals/cluster-log.md.
+ * and applies what all nodes wrote, in the order of the revisions, from a watch. See DESIGN.md.
  */
 export class EtcdLog implements Log {
   index = 0
