@@ -28,8 +28,10 @@ const here = join(root, 'appliance/deb')
 const architecture = { x64: 'amd64', arm64: 'arm64' }[process.arch]
 /** Half a minute more of processor would save one percent. */
 const zstdLevel = 10
-/** Folders of docs/ that a machine without the internet keeps with it. */
-const handbook = ['concepts', 'operating', 'reference', 'internals']
+/** The files below docs/ that a machine without internet keeps: the manual, without the contributors' pages. */
+const handbook = readdirSync(join(root, 'docs'), { recursive: true }).filter((path) =>
+  /^(?!decisions\/|internals\/).*\.md$/.test(path),
+)
 const conffiles = ['/etc/default/holdfast']
 
 /**
@@ -101,20 +103,19 @@ All flags are in
 `
 }
 
-/** A page whose links stay among the pages that the package carries; of any other, the words are left. */
-function withoutLinksOut(page) {
-  const inside = new RegExp(`^(#|https?:|[a-z-]+\\.md|\\.\\./(${handbook.join('|')})/)`)
-  return page.replace(/\[([^\]]+)\]\(([^)\s]+)\)/g, (link, words, to) => (inside.test(to) ? link : words))
+/** A page whose links stay among the pages that the package carries; other links and images become their text. */
+function withoutLinksOut(path) {
+  const isInside = (to) => /^(#|https?:)/.test(to) || handbook.includes(join(dirname(path), to.split('#')[0]))
+  return readFileSync(join(root, 'docs', path), 'utf8').replace(
+    /!?\[([^\]]+)\]\(([^)\s]+)\)/g,
+    (link, words, to) => (isInside(to) ? link : words),
+  )
 }
 
 function documents(tree, version, epochSeconds) {
   const folder = join(tree, 'usr/share/doc/holdfast')
   write(join(folder, 'copyright'), licences())
-  for (const part of handbook)
-    for (const name of readdirSync(join(root, 'docs', part))) {
-      const page = readFileSync(join(root, 'docs', part, name), 'utf8')
-      write(join(folder, part, name), withoutLinksOut(page))
-    }
+  for (const path of handbook) write(join(folder, path), withoutLinksOut(path))
   const date = new Date(epochSeconds * 1000).toUTCString().replace('GMT', '+0000')
   write(
     join(folder, 'changelog.gz'),
