@@ -41,7 +41,7 @@ export function SingleNode({ name, onRestart }: { name: string; onRestart: () =>
           {may('cluster.create') ? (
             <Button onClick={() => setIsAsking(true)}>Make this a cluster</Button>
           ) : (
-            <p className="hf-subtle">An owner, operator or installer makes it a cluster.</p>
+            <p className="hf-subtle">Only an owner can create a cluster.</p>
           )}
         </EmptyStateActions>
       </EmptyStateFooter>
