@@ -27,6 +27,22 @@ describe('the documentation', () => {
     expect(found).toEqual([])
   })
 
+  it('links only to headings that are there', () => {
+    const anchorsOf = (text = '') =>
+      [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+        title
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N} _-]/gu, '')
+          .replaceAll(' ', '-'),
+      )
+    const found = missing(/\]\((?!https?:)([^)#\s]*#[^)\s]+)\)/g, (target, from) => {
+      const [file, anchor = ''] = target.split('#')
+      const page = all.find(({ path }) => path === (file ? join(dirname(from), file) : from))
+      return anchorsOf(page?.text).includes(anchor)
+    })
+    expect(found).toEqual([])
+  })
+
   it('names only files and folders that are there', () => {
     const inTicks = /`((?:apps|packages|docs|scripts|bench)\/[\w./-]+)`/g
     const placeholder = /\bNAME\b/

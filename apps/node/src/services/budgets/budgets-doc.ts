@@ -40,7 +40,7 @@ the disk. Each node of a cluster counts by itself.
 - An address is an IPv4 address or an IPv6 network of /64. Loopback has none but \`edgeLines\`. \`maxConnectionsPerAddress: 0\` turns the budgets
   of addresses off, for a node behind a proxy on another machine.
 - An edge node counts what it hands on to home, and home counts it again; so do the processes of one node.
-  [Who can use up its line](../operating/edge.md#who-can-use-up-the-line).
+  See [slow links](../operating/slow-links.md#quotas-per-user).
 - \`/metrics\` has \`holdfast_budget_exceeded_total{budget}\`; the log names who it was, once a minute.
 
 ## Filled up again all the time
