@@ -119,7 +119,7 @@ export async function whileNoMajority<T>(
 }
 
 /** The one map from what tRPC's client throws to our errors. */
-function toHoldfastError(error: unknown, origin: string): Error {
+export function toHoldfastError(error: unknown, origin: string): Error {
   if (error instanceof HoldfastError || error instanceof UnreachableError) return error
   if (error instanceof TRPCClientError) {
     const data: unknown = error.data

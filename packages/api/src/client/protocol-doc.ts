@@ -155,7 +155,7 @@ function codeList(): string {
 }
 
 /** Every generated part by its name. */
-function protocolTables(): Map<string, string> {
+export function protocolTables(): Map<string, string> {
   const parts = new Map<string, string>()
   for (const type of Object.keys(clientFrames) as ClientFrameType[])
     parts.set(`frame ${type}`, clientFrameTable(type))

@@ -25,6 +25,7 @@ export const auditVerifyAgainst = z.object({
   /** A checkpoint that was kept elsewhere; the log has to agree with it. */
   checkpoint: z.string().max(limits.checkpointBytes),
 })
+export type AuditVerifyAgainst = z.infer<typeof auditVerifyAgainst>
 
 export const auditCheckpoint = z
   .object({

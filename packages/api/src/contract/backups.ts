@@ -14,7 +14,7 @@ export const backupScheduleSchema = z.discriminatedUnion('kind', [
 export type BackupSchedule = z.output<typeof backupScheduleSchema>
 
 /** Public half of an age X25519 key: Bech32 of 32 bytes. */
-const recipientSchema = z
+export const recipientSchema = z
   .string()
   .trim()
   .regex(/^age1[02-9ac-hj-np-z]{58}$/, 'is no public recovery key: it begins with age1 and has 62 characters')

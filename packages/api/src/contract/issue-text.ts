@@ -22,7 +22,7 @@ const units: Record<string, readonly [one: string, many: string]> = {
 }
 
 /** The text for one issue; undefined leaves it to zod. */
-function issueText(issue: core.$ZodRawIssue): string | undefined {
+export function issueText(issue: core.$ZodRawIssue): string | undefined {
   switch (issue.code) {
     case 'invalid_type':
       return issue.input === undefined ? 'is missing' : `must be ${kinds[issue.expected] ?? issue.expected}`

@@ -42,7 +42,7 @@ export const clientIdSchema = z
   .regex(/^[\x21-\x7e]+$/, 'use ASCII letters, digits and signs without spaces')
 export const roleSchema = z.enum(roles)
 export const seqSchema = z.int().min(0).max(0xffff_ffff)
-const channelKinds = ['direct', 'group', 'open', 'announcement'] as const
+export const channelKinds = ['direct', 'group', 'open', 'announcement'] as const
 export const channelKindSchema = z.enum(channelKinds)
 export type ChannelKind = (typeof channelKinds)[number]
 /** What a member is in a channel; only an announcement channel tells members and posters apart. */

@@ -55,6 +55,8 @@ export type PersonImport = z.infer<typeof personImport>
 
 export const addManyInput = z.object({ people: z.array(personImport).min(1).max(limits.importPeople) })
 
+export const importCsvInput = z.object({ csv: z.string().max(limits.httpBodyBytes) })
+
 export interface PersonView {
   id: string
   name: string

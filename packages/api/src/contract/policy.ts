@@ -422,3 +422,9 @@ export const maySpeakForServices = (actor: Role): boolean => guardedRoles.has(ac
 
 /** Whether a person whom `actor` adds may keep the first password. Otherwise only the person knows it in the end. */
 export const mayLeaveFirstPassword = (actor: Role): boolean => actor === 'owner'
+
+/** @deprecated Use `roles`. */
+export const everyRole = roles
+
+/** @deprecated Use `mayDecideDeviceOf`. */
+export const mayRevokeDeviceOf = mayDecideDeviceOf

@@ -57,3 +57,6 @@ export const auth = router({
     .input(idInput)
     .mutation(({ ctx, input }) => ctx.services.auth.endSession(input, ctx.caller)),
 })
+
+/** @deprecated Import it from `router/setup`. */
+export { setup } from './setup.ts'

@@ -77,6 +77,7 @@ const t = initTRPC.context<Context>().create({
 })
 
 export const router = t.router
+export const createCallerFactory = t.createCallerFactory
 
 /** Every procedure passes here. */
 const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
