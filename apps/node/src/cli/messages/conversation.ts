@@ -177,7 +177,7 @@ export type ShownEntry = Omit<Entry, 'seq'> & { seq?: number }
 export const entryLine = (entry: ShownEntry, name: string): string => lineOf(entry, name) + doubt(entry)
 
 /** As `send` says it, too. */
-export const entryJson = (entry: ShownEntry, fromName: string): object => ({
+export const entryJson = (entry: ShownEntry, fromName: string) => ({
   ...entry,
   fromName,
   ...(entry.seq === undefined && { pending: true }),
