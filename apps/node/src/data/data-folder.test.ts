@@ -6,11 +6,14 @@ import { domainToASCII } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { systemClock } from '../platform/clock.ts'
 import { createAuthority } from '../trust/ca.ts'
-import { fingerprint } from '../trust/certificates.ts'
+import { fingerprint, validity } from '../trust/certificates.ts'
+import { TestClock } from '../trust/clock-fixture.ts'
 import { trustPaths, writePair } from '../trust/files.ts'
 import { createInterconnect, interconnectPaths } from '../trust/interconnect.ts'
 import { permittedNames } from '../trust/name-constraints.ts'
 import { openDataFolder } from './data-folder.ts'
+import { keepTime } from './kept-time.ts'
+import { NodeValues } from './node-values.ts'
 import { safeHostname } from './own-names.ts'
 
 const noNames = { domain: null, ca: null, isOverlap: false }
@@ -168,3 +171,33 @@ test('regression: a node whose join was cut off before it was noted begins again
   expect(after.trust.authority.certificate).not.toBe(certificate)
   after.close()
 })
+
+test.each([600, 1200])(
+  'after a start with the clock %i days ahead, the certificate is valid at both times',
+  async (days) => {
+    const dayMs = 86_400_000
+    const dataDir = mkdtempSync(join(tmpdir(), 'holdfast-folder-'))
+    onTestFinished(() => rmSync(dataDir, { recursive: true }))
+    const clock = new TestClock()
+    const open = () => openDataFolder({ dataDir, facility: '', nodeName: 'alpha', publicNames: [], clock })
+    const at = clock.now()
+    const first = await open()
+    keepTime(new NodeValues(first.nodeDb, clock), { boot: '', at, certain: at, upMs: 0 })
+    first.close()
+    clock.set(days * dayMs)
+    const folder = await open()
+    onTestFinished(() => folder.close())
+    const lifeDays = () => {
+      const { from, until } = validity(folder.trust.node.certificate)
+      expect(until).toBeGreaterThan(clock.now())
+      return Math.ceil((until - from) / dayMs)
+    }
+    expect(validity(folder.trust.node.certificate).from).toBeLessThan(at)
+    expect(lifeDays()).toBe(days === 600 ? 825 : 1291)
+    expect(await folder.renewTrust(at, noNames)).toBe(false)
+    // The clock is set back to the facility's time.
+    clock.set(0)
+    await folder.renewTrust(at, noNames)
+    expect(lifeDays()).toBe(825)
+  },
+)

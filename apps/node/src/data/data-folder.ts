@@ -129,7 +129,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
   const cluster = openDatabase(clusterFile, { role: 'writer' })
   let held: HeldFacility
   try {
-    migrate(cluster, clusterMigrations)
+    migrate(cluster, clusterMigrations, () => clock.now())
     held = heldFacility(cluster)
   } finally {
     cluster.close()
@@ -140,7 +140,8 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
     if (options.nodeName === null && held.isSetUp) recallIdentity(path, nodeDb, held, clock.now())
     const nodeName = options.nodeName ?? safeHostname()
     const publicNames = [...options.publicNames, ...addressOf(new MembershipFile(nodeDb))]
-    const startedAt = timeAtStart(keptTime(new NodeValues(nodeDb, clock)), clock.now())
+    const clockAtStart = clock.now()
+    const startedAt = timeAtStart(keptTime(new NodeValues(nodeDb, clock)), clockAtStart)
     const request = { nodeName, ...ownNames(publicNames), nowMs: startedAt }
     // Only a folder that never was a node gets an authority: making another one would end every client's trust.
     const known = nodeDb.prepare('SELECT nodeName, facility FROM identity').get() as NodeIdentity | undefined
@@ -153,6 +154,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
     else if (isUnused) await permitOwnNames(path, permitted, startedAt)
     const trust = await loadOrRenewTrust(path, {
       ...request,
+      clockMs: clockAtStart,
       ...facilityNames(path, known?.nodeName ?? nodeName, {
         ...held,
         // Until the time is known again, what is there of a former authority counts.
@@ -235,6 +237,8 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
           ...withRelays(names(), inForce.relays ?? []),
           ...facilityNames(path, identity.nodeName, inForce),
           nowMs,
+          // A clock that jumps ahead while the node runs replaces no certificate.
+          clockMs: Math.min(clock.now(), clockAtStart),
         })
         folder.trust = current
         untold ||= renewed

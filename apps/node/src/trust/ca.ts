@@ -20,6 +20,8 @@ export const certificateLimits = {
   authorityDays: 20 * 365,
   /** The longest life that Apple's systems accept from a server, also under a private authority. */
   nodeDays: 825,
+  /** A node certificate lasts at least so long after the machine's clock, even if that makes it longer (`clock-ahead.ts`). */
+  nodeDaysAfterClock: 90,
   deviceDays: 365,
   /**
    * Of these days so many lie before the issue, so that the certificate is good for a clock that runs behind, and for the
@@ -75,6 +77,8 @@ export interface NodeRequest {
   /** SPKI, PEM. */
   publicKey: string
   nowMs: number
+  /** The machine's clock, when it may be ahead of `nowMs`. */
+  clockMs?: number
   /** Only for other nodes, which do not mind how long a certificate lasts. */
   isInternal?: boolean
   /** Organizational unit of the subject. */
@@ -209,10 +213,7 @@ export async function issueNodeCertificate(
   return issue(authority, {
     subject: [...(request.unit ? [{ OU: [request.unit] }] : []), { CN: [subjectText(request.nodeName)] }],
     publicKey: request.publicKey,
-    ...life(
-      request.isInternal ? longAgo : request.nowMs - certificateLimits.nodeDaysBefore * dayMs,
-      request.nowMs + (certificateLimits.nodeDays - certificateLimits.nodeDaysBefore) * dayMs,
-    ),
+    ...nodeLife(request),
     extensions: [
       new x509.ExtendedKeyUsageExtension([
         x509.ExtendedKeyUsage.serverAuth,
@@ -287,6 +288,13 @@ export async function loadX509(): Promise<X509> {
   // The library's containers read metadata that this module has to set up first.
   await import('reflect-metadata')
   return import('@peculiar/x509')
+}
+
+function nodeLife({ nowMs, clockMs = nowMs, isInternal }: NodeRequest): { notBefore: Date; notAfter: Date } {
+  const { nodeDays, nodeDaysBefore, nodeDaysAfterClock } = certificateLimits
+  const untilMs = Math.max(nowMs + (nodeDays - nodeDaysBefore) * dayMs, clockMs + nodeDaysAfterClock * dayMs)
+  // A later end shortens the part before the issue first, and only then exceeds `nodeDays`.
+  return life(isInternal ? longAgo : Math.min(untilMs - nodeDays * dayMs, nowMs - dayMs), untilMs)
 }
 
 function life(fromMs: number, untilMs: number): { notBefore: Date; notAfter: Date } {

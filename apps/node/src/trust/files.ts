@@ -18,6 +18,7 @@ import {
   type NodeRequest,
 } from './ca.ts'
 import { issuedBy, keyHash, keyMatches, renewalDue, validity } from './certificates.ts'
+import { fitsClock } from './clock-ahead.ts'
 import { TrustFileError } from './errors.ts'
 import { permits, permittedNames, permittedOf, permittedWith } from './name-constraints.ts'
 import { ensurePrivateFolder, readPrivateText, writePrivately } from './private-files.ts'
@@ -51,6 +52,8 @@ interface TrustRequest extends NodeNames {
   /** The authority before this one, and the names in the domain of that time, while systems that know only it are served. */
   before?: { certificate: string; domainNames: readonly string[] } | null
   nowMs: number
+  /** The machine's clock, where the facility's time may not follow it: the certificates are valid at both times. */
+  clockMs?: number
 }
 
 export interface TrustPaths {
@@ -207,7 +210,7 @@ export async function loadOrRenewTrust(
 ): Promise<Trust & { renewed: boolean }> {
   const paths = trustPaths(dataFolder)
   const authority = readAuthority(paths.authority)
-  const { nodeName, nowMs, domainNames = [], before = null } = request
+  const { nodeName, nowMs, clockMs = nowMs, domainNames = [], before = null } = request
   // Systems that know only the authority before refuse a certificate with a name that it does not permit.
   const forAll = before === null ? request : { ...request, ...permittedOf(before.certificate, request) }
   const node = await renewed(paths.node, authority, forAll)
@@ -218,7 +221,7 @@ export async function loadOrRenewTrust(
     if (hostnames.length === 0) return null
     // A facility may have more relays than a certificate has room for.
     const fitting = hostnames.slice(0, certificateLimits.alternativeNames)
-    return await renewed(file, issuer, { nodeName, hostnames: fitting, ipAddresses: [], nowMs })
+    return await renewed(file, issuer, { nodeName, hostnames: fitting, ipAddresses: [], nowMs, clockMs })
   }
   const onlyNow = request.hostnames.filter((name) => !forAll.hostnames.includes(name))
   const domain = await named(paths.domain, authority, [...domainNames, ...onlyNow])
@@ -319,11 +322,14 @@ interface Renewed {
 async function renewed(
   file: string,
   authority: FacilityAuthority,
-  wanted: NodeNames & { nowMs: number },
+  wanted: NodeNames & { nowMs: number; clockMs?: number },
 ): Promise<Renewed | null> {
   const request = { ...wanted, ...permittedOf(authority.certificate, wanted) }
   const pair = readPrivateText(file) === null ? null : loadIssued(file, authority)
-  const isGood = pair !== null && serves(pair.certificate, authority.certificate, request)
+  const isGood =
+    pair !== null &&
+    serves(pair.certificate, authority.certificate, request) &&
+    fitsClock(pair.certificate, authority.certificate, request)
   const { certificate, key } = authority
   if (isGood || key === null) return pair && { pair, isNew: false }
   const fresh = await newNodeCertificate({ certificate, key }, request)
@@ -351,7 +357,7 @@ export function serves(
 /** A certificate for `key`, or for a new one. */
 export async function newNodeCertificate(
   authority: KeyedCertificate,
-  request: NodeNames & { nowMs: number; isInternal?: boolean },
+  request: NodeNames & { nowMs: number; clockMs?: number; isInternal?: boolean },
   key = createKeyPair().privateKey,
 ): Promise<KeyedCertificate> {
   const publicKey = createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString()
