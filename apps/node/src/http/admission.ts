@@ -64,13 +64,13 @@ export class Admission {
    * Takes a request that needs no session.
    * @throws HoldfastError `rate-limited`
    */
-  takeOpen(request: IncomingMessage, response: ServerResponse): void {
+  takeOpen(request: IncomingMessage, response: ServerResponse, calls = 1): void {
     const address = clientAddress(request.socket)
     if (!this.#counts(address)) return
     const holder = addressKey(address)
     try {
       this.#demandRead(holder)
-      this.#o.budgets.demand('requests', holder)
+      this.#o.budgets.demand('requests', holder, calls)
     } catch (error) {
       // Another request then costs another connection, of which the address has few.
       response.setHeader('Connection', 'close')
@@ -92,7 +92,7 @@ export class Admission {
     const hold = (name: ShareName, holder: string, amount: number) => {
       if (amount > 0) whenReceived(response, budgets.hold(name, holder, amount))
     }
-    if (caller === null) this.takeOpen(request, response)
+    if (caller === null) this.takeOpen(request, response, Math.min(calls, httpBounds.batchCalls))
     else {
       const { personId } = caller
       countForPerson(request.socket, personId)

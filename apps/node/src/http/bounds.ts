@@ -14,8 +14,8 @@ export const httpBounds = {
   /** A body may have so many pieces, and one more for each `tinyPieceBytes` of it; with more its connection is cut. */
   tinyPieces: 1024,
   tinyPieceBytes: 16,
-  /** Calls in one tRPC request. They are carried out in one go, so that everybody else waits for all of them. */
-  batchCalls: 10,
+  /** Calls in one tRPC request. Each is charged to the caller's budgets and waits for its own time slice. */
+  batchCalls: 50,
   /**
    * For so long after a handshake the next one can do without certificates (RFC 8446, section 2.2). Nobody is known by it: sessions, devices and
    * edge nodes are proved on each connection.

@@ -3,7 +3,6 @@ import { connect as connectTcp } from 'node:net'
 import { shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import { httpBounds } from './bounds.ts'
 import { asScraper, browser, makeTls, readAll, startHttp, testConfig } from './http-fixture.ts'
 
 const errorOf = (body: string): string => JSON.parse(body).error.data.holdfast
@@ -64,8 +63,8 @@ test('headers and batches over the bound are refused', async () => {
   expect((await server.call(`/${'x'.repeat(17_000)}`)).status).toBe(431)
   const batch = (calls: number) =>
     server.call(`/trpc/${Array(calls).fill('setup.state').join(',')}?batch=1`, { headers: browser(server) })
-  expect((await batch(httpBounds.batchCalls)).status).toBe(200)
-  expect((await batch(httpBounds.batchCalls + 1)).status).toBe(400)
+  expect((await batch(50)).status).toBe(200)
+  expect((await batch(51)).status).toBe(400)
 })
 
 test('a client that is slow with the handshake or the headers is disconnected', async () => {

@@ -1,3 +1,4 @@
+import { messagesSearch } from '@holdfast/api/contract/messages'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
 import { TestLog } from '../log/log-fixture.ts'
@@ -81,4 +82,30 @@ test('an index of another version is not used', async () => {
   const database = databaseBeside(log)
   database.exec("CREATE VIRTUAL TABLE entry USING fts5(body, content='', contentless_delete=1)")
   expect(() => new SearchIndex(log.db, database).open()).toThrow(OutdatedIndexError)
+})
+
+test('pages of hits from several channels follow each other, up to the offset 10,000', async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  const all = [1, 2, 3].map((no) => ({ no, id: `c_${no}`, from: 1 }))
+  for (const { id } of all) await log.populate(null, { id, name: id })
+  for (let n = 0; n < 12; n++) {
+    log.clock.advance(1000)
+    await log.send((n % 3) + 1, 1, `pump ${n}`)
+  }
+  const index = new SearchIndex(log.db, databaseBeside(log))
+  index.open()
+  while (index.step());
+  const page = (offset: number) => {
+    const { hits, more } = index.search({
+      ...messagesSearch.parse({ text: 'pump', offset, limit: 2 }),
+      channels: all,
+    })
+    return [...hits.map(({ entry }) => JSON.parse(entry).body), more]
+  }
+  expect([0, 2, 10, 10_000].map(page)).toEqual([
+    ['pump 11', 'pump 10', true],
+    ['pump 9', 'pump 8', true],
+    ['pump 1', 'pump 0', false],
+    [false],
+  ])
 })

@@ -178,10 +178,14 @@ export class SearchIndex {
     const find = this.index.prepare(
       'SELECT rowid FROM entry WHERE entry MATCH ? AND rowid > ? AND rowid < ? ORDER BY rowid DESC LIMIT ?',
     )
-    const read = this.cluster.prepare(
-      `SELECT ${entryColumns}, m.sender FROM message m JOIN person p ON p.no = m.sender WHERE m.key = ?`,
+    // A large offset skips many hits, so only the returned ones are read with their text.
+    const peek = this.cluster.prepare<[number], { key: number; at: number; sender: number }>(
+      'SELECT key, at, sender FROM message WHERE key = ? AND octet_length(body) > 0',
     )
-    const found: { row: EntryRow; channelId: string }[] = []
+    const read = this.cluster.prepare<[number], EntryRow>(
+      `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key = ?`,
+    )
+    const found: { key: number; at: number; channelId: string }[] = []
     for (const channel of channels) {
       // Hits are filtered by sender after reading, so more are read than requested, within a bound.
       const keys = find.all(
@@ -191,18 +195,21 @@ export class SearchIndex {
         senderNo === undefined ? wanted : wanted * 20,
       ) as { rowid: number }[]
       for (const { rowid } of keys) {
-        const row = read.get(rowid) as (EntryRow & { sender: number }) | undefined
-        if (row === undefined || row.body === '' || (senderNo !== undefined && row.sender !== senderNo))
-          continue
-        found.push({ row, channelId: channel.id })
+        const row = peek.get(rowid)
+        if (row === undefined || (senderNo !== undefined && row.sender !== senderNo)) continue
+        found.push({ key: row.key, at: row.at, channelId: channel.id })
       }
+      if (found.length > 2 * wanted) found.sort(newestFirst).length = wanted
     }
-    found.sort((a, b) => b.row.at - a.row.at || b.row.key - a.row.key)
-    const hits = found.slice(offset, offset + limit).map(({ row, channelId }) => ({
-      channelId,
-      entry: storedEntryText(row, channelId),
-      snippet: snippetOf(row.body, words),
-    }))
+    const hits = found
+      .sort(newestFirst)
+      .slice(offset, offset + limit)
+      .flatMap(({ key, channelId }) => {
+        const row = read.get(key)
+        // The writer may have deleted it meanwhile.
+        if (row === undefined || row.body === '') return []
+        return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(row.body, words) }]
+      })
     return { hits, more: found.length > offset + limit, lag: this.lag() }
   }
 
@@ -219,6 +226,9 @@ export class SearchIndex {
     return `(${[begins ? `"${first}"*` : `"${first}"`, ...longer.map((word) => `"${word}"`)].join(' OR ')})`
   }
 }
+
+type Dated = { key: number; at: number }
+const newestFirst = (a: Dated, b: Dated): number => b.at - a.at || b.key - a.key
 
 /** Another version of this program made the index; it is to be made again. */
 export class OutdatedIndexError extends Error {}

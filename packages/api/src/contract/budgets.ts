@@ -82,7 +82,7 @@ export const rates = {
     of: 'address',
     burst: 2000,
     perSecond: 100,
-    unit: 'requests without a session',
+    unit: 'requests without a session; each call of a batch counts as one',
     why: 'A page loads some 40 files; dozens of browsers may share an address.',
   },
   handshakes: {

@@ -19,7 +19,7 @@ export const messagesSearch = z.object({
   /** By id or name. */
   channel: reference.optional(),
   from: idSchema.optional(),
-  offset: z.int().min(0).max(1000).default(0),
+  offset: z.int().min(0).max(10_000).default(0),
   limit: z.int().min(1).max(100).default(30),
 })
 export type MessagesSearch = z.infer<typeof messagesSearch>
