@@ -20,7 +20,7 @@ const snapshots = readSnapshots()
 if (mode && snapshots.has(name))
   refuse(`The snapshot of ${name} exists already, and a release does not change.`)
 
-const extracted = await extract(checkout)
+const extracted = await extract(checkout).catch((error: Error) => refuse(error.message))
 // Another checkout is an earlier release, which lacks what was added since.
 const { breaks } = checkout === repoRoot ? judge(extracted, snapshots, exceptions) : { breaks: [] }
 if (breaks.length > 0) refuse(`${breaks.join('\n')}\n\nNothing was recorded. ${advice}`)

@@ -33,8 +33,7 @@ function labelled(alternatives: readonly Item[]): Entry[] {
       ([name, { traits }]) =>
         traits.length > 0 &&
         traits.every(isLiteral) &&
-        others.every((other) => other.children.has(name)) &&
-        others.some((other) => !other.children.get(name)?.traits.includes(traits[0]!)),
+        others.some((other) => other.children.get(name)?.traits.includes(traits[0]!) === false),
     )
     const own = fields.find(([name]) => others.every((other) => !other.children.has(name)))
     const label = (tag ? `${tag[0]}=${tag[1].traits[0]}` : (own?.[0] ?? 'other')).replace(/^\./, '')
