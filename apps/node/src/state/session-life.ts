@@ -1,6 +1,7 @@
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
+import { presentRulesHold } from './present-rules.ts'
 
 const dayMs = 86_400_000
 
@@ -15,8 +16,13 @@ export const isToken = ({ people }: Pick<Directory, 'people'>, { personId }: Ses
 export function sessionLife(
   directory: Directory,
   session: SessionRecord,
+  { mayIdle = true } = {},
 ): { createdAt: number; expiresAt: number } {
-  return isToken(directory, session) ? session : lifeOf(session, facilitySettings(directory))
+  if (isToken(directory, session)) return session
+  const settings = facilitySettings(directory)
+  // While a node of the cluster runs 0.1.0, no use can be recorded, so no session is known to be idle.
+  if (mayIdle && presentRulesHold(directory)) return lifeOf(session, settings)
+  return lifeOf(session, { sessionDays: settings.sessionDays, sessionIdleDays: Number.POSITIVE_INFINITY })
 }
 
 /**

@@ -15,6 +15,7 @@ import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
 import type { HomeSessions } from './home-sessions.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import type { SessionUse } from './session-use.ts'
+import type { UntrackedSessions } from './untracked-sessions.ts'
 
 export interface HttpCredentials {
   token: string
@@ -80,6 +81,7 @@ export class SessionGuard {
   private readonly catchUp: () => Promise<void>
   private readonly restoredAt: () => number | null
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
+  private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
   private readonly home: HomeSessions | null
   private catchingUp: Promise<boolean> | null = null
@@ -95,6 +97,7 @@ export class SessionGuard {
     restoredAt?: () => number | null
     /** Told of every session that is shown, and on which device. */
     use?: Pick<SessionUse, 'used' | 'shown'>
+    untracked?: Pick<UntrackedSessions, 'lifeOf'> | null
     /** Proofs that could not be stored. */
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
@@ -102,6 +105,7 @@ export class SessionGuard {
   }) {
     this.home = options.home ?? null
     this.use = options.use
+    this.untracked = options.untracked ?? null
     this.proofs = options.proofs
     this.catchUp = options.catchUp ?? (() => Promise.resolve())
     this.restoredAt = options.restoredAt ?? (() => null)
@@ -222,7 +226,8 @@ export class SessionGuard {
     const device = deviceId === null ? null : this.directory.devices.get(deviceId)
     if (device === undefined || device?.status === 'revoked')
       return new HoldfastError('device-revoked', 'This device was revoked.')
-    if (session === undefined || this.clock.isOver(sessionLife(this.directory, session)))
+    const life = session && (this.untracked?.lifeOf(session) ?? sessionLife(this.directory, session))
+    if (life === undefined || this.clock.isOver(life))
       return (person?.can ?? null) === null
         ? new HoldfastError('session-ended', 'This session has ended; sign in again.')
         : unknownToken()

@@ -6,10 +6,13 @@ import { wasShownOn } from '../../state/apply/places.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../state/directory.ts'
 import { isToken } from '../../state/session-life.ts'
+import type { UntrackedSessions } from './untracked-sessions.ts'
 
 /** How often the use of sessions is written down, and how exactly: they end after days without any. */
 const writeEveryMs = 10 * 60_000
 const exactToMs = 3600_000
+/** Retry interval for untracked sessions while the cluster has no quorum or has a node with 0.1.0. */
+const trackAgainMs = 5_000
 /** Sessions in one command. */
 const maxSessions = 1000
 
@@ -20,6 +23,8 @@ export interface SessionUseOptions {
   logger: Logger
   /** Ids of the sessions that have connections now. */
   open: () => Iterable<string>
+  /** Null at an edge node, which gets `usedAt` from the core. */
+  untracked: Pick<UntrackedSessions, 'ids'> | null
 }
 
 /** Remembers which sessions are in use, and on which devices they were shown. */
@@ -30,6 +35,7 @@ export class SessionUse implements Part {
   /** What was told the log a short while ago: SESSION DEVICE, or a token alone. */
   readonly #told = new Set<string>()
   #timer: NodeJS.Timeout | null = null
+  #trackTimer: NodeJS.Timeout | undefined
 
   constructor(options: SessionUseOptions) {
     this.#o = options
@@ -37,10 +43,21 @@ export class SessionUse implements Part {
 
   start(): void {
     this.#timer = setInterval(() => void this.write(), writeEveryMs)
+    void this.track()
   }
 
   stop(): void {
     if (this.#timer) clearInterval(this.#timer)
+    this.#timer = null
+    clearTimeout(this.#trackTimer)
+  }
+
+  /** Starts the idle time of the sessions from 0.1.0, and retries until the log has it. */
+  async track(): Promise<void> {
+    const ids = this.#o.untracked?.ids() ?? []
+    if (ids.length === 0) return
+    await this.#record(ids)
+    if (this.#timer !== null) this.#trackTimer = setTimeout(() => void this.track(), trackAgainMs)
   }
 
   /** The first use of a token is written down at once, so that who made it sees that it works. */
@@ -69,7 +86,7 @@ export class SessionUse implements Part {
   }
 
   async write(): Promise<void> {
-    const { directory, proposer, clock, open } = this.#o
+    const { directory, clock, open } = this.#o
     for (const id of open()) this.#used.add(id)
     const before = clock.now() - exactToMs
     const ids = [...this.#used].filter((id) => {
@@ -78,6 +95,12 @@ export class SessionUse implements Part {
     })
     this.#used.clear()
     this.#told.clear()
+    // A clock that was ahead at the migration makes later sessions look untracked, too.
+    await this.#record([...new Set([...ids, ...(this.#o.untracked?.ids() ?? [])])])
+  }
+
+  async #record(ids: string[]): Promise<void> {
+    const { proposer } = this.#o
     for (let i = 0; i < ids.length; i += maxSessions)
       await this.#propose(
         proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) }),

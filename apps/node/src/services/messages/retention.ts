@@ -7,7 +7,7 @@ import { systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 import { filesKeptFrom } from '../../state/file-rules.ts'
 import { messageKey } from '../../state/keys.ts'
-import { sessionLife } from '../../state/session-life.ts'
+import { UntrackedSessions } from '../auth/untracked-sessions.ts'
 
 const sweepEveryMs = 60_000
 
@@ -22,6 +22,7 @@ export class Retention {
   private readonly logger: Logger
   private readonly timeAt: Database.Statement
   private readonly oldestWithFiles: Database.Statement
+  private readonly untracked: UntrackedSessions
   private readonly leads: () => boolean
   private timer: NodeJS.Timeout | null = null
   private sweeping = false
@@ -38,6 +39,7 @@ export class Retention {
     this.directory = options.directory
     this.proposer = options.proposer
     this.logger = options.logger
+    this.untracked = new UntrackedSessions(options)
     this.timeAt = options.db.prepare(timeAtSql).pluck()
     this.oldestWithFiles = options.db
       .prepare('SELECT at FROM message WHERE key = (SELECT min(key) FROM file_use WHERE key > ? AND key < ?)')
@@ -94,7 +96,7 @@ export class Retention {
 
   private async sweepSessions(certain: number): Promise<void> {
     const ids = [...this.directory.sessions.values()]
-      .filter((session) => sessionLife(this.directory, session).expiresAt <= certain)
+      .filter((session) => this.untracked.lifeOf(session).expiresAt <= certain)
       .map((session) => session.id)
     if (ids.length > 0)
       await this.proposer.propose('session.sweep', systemActor, { ids: ids.slice(0, retentionRows) })
