@@ -20,6 +20,8 @@ export interface PeopleFile {
   refused: { line: number; why: string }[]
   /** Titles of columns that mean nothing here. */
   ignored: string[]
+  /** The file is a password sheet of an earlier import. */
+  isSheet?: true
 }
 
 /**
@@ -43,7 +45,9 @@ export function readPeopleFile(text: string): PeopleFile {
     const line = row.line + skipped
     const value = (column: Column) => row.fields[places.get(keyOf(column)) ?? -1]?.trim() || undefined
     const given = value('password')
-    const id = value('id')
+    // Any other id, such as a staff number, is ignored.
+    const id = value('id')?.startsWith('p_') ? value('id') : undefined
+    if (id !== undefined) file.isSheet = true
     // Only the sheet with the passwords has ids, and guards its names.
     const displayName = id === undefined ? value('displayName') : value('displayName')?.replace(guard, '')
     const parsed = personImport.safeParse({

@@ -42,7 +42,12 @@ export const setRoleInput = z.object({ id: idSchema, role: roleSchema })
 export type SetRole = z.infer<typeof setRoleInput>
 
 /** A person has to choose another one at the next sign-in; a service keeps it. */
-export const setPassword = z.object({ id: idSchema, password: passwordSchema })
+export const setPassword = z.object({
+  id: idSchema,
+  password: passwordSchema,
+  /** False is refused for a person, and changes nothing for a service. */
+  mustChange: z.boolean().optional(),
+})
 export type SetPassword = z.infer<typeof setPassword>
 
 /** `updatedAt` as `people.get` gave it before the person was asked: a later password is not the one of which they spoke. */
@@ -56,6 +61,12 @@ export type PersonImport = z.infer<typeof personImport>
 export const addManyInput = z.object({ people: z.array(personImport).min(1).max(limits.importPeople) })
 
 export const importCsvInput = z.object({ csv: z.string().max(limits.httpBodyBytes) })
+
+export interface CsvImport {
+  /** `password` is the generated one; null when the file had one. */
+  added: { name: string; password: string | null }[]
+  refused: { line: number; why: string }[]
+}
 
 export interface PersonView {
   id: string
@@ -110,4 +121,6 @@ export interface PeopleApi {
     value: { people: readonly PersonImport[] },
     caller: Caller,
   ): Promise<{ refused: { id: string; why: string }[] }>
+  /** Adds up to `limits.listRows` people in one call. Unlike `addMany` it cannot be repeated when its answer is lost. */
+  importCsv(value: { csv: string }, caller: Caller): Promise<CsvImport>
 }

@@ -52,6 +52,13 @@ type Input = Readonly<Record<string, unknown>>
 export const inputOf = (value: unknown): Input =>
   typeof value === 'object' && value !== null ? (value as Input) : {}
 const isStaff = ({ role }: Input): boolean => role !== undefined && role !== 'member'
+/** Whether any field of a CSV text is a staff role. A text that declares its own separator counts as having one. */
+const mayNameStaff = (csv: string): boolean =>
+  /sep=/i.test(csv) ||
+  csv
+    .toLowerCase()
+    .split(/[,;\t\r\n"]+/)
+    .some((field) => (allButMembers as readonly string[]).includes(field.trim()))
 
 export interface Rule {
   /** `public`: without a session. `session`: any signed-in person. Otherwise the roles that may. */
@@ -122,6 +129,14 @@ export const policy = {
       usually: 'runs',
       may: 'appoints',
       when: ({ people }) => Array.isArray(people) && people.some((each) => isStaff(inputOf(each))),
+    },
+  },
+  'people.importCsv': {
+    who: ['owner', 'security'],
+    result: {
+      usually: 'runs',
+      may: 'appoints',
+      when: ({ csv }) => typeof csv === 'string' && mayNameStaff(csv),
     },
   },
   'tokens.list': { who: staff, result: 'shows' },

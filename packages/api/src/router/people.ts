@@ -1,6 +1,7 @@
 import { idInput } from '../contract/calls.ts'
 import {
   addManyInput,
+  importCsvInput,
   peopleQuery,
   personAdd,
   personConfirm,
@@ -45,4 +46,7 @@ export const people = router({
   addMany: procedure
     .input(addManyInput)
     .mutation(({ ctx, input }) => ctx.services.people.addMany(input, ctx.caller)),
+  importCsv: procedure
+    .input(importCsvInput)
+    .mutation(({ ctx, input }) => ctx.services.people.importCsv(input, ctx.caller)),
 })

@@ -62,7 +62,7 @@ test('regression: the file of passwords has nobody whom the import refused', asy
   expect(sheet).not.toContain('greta')
 
   // The same list again: the passwords of the first time stay.
-  expect(await importFile(file('crew.csv'))).toMatchObject({
+  expect(await importFile(file('crew.csv'), '--passwords', passwords)).toMatchObject({
     code: 1,
     err: expect.stringContaining('passwords of an earlier import'),
   })
@@ -70,6 +70,36 @@ test('regression: the file of passwords has nobody whom the import refused', asy
   rmSync(passwords)
   expect(await importFile(file('crew.csv'))).toMatchObject({ out: 'Nobody was added.\n' })
   expect(existsSync(passwords)).toBe(false)
+})
+
+test('the passwords are printed and written to a file, and another import from the same file name follows', async () => {
+  for (const [name, sheet] of [
+    ['ida', 'new-passwords.csv'],
+    ['jon', 'new-passwords-2.csv'],
+  ] as const) {
+    writeFileSync(file('new.csv'), `name\n${name}\n`)
+    const { code, out, err } = await importFile(file('new.csv'))
+    const [, password] = new RegExp(`^NAME +PASSWORD\n${name} +(\\S+)\n$`).exec(out) ?? []
+    expect([code, err]).toEqual([0, expect.stringContaining(file(sheet))])
+    expect(readFileSync(file(sheet), 'utf8')).toContain(`${name},member,${password}`)
+  }
+  writeFileSync(file('bare.csv'), 'name\nkai\n')
+  expect((await importFile(file('bare.csv'), '--no-passwords-file')).out).toMatch(/^kai +\S+$/m)
+  expect(existsSync(file('bare-passwords.csv'))).toBe(false)
+})
+
+test('set-password --keep works for a service, and is refused for a person with the reason', async () => {
+  writeFileSync(file('given'), `${testPassword} given`, { mode: 0o600 })
+  const keep = (name: string) =>
+    holdfast(['person', 'set-password', name, '--keep', '--json', '--password-file', file('given')])
+  await holdfast(['person', 'add', 'pump', '--service'])
+  expect(JSON.parse((await keep('pump')).out)).toMatchObject({ mustChange: false })
+  const { name } = await node.newPerson()
+  expect(await keep(name)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('Only a service can keep it'),
+  })
+  await node.signIn(name, testPassword)
 })
 
 test('regression: a long import tells how far it is, also where nobody sees a terminal', async () => {

@@ -5,17 +5,18 @@ import { buffer } from 'node:stream/consumers'
 import type { PeopleFile, PersonRow } from '@holdfast/api/client/people-file'
 import { decodeText } from '@holdfast/api/client/text-file'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { atomicWriteFile } from '../../platform/files.ts'
 import { oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { keepText } from '../files.ts'
-import { count, note, print, printJson, redraw } from '../output.ts'
+import { count, note, print, printJson, printRows, redraw } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { ask } from '../secrets.ts'
 
 interface ImportFlags extends RemoteFlags {
   passwords?: string
+  passwordsFile: boolean
   encoding?: 'windows-1252'
 }
 
@@ -30,7 +31,11 @@ export function importCommand(): Command {
       'Add people from a CSV file: its first line names the columns name, displayName, role, password. An import that was cut off goes on with the file of passwords.',
     )
     .argument('<file>', 'CSV file; - reads standard input')
-    .option('--passwords <file>', 'new file for the passwords that are made; default: FILE-passwords.csv')
+    .option(
+      '--passwords <file>',
+      'write the generated passwords to this new file and do not print them; without it they are printed and written to FILE-passwords.csv',
+    )
+    .addOption(new Option('--no-passwords-file', 'only print the generated passwords').conflicts('passwords'))
     .option(
       '--encoding <name>',
       'take a file that is not Unicode without asking: windows-1252',
@@ -56,18 +61,29 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   else if (sheet !== null && refused.length > 0) await rewriteSheet(sheet, added)
   refused.push(...file.refused)
   refused.sort((a, b) => a.line - b.line)
-  if (flags.json)
-    printJson({
-      added: added.map(({ person, isMade }) => ({
-        name: person.name,
-        password: isMade ? person.password : null,
-      })),
-      refused,
-      passwords: sheet,
-    })
+  const rows = added.map(({ person, isMade }) => ({
+    name: person.name,
+    password: isMade ? person.password : null,
+  }))
+  const summary = [
+    added.length === 0 ? 'Nobody was added.' : `${count(added.length, 'person', 'people')} added.`,
+    ...(sheet === null
+      ? []
+      : [`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`]),
+  ]
+  if (flags.json) printJson({ added: rows, refused, passwords: sheet })
+  else if (flags.passwords !== undefined || file.isSheet || added.length === 0)
+    for (const line of summary) print(line)
   else {
-    print(added.length === 0 ? 'Nobody was added.' : `${count(added.length, 'person', 'people')} added.`)
-    if (sheet !== null) print(`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`)
+    // Scripts parse this table, so standard output has nothing else.
+    printRows(rows, {
+      empty: '',
+      columns: [
+        { title: 'name', value: (row) => row.name },
+        { title: 'password', value: (row) => row.password },
+      ],
+    })
+    for (const line of summary) note(line)
   }
   for (const { line, why } of refused) note(`holdfast: line ${line} was refused: ${why}`)
   if (refused.length > 0) process.exitCode = 1
@@ -104,20 +120,41 @@ async function confirmNames(path: string, { people }: PeopleFile): Promise<void>
     throw new CommandError('Nobody was added. Save the file as "CSV UTF-8" and import it again.')
 }
 
+/** @returns the path of the password sheet; null when there is none, and the passwords are only printed */
 async function writeSheet(
   path: string,
   people: readonly PersonRow[],
-  { passwords }: ImportFlags,
-): Promise<string> {
-  const stem = path === '-' ? 'people' : basename(path).replace(/\.[^.]*$/, '')
-  const sheet = passwords ?? join(path === '-' ? '.' : dirname(path), `${stem}-passwords.csv`)
-  if (existsSync(sheet))
+  { passwords, passwordsFile }: ImportFlags,
+): Promise<string | null> {
+  if (!passwordsFile) return null
+  if (passwords !== undefined && existsSync(passwords))
     throw new CommandError(
-      `${sheet} is there already, with the passwords of an earlier import. Import it to go on with that one, or name another file with --passwords.`,
+      `${passwords} is there already, with the passwords of an earlier import. Import it to continue that one, or name another file with --passwords.`,
     )
+  const sheet = passwords ?? unusedSheetPath(path)
   const { passwordSheet } = await import('@holdfast/api/client/people-file')
-  await keepText(sheet, passwordSheet(people))
-  return sheet
+  try {
+    await keepText(sheet, passwordSheet(people))
+    return sheet
+  } catch (error) {
+    if (passwords !== undefined) throw error
+    // The list may be in a read-only folder, or be a pipe.
+    note(`holdfast: the passwords are only printed. ${(error as Error).message}`)
+    return null
+  }
+}
+
+/** FILE-passwords.csv, then FILE-passwords-2.csv and so on: an earlier sheet may be the only copy of its passwords. */
+function unusedSheetPath(path: string): string {
+  const stem = path === '-' ? 'people' : join(dirname(path), basename(path).replace(/\.[^.]*$/, ''))
+  for (let n = 1; ; n++) {
+    const sheet = `${stem}-passwords${n === 1 ? '' : `-${n}`}.csv`
+    if (!existsSync(sheet)) return sheet
+    if (n === 1)
+      note(
+        `holdfast: ${sheet} of an earlier import is kept. If that import was interrupted, import that file.`,
+      )
+  }
 }
 
 async function rewriteSheet(sheet: string, people: readonly PersonRow[]): Promise<void> {

@@ -85,6 +85,10 @@ export function personCommand(): Command {
         )
         .option('--own-password-file <file>', ownPassword)
         .option(...codeOption)
+        .option(
+          '--keep',
+          'fail unless the account keeps the password: a service does, a person must change it',
+        )
         .action(setPassword),
     )
     .addCommand(
@@ -222,7 +226,7 @@ async function setRole(name: string, role: Role, flags: RemoteFlags): Promise<vo
   else print(`${view.name} is ${view.role} now.`)
 }
 
-async function setPassword(name: string, flags: PasswordFlags): Promise<void> {
+async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean }): Promise<void> {
   const password = await readNewPassword({
     file: flags.passwordFile,
     flag: '--password-file',
@@ -230,7 +234,7 @@ async function setPassword(name: string, flags: PasswordFlags): Promise<void> {
   })
   await using remote = await openRemote(asCaller(flags))
   const { id, name: known, kind } = await findPerson(remote.api, name)
-  await remote.api.people.setPassword.mutate({ id, password })
+  await remote.api.people.setPassword.mutate({ id, password, ...(flags.keep && { mustChange: false }) })
   const mustChange = kind === 'person'
   if (flags.json) printJson({ id, mustChange })
   else

@@ -1,8 +1,9 @@
 import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { GroupCreate, GroupUpdate, GroupView, MembersInput } from '@holdfast/api/contract/groups'
-import { searchText } from '@holdfast/api/contract/name-text'
+import { findByName, searchText } from '@holdfast/api/contract/name-text'
 import type {
+  CsvImport,
   PeopleQuery,
   PersonAdd,
   PersonConfirm,
@@ -28,6 +29,7 @@ import type { Attempts } from '../auth/attempts.ts'
 import { sessionViews } from '../auth/session-views.ts'
 import { DeviceQueries } from '../devices/queries.ts'
 import type { Presence } from '../presence/presence.ts'
+import { importCsv } from './import-csv.ts'
 
 export interface PeopleOptions {
   directory: Directory
@@ -51,7 +53,7 @@ export class PeopleService {
     const found = [...this.o.directory.people.values()]
       .filter((p) => (query.status ? p.status === query.status : p.status !== 'erased'))
       .filter((p) => query.role === undefined || p.role === query.role)
-      .filter((p) => p.name.includes(text) || searchText(p.displayName).includes(text))
+      .filter((p) => searchText(p.name).includes(text) || searchText(p.displayName).includes(text))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
       rows: found.slice(query.offset, query.offset + query.limit).map((p) => this.view(p, caller)),
@@ -116,13 +118,18 @@ export class PeopleService {
     return this.view(this.find(value.id), caller)
   }
 
-  async setPassword({ id, password }: SetPassword, caller: Caller): Promise<void> {
+  async setPassword({ id, password, mustChange }: SetPassword, caller: Caller): Promise<void> {
     if (id === caller.personId)
       throw new HoldfastError(
         'forbidden',
         'Change your own password in your account, where the current one is asked for.',
       )
     const person = this.find(id)
+    if (mustChange === false && person.kind === 'person')
+      throw new HoldfastError(
+        'bad-request',
+        `The password was not set: ${person.name} is a person, and must replace a password that somebody else knows. Only a service can keep it. Leave out --keep (mustChange: false).`,
+      )
     this.checkPassword(password, [person.name, person.displayName])
     const passwordHash = await this.o.passwords.hash(password, caller.name)
     await this.o.proposer.propose('person.setPassword', callerActor(caller), {
@@ -184,6 +191,10 @@ export class PeopleService {
     return { refused }
   }
 
+  importCsv({ csv }: { csv: string }, caller: Caller): Promise<CsvImport> {
+    return importCsv(csv, (person) => this.addMany({ people: [person] }, caller))
+  }
+
   private view(person: PersonRecord, caller: Caller): PersonView {
     const { id, name, displayName, role, kind, status, createdAt } = person
     // Whose first password still holds, and who is being guessed at, is for those only who look after people.
@@ -234,7 +245,7 @@ export class GroupsService {
   async list(query: ListQuery): Promise<Page<GroupView>> {
     const text = searchText(query.text ?? '')
     const found = [...this.directory.groups.values()]
-      .filter((g) => g.name.includes(text) || searchText(g.description).includes(text))
+      .filter((g) => searchText(g.name).includes(text) || searchText(g.description).includes(text))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
       rows: found.slice(query.offset, query.offset + query.limit).map((g) => this.view(g)),
@@ -319,8 +330,7 @@ export function personIds(directory: Directory, references: readonly string[]): 
 /** Ids of groups given by id or name. @throws HoldfastError `not-found` naming the one that does not exist */
 export function groupIds(directory: Directory, references: readonly string[]): string[] {
   return references.map((reference) => {
-    const group =
-      directory.groups.get(reference) ?? [...directory.groups.values()].find((g) => g.name === reference)
+    const group = directory.groups.get(reference) ?? findByName(directory.groups.values(), reference)
     if (group === undefined) throw new HoldfastError('not-found', `There is no group ${reference}.`)
     return group.id
   })
