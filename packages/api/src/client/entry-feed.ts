@@ -3,6 +3,7 @@ import type { Entry } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
 import { clientBounds } from './bounds.ts'
 import { ChannelCursor, createHeldBudget } from './channel-cursor.ts'
+import { MissingEntryError } from './errors.ts'
 import type { HistoryFrame, PageFrame } from './requests.ts'
 
 /** Entries `from` to `to` of a channel, both included, that retention removed before they could be fetched. */
@@ -220,9 +221,7 @@ export class EntryFeed {
       if (!cursor.wants) continue
       if (cursor.emptyFills >= clientBounds.emptyFills) {
         this.#options.onFailure(
-          new Error(
-            `The node names ${cursor.known} as the newest entry of ${cursor.channel} but does not send entry ${cursor.position + 1}.`,
-          ),
+          new MissingEntryError({ channel: cursor.channel, seq: cursor.position + 1, head: cursor.known }),
         )
         cursor.emptyFills = 0
         this.#later(cursor)

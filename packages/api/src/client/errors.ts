@@ -8,6 +8,18 @@ export class ConnectionStoppedError extends HoldfastError {
   }
 }
 
+/** The node lacks an entry below the head of a channel: its database is damaged. The client does not read past that entry. */
+export class MissingEntryError extends Error {
+  readonly channel: string
+  readonly seq: number
+  constructor({ channel, seq, head }: { channel: string; seq: number; head: number }) {
+    super(`The node names ${head} as the newest entry of ${channel} but does not send entry ${seq}.`)
+    this.name = 'MissingEntryError'
+    this.channel = channel
+    this.seq = seq
+  }
+}
+
 /** The node could not be reached, or went away; the client tries again by itself unless told otherwise. */
 export class UnreachableError extends Error {
   /** Whether a request may have been carried out all the same; false: it surely never reached the node. */

@@ -14,11 +14,13 @@ const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'l
 
 /**
  * The parts of the file, oldest message first; what was deleted or only changes another message is left out.
+ * @param onMissing told of each range of entries that the node should have and does not; the export continues after it
  * @throws HoldfastError `not-member`, `forbidden`
  */
 export async function* exportMessages(
   { messages }: Pick<Api, 'messages'>,
   wanted: MessagesExport & { format: ExportFormat },
+  onMissing: (range: { from: number; to: number }) => void = () => {},
 ): AsyncGenerator<{ text: string; messages: number }> {
   const { channel, first, last } = await messages.export.mutate(wanted)
   const members = await messages.marks.query({ channel })
@@ -27,6 +29,12 @@ export async function* exportMessages(
   if (isTable) yield { text: `${columns.join(',')}\r\n`, messages: 0 }
   for (let after = first - 1; after < last; ) {
     const page = await messages.page.query({ channel, after, limit: limits.pageEntries })
+    let next = Math.max(after + 1, page.floor)
+    for (const seq of page.entries.length > 0 ? page.entries.map((entry) => entry.seq) : [page.head + 1]) {
+      const to = Math.min(seq - 1, last)
+      if (next <= to) onMissing({ from: next, to })
+      next = seq + 1
+    }
     const rows = page.entries
       .filter(({ seq, kind, deleted }) => seq <= last && kind === 'text' && !deleted)
       .map((entry) => rowOf(entry, names))

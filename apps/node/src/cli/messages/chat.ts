@@ -21,7 +21,9 @@ import {
   entryJson,
   entryLine,
   isChannel,
+  missingText,
   Names,
+  onMissingEntry,
   type ShownEntry,
   tellOfConnection,
 } from './conversation.ts'
@@ -139,6 +141,9 @@ class ChatRoom {
     this.#client.on('state', ({ state }) => {
       if (state === 'stopped') this.#lines.close()
     })
+    onMissingEntry(this.#client, this.#channel, (missing) =>
+      this.#tell(missingText(this.#title, missing), red),
+    )
     this.#client.on('gap', ({ from, to }) => {
       this.#tell(`Entries ${from} to ${to} were removed by retention, or are closed to you.`)
       this.#passed(to)

@@ -2,8 +2,9 @@ import { type ExportFormat, exportFormats, exportMessages } from '@holdfast/api/
 import type { Command } from 'commander'
 import { lastMoment, moment, oneOf } from '../arguments.ts'
 import { writeNewFile } from '../files.ts'
-import { count, print, printExact, printJson } from '../output.ts'
+import { count, note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { missingText } from './conversation.ts'
 
 interface ExportFlags extends RemoteFlags {
   channel: string
@@ -33,9 +34,13 @@ async function run({ channel, from, to, out, json, ...flags }: ExportFlags): Pro
     ...(from !== undefined && { from }),
     ...(to !== undefined && { to }),
   }
+  const onMissing = (range: { from: number; to: number }) => {
+    note(`holdfast: ${missingText(channel, range)}`)
+    process.exitCode = 1
+  }
   const write = async (put: (text: string) => Promise<void> | void) => {
     let messages = 0
-    for await (const part of exportMessages(remote.api, wanted)) {
+    for await (const part of exportMessages(remote.api, wanted, onMissing)) {
       await put(part.text)
       messages += part.messages
     }

@@ -36,7 +36,7 @@ async function pins(reference: string, flags: RemoteFlags): Promise<void> {
   const pinned = client.channels.get(channel)?.pins ?? []
   for (const seq of pinned) {
     const { entries } = await api.messages.page.query({ channel, after: seq - 1, limit: 1 })
-    for (const entry of entries) {
+    for (const entry of entries.filter((each) => each.seq === seq)) {
       if (flags.json) printJson(entry)
       else print(entryLine(entry, await names.of(entry.from)))
     }

@@ -8,7 +8,9 @@ import {
   entryJson,
   entryLine,
   isChannel,
+  missingText,
   Names,
+  onMissingEntry,
   type ShownEntry,
   tellOfConnection,
 } from './conversation.ts'
@@ -64,6 +66,14 @@ async function tail(reference: string, flags: TailFlags): Promise<void> {
     note(`holdfast: entries ${from} to ${to} are gone: the channel's retention removed them.`)
     void passed(to)
     if (to >= end) client.close()
+  })
+  onMissingEntry(client, id, (missing) => {
+    note(
+      `holdfast: ${missingText(reference, missing)} To read the later entries, give --since ${missing.to}.`,
+    )
+    if (flags.follow) return
+    process.exitCode = 1
+    client.close()
   })
   client.on('state', ({ state }) => {
     if (state !== 'live' && state !== 'read-only') return
