@@ -5,7 +5,7 @@ import type { ChannelView } from '@holdfast/api/contract/channels'
 import type { DeviceView } from '@holdfast/api/contract/devices'
 import type { GroupView } from '@holdfast/api/contract/groups'
 import { limits } from '@holdfast/api/contract/limits'
-import { plainName } from '@holdfast/api/contract/name-text'
+import { findByName, plainName } from '@holdfast/api/contract/name-text'
 import { idSchema } from '@holdfast/api/contract/names'
 import type { PersonView } from '@holdfast/api/contract/people'
 import { allowed } from '@holdfast/api/contract/policy'
@@ -36,17 +36,16 @@ export const idsIn = async (
 
 export async function findPerson(api: Api, reference: string): Promise<PersonView> {
   if (isId(reference)) return api.people.get.query({ id: reference })
-  const name = plainName(reference.replace(/^@/, ''))
-  const rows = await allRows((page) => api.people.list.query({ text: name, ...page }))
-  return found(rows, (row) => row.name === name, `There is no person called ${name}.`)
+  const name = reference.replace(/^@/, '')
+  const rows = await allRows((page) => api.people.list.query({ text: plainName(name), ...page }))
+  return found(findByName(rows, name), `There is no person called ${name}.`)
 }
 
 export async function findGroup(api: Api, reference: string): Promise<GroupView> {
-  const name = plainName(reference)
-  const filter = isId(reference) ? {} : { text: name }
+  const filter = isId(reference) ? {} : { text: plainName(reference) }
   const rows = await allRows((page) => api.groups.list.query({ ...filter, ...page }))
-  const matches = (row: GroupView): boolean => row.id === reference || row.name === name
-  return found(rows, matches, `There is no group called ${reference}.`)
+  const group = rows.find(({ id }) => id === reference) ?? findByName(rows, reference)
+  return found(group, `There is no group called ${reference}.`)
 }
 
 /** A channel the caller is in or may join; with `all`, any that their role sees. `@name` is the direct one. */
@@ -57,11 +56,11 @@ export async function findChannel(
 ): Promise<ChannelView> {
   if (reference.startsWith('@')) return api.channels.direct.mutate({ person: reference.slice(1) })
   if (isId(reference)) return api.channels.get.query({ id: reference })
-  const name = plainName(reference.replace(/^#/, ''))
+  const name = reference.replace(/^#/, '')
   const { list, listAll } = api.channels
   const seesAll = options.all && allowed('channels.listAll', (await api.auth.me.query()).role)
-  const rows = await allRows((page) => (seesAll ? listAll : list).query({ text: name, ...page }))
-  return found(rows, (row) => row.name === name, `There is no channel called ${name} that you can see.`)
+  const rows = await allRows((page) => (seesAll ? listAll : list).query({ text: plainName(name), ...page }))
+  return found(findByName(rows, name), `There is no channel called ${name} that you can see.`)
 }
 
 /** A device by id, or by name if only one has it. */
@@ -73,11 +72,10 @@ export async function findDevice(api: Api, reference: string): Promise<DeviceVie
     throw new CommandError(
       `${named.length} devices are called "${reference}". Name one by its id: ${named.map((row) => row.id).join(', ')}.`,
     )
-  return found(named, () => true, `There is no device called "${reference}".`)
+  return found(named[0], `There is no device called "${reference}".`)
 }
 
-function found<T>(rows: readonly T[], matches: (row: T) => boolean, otherwise: string): T {
-  const row = rows.find(matches)
+function found<T>(row: T | undefined, otherwise: string): T {
   if (!row) throw new CommandError(otherwise)
   return row
 }

@@ -1,7 +1,7 @@
 import type { ChannelFacts } from '@holdfast/api/contract/channels'
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import type { FactorKind } from '@holdfast/api/contract/factors'
-import { plainName } from '@holdfast/api/contract/name-text'
+import { exactName, findByName, plainName } from '@holdfast/api/contract/name-text'
 import type { MemberRole } from '@holdfast/api/contract/names'
 import type { Ability, Role } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
@@ -201,6 +201,7 @@ const select = {
 export class Directory {
   readonly people = new Map<string, PersonRecord>()
   readonly peopleByNo = new Map<number, PersonRecord>()
+  /** By the name as it is stored; `personNamed` takes a name as it is typed. */
   readonly peopleByName = new Map<string, PersonRecord>()
   readonly groups = new Map<string, GroupRecord>()
   readonly channels = new Map<string, ChannelRecord>()
@@ -213,6 +214,8 @@ export class Directory {
   readonly nodes = new Map<string, NodeRecord>()
   readonly edges = new Map<string, EdgeRecord>()
   readonly edgesByNo = new Map<number, EdgeRecord>()
+  /** People whose name 0.1.0 stored in another form than NFC. */
+  private readonly unnormalised = new Set<PersonRecord>()
   private readonly channelsOfPerson = new Map<number, Set<ChannelRecord>>()
   private readonly statements = new Map<string, Database.Statement>()
   private readonly db: Database.Database
@@ -227,6 +230,7 @@ export class Directory {
       this.people,
       this.peopleByNo,
       this.peopleByName,
+      this.unnormalised,
       this.groups,
       this.channels,
       this.channelsByNo,
@@ -286,15 +290,20 @@ export class Directory {
 
   /** A channel by id or name. */
   findChannel(reference: string): ChannelRecord | undefined {
-    const known = this.channels.get(reference)
-    if (known !== undefined) return known
-    const name = plainName(reference)
-    return [...this.channels.values()].find((channel) => channel.name === name)
+    return this.channels.get(reference) ?? findByName(this.channels.values(), reference)
   }
 
   /** A person by id or login name. */
   findPerson(reference: string): PersonRecord | undefined {
-    return this.people.get(reference) ?? this.peopleByName.get(plainName(reference))
+    return this.people.get(reference) ?? this.personNamed(reference)
+  }
+
+  /** A person by login name, in the order of `findNamed`, without a scan of all people. */
+  personNamed(typed: string): PersonRecord | undefined {
+    const byName = this.peopleByName
+    return (
+      byName.get(exactName(typed)) ?? byName.get(plainName(typed)) ?? findByName(this.unnormalised, typed)
+    )
   }
 
   /** The edge node through which somebody with this address comes. */
@@ -308,7 +317,8 @@ export class Directory {
     const old = this.people.get(id)
     if (old) {
       this.peopleByNo.delete(old.no)
-      this.peopleByName.delete(plainName(old.name))
+      this.peopleByName.delete(old.name)
+      this.unnormalised.delete(old)
       this.people.delete(id)
     }
     if (row) this.putPerson(row)
@@ -362,7 +372,8 @@ export class Directory {
     }
     this.people.set(person.id, person)
     this.peopleByNo.set(person.no, person)
-    this.peopleByName.set(plainName(person.name), person)
+    this.peopleByName.set(person.name, person)
+    if (person.name !== plainName(person.name)) this.unnormalised.add(person)
   }
 
   private putGroup(row: GroupRow): void {

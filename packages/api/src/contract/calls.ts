@@ -2,13 +2,13 @@
 import * as z from 'zod'
 import type { FactorDue } from './factors.ts'
 import { limits } from './limits.ts'
-import { idSchema, lineSchema, nameSchema } from './names.ts'
+import { existingNameSchema, idSchema, lineSchema } from './names.ts'
 import type { Ability, Role } from './policy.ts'
 
 export const idInput = z.object({ id: idSchema })
 
 /** A person or group by id or by name. */
-export const reference = z.union([idSchema, nameSchema])
+export const reference = z.union([idSchema, existingNameSchema])
 
 export const references = z.array(reference).max(limits.listRows)
 

@@ -19,3 +19,32 @@ export function plainName(text: string): string {
 
 /** A text as it is searched: upper and lower case, and both forms of an accent, are the same. */
 export const searchText = (text: string): string => text.normalize('NFC').toLowerCase()
+
+/** A typed name in the form in which 0.1.0 stored it: lower case, without Unicode normalisation. */
+export const exactName = (text: string): string => text.trim().toLowerCase()
+
+/**
+ * The record that a typed name refers to. Names stored by 0.1.0 may not be in NFC, and two of them may normalise to the same
+ * text. So the exact spelling wins, then the normalised one, then the only record that has the same normalised name.
+ */
+export function findNamed<T>(
+  records: Iterable<T>,
+  typed: string,
+  nameOf: (record: T) => string | null,
+): T | undefined {
+  const all = [...records]
+  const [exact, plain] = [exactName(typed), plainName(typed)]
+  const found = all.find((each) => nameOf(each) === exact) ?? all.find((each) => nameOf(each) === plain)
+  if (found !== undefined) return found
+  const alike = all.filter((each) => {
+    const name = nameOf(each)
+    return name !== null && plainName(name) === plain
+  })
+  return alike.length === 1 ? alike[0] : undefined
+}
+
+/** `findNamed` for records with a field `name`. */
+export const findByName = <T extends { name: string | null }>(
+  records: Iterable<T>,
+  typed: string,
+): T | undefined => findNamed(records, typed, ({ name }) => name)

@@ -1,22 +1,31 @@
 import * as z from 'zod'
 import './issue-text.ts'
 import { limits } from './limits.ts'
-import { plainName } from './name-text.ts'
+import { exactName, plainName } from './name-text.ts'
 import { roles } from './policy.ts'
+
+const namePattern = /^[\p{Ll}\p{Lo}\p{Lm}\p{N}][\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]*$/u
+const nameOf = (spelling: (text: string) => string) =>
+  z
+    .string()
+    .overwrite(spelling)
+    .min(1)
+    .max(limits.nameLength)
+    .regex(namePattern, 'use letters, digits, dot, hyphen and underscore; begin with a letter or digit')
 
 /**
  * Login name of a person, and the name of a channel, group or node: letters of any script with their marks, lower case. Starts with a
  * letter or digit.
  */
-export const nameSchema = z
-  .string()
-  .overwrite(plainName)
-  .min(1)
-  .max(limits.nameLength)
-  .regex(
-    /^[\p{Ll}\p{Lo}\p{Lm}\p{N}][\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]*$/u,
-    'use letters, digits, dot, hyphen and underscore; begin with a letter or digit',
-  )
+export const nameSchema = nameOf(plainName)
+
+/** The name of something that exists. A spelling that 0.1.0 could have stored is not normalised, so that `findNamed` sees it. */
+export const existingNameSchema = nameOf((text) => {
+  const exact = exactName(text)
+  return exact.length <= limits.nameLength && /^[\p{Ll}\p{Lo}\p{N}._-]+$/u.test(exact)
+    ? exact
+    : plainName(text)
+})
 
 /**
  * Printable text of one line: nothing in it drives a terminal, breaks the line, or turns the direction of writing so that

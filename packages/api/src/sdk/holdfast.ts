@@ -6,7 +6,7 @@ import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
-import { plainName } from '../contract/name-text.ts'
+import { findNamed } from '../contract/name-text.ts'
 import type {
   CancelOptions,
   Channel,
@@ -287,8 +287,7 @@ class ProgramClient implements Holdfast {
   /** @throws HoldfastError `not-found`, naming the channels that there are */
   #find(reference: string): ChannelState {
     const all = [...this.#client.channels.values()]
-    const wanted = plainName(reference.replace(/^#/, ''))
-    const found = all.find((channel) => channel.id === reference || nameOf(channel) === wanted)
+    const found = this.#client.channels.get(reference) ?? findNamed(all, reference.replace(/^#/, ''), nameOf)
     if (found) return found
     const names = all.map(nameOf).join(', ') || 'none'
     throw new HoldfastError('not-found', `This program is in no channel "${reference}"; it is in: ${names}.`)

@@ -2,22 +2,30 @@
 
 import type { Acknowledgement, ChangeOptions, Client } from '@holdfast/api/client'
 import type { Api } from '@holdfast/api/client/api'
+import { MissingEntryError } from '@holdfast/api/client/errors'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
-import { plainName } from '@holdfast/api/contract/name-text'
+import { limits } from '@holdfast/api/contract/limits'
+import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-text'
 import { CommandError } from '../errors.ts'
 import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { allRows } from '../resolve.ts'
 
-/** Whether a channel is the one that the command line names: `name`, `#name`, `@person` or an id. */
+/** As the command line names a channel: `name`, or `@person` for a direct one. */
+const nameOf = ({ name, peer }: ChannelState): string | null => name ?? (peer ? `@${peer.name}` : null)
+
+/**
+ * Whether the command line may refer to this channel, by `name`, `#name`, `@person` or id. Several names from 0.1.0 can match;
+ * `channelId` chooses among them.
+ */
 export function isChannel(channel: ChannelState, reference: string): boolean {
-  if (channel.id === reference) return true
-  if (reference.startsWith('@'))
-    return channel.kind === 'direct' && channel.peer?.name === plainName(reference.slice(1))
-  return channel.name !== null && channel.name === plainName(reference.replace(/^#/, ''))
+  const name = nameOf(channel)
+  return (
+    channel.id === reference || (name !== null && plainName(name) === plainName(reference.replace(/^#/, '')))
+  )
 }
 
 /**
@@ -25,13 +33,27 @@ export function isChannel(channel: ChannelState, reference: string): boolean {
  * when there is none yet.
  */
 export async function channelId(client: Client, api: Api, reference: string): Promise<string> {
-  for (const channel of client.channels.values()) if (isChannel(channel, reference)) return channel.id
-  if (reference.startsWith('@')) return (await api.channels.direct.mutate({ person: reference.slice(1) })).id
+  const known =
+    client.channels.get(reference) ?? findNamed(client.channels.values(), reference.replace(/^#/, ''), nameOf)
+  if (reference.startsWith('@')) {
+    const person = reference.slice(1)
+    if (known !== undefined && (await isPeer(api, known, person))) return known.id
+    return (await api.channels.direct.mutate({ person })).id
+  }
+  if (known !== undefined) return known.id
   const atSite =
     client.home === null ? '' : ' at this edge node, which has only the channels that it was invited for'
   throw new CommandError(
     `You are in no channel called ${reference}${atSite}. "holdfast channels" lists yours; an open one is joined by: holdfast channel join ${reference}`,
   )
+}
+
+/** Somebody without a direct channel yet may have exactly the typed name, which only normalises to that of the peer. */
+async function isPeer(api: Api, { peer }: ChannelState, typed: string): Promise<boolean> {
+  const exact = exactName(typed)
+  if (peer?.name === exact || peer?.name.normalize('NFC') !== exact.normalize('NFC')) return true
+  const { rows } = await api.people.list.query({ text: exact, limit: limits.listRows })
+  return !rows.some(({ name }) => name === exact)
 }
 
 /** People's names by id, asked from the node when one is not known yet. */
@@ -144,6 +166,24 @@ export function tellOfConnection(
     if (state === 'read-only' && !mute) tell(error?.message ?? 'Nothing can be stored for now.')
     if (state === 'live' && mute) tell('messages are accepted again')
     mute = state === 'read-only'
+  })
+}
+
+/** Says that the node lacks entries that retention did not remove. */
+export const missingText = (channel: string, { from, to }: { from: number; to: number }): string =>
+  `${from === to ? `Entry ${from} of ${channel} is` : `Entries ${from} to ${to} of ${channel} are`} missing from the node's database, which may be damaged. Try another node, or restore a backup.`
+
+/** Calls `tell` once for each missing entry that stops the client in a channel. */
+export function onMissingEntry(
+  client: Pick<Client, 'on'>,
+  channel: string,
+  tell: (range: { from: number; to: number }) => void,
+): void {
+  let told = 0
+  client.on('failure', (error) => {
+    if (!(error instanceof MissingEntryError) || error.channel !== channel || error.seq === told) return
+    told = error.seq
+    tell({ from: told, to: told })
   })
 }
 

@@ -18,6 +18,7 @@ import { trustPaths } from '../../trust/files.ts'
 import { bytes } from '../output.ts'
 import { causeOutside, isGone, placeFault } from './doctor-causes.ts'
 import { type Finding, ok, warning, wrong } from './doctor-checks.ts'
+import { nameCollisions } from './doctor-names.ts'
 
 const anybodyElse = 0o077
 /** How far the newest event may be ahead of this clock: other nodes of a cluster write too. */
@@ -61,6 +62,7 @@ export async function* checkData(folder: string): AsyncGenerator<Finding> {
   yield* checkClockAgainst(join(path, 'cluster.db'))
   yield* checkTimeOff(join(path, 'node.db'))
   yield* checkWentBack(join(path, 'cluster.db'))
+  yield* readNodeDb(join(path, 'cluster.db'), nameCollisions) ?? []
 }
 
 async function checkOwner(path: string): Promise<Finding> {
@@ -205,7 +207,7 @@ function* checkMembership(file: string): Generator<Finding> {
     )
 }
 
-/** Null when there is nothing, or node.db cannot be asked: what is wrong with it is a finding of its own. */
+/** Null when there is nothing, or the database cannot be read: what is wrong with it is a finding of its own. */
 export function readNodeDb<T>(file: string, read: (db: Database.Database) => T | null | undefined): T | null {
   try {
     const db = openDatabase(file, { role: 'reader', readonly: true })

@@ -6,7 +6,7 @@ import type { DeviceKey } from '@holdfast/api/client/device-key'
 import type { Login } from '@holdfast/api/client/login'
 import type { NodeList } from '@holdfast/api/client/node-list'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { plainName } from '@holdfast/api/contract/name-text'
+import { exactName, plainName } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { Command } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
@@ -95,7 +95,7 @@ async function login(flags: LoginFlags): Promise<void> {
         })))
       : undefined
   // The facility is its CA: any of its nodes knows the key of this device.
-  const sameDevice = last?.ca.includes(ca) === true && last.user === plainName(name)
+  const sameDevice = last?.ca.includes(ca) === true && [exactName(name), plainName(name)].includes(last.user)
   // Read now: somebody else's login puts another key in its place.
   const lastKey = last?.bound ? await loadKey(flags.profile) : null
   const done = await signIn({

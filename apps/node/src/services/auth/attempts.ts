@@ -60,14 +60,19 @@ export class Attempts {
   readonly #locks = new Map<string, number>()
   readonly #clock: Clock
   readonly #free: () => number
+  readonly #keyOf: (typed: string) => string
   readonly #counts: GuessCounts
   readonly #all: RateLimiter
   readonly #failures: RateLimiter
   readonly #codes: RateLimiter
   readonly #turns = new Turns(waitingAttempts)
 
-  /** @param free wrong attempts of one source that cost no wait */
-  constructor(clock: Clock, free: () => number) {
+  /**
+   * @param free wrong attempts of one source that cost no wait
+   * @param storedName of the account that a typed name refers to: guesses are counted by account, in whichever spelling
+   */
+  constructor(clock: Clock, free: () => number, storedName?: (typed: string) => string | undefined) {
+    this.#keyOf = (typed) => storedName?.(typed) ?? plainName(typed)
     this.#clock = clock
     this.#free = free
     this.#counts = new GuessCounts(remembered, clock)
@@ -81,7 +86,7 @@ export class Attempts {
    * @throws HoldfastError `locked-out`, `rate-limited`, `busy`, without asking `judge`; and what that throws
    */
   async judge<T>(attempt: Attempt, judge: () => Promise<T>): Promise<T> {
-    const name = plainName(attempt.name)
+    const name = this.#keyOf(attempt.name)
     const address = addressKey(attempt.remote)
     const source = attempt.known ?? address
     const isStranger = attempt.known === null
@@ -114,7 +119,7 @@ export class Attempts {
   /** How long somebody who guesses at the name has to wait, ms; 0: nobody does. */
   waitMs(name: string): number {
     const source = this.#free()
-    return this.#counts.longestWaitMs(plainName(name), { source, strangers: source * strangersFactor })
+    return this.#counts.longestWaitMs(this.#keyOf(name), { source, strangers: source * strangersFactor })
   }
 
   /** Until when somebody who guesses at the name has to wait, here or elsewhere, ms since 1970; null: nobody does. */

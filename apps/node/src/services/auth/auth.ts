@@ -382,7 +382,7 @@ export class AuthService implements AuthApi {
   }
 
   private activePerson(name: string): PersonRecord | undefined {
-    const person = this.o.directory.peopleByName.get(plainName(name))
+    const person = this.o.directory.personNamed(name)
     return person?.status === 'active' ? person : undefined
   }
 

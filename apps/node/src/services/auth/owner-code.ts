@@ -1,6 +1,8 @@
 /** A new recovery code for an owner who lost the password and the recovery kit; asked for by the machine's root, not by an account. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OwnerCodeInput } from '@holdfast/api/contract/local'
+import { findByName } from '@holdfast/api/contract/name-text'
 import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../data/authority.ts'
 import { systemActor } from '../../state/commands.ts'
@@ -15,8 +17,7 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
   const owners = [...directory.people.values()].filter(
     ({ role, status }) => role === 'owner' && status === 'active',
   )
-  const owner =
-    name === undefined && owners.length === 1 ? owners[0] : owners.find((each) => each.name === name)
+  const owner = name === undefined && owners.length === 1 ? owners[0] : findByName(owners, name ?? '')
   if (owner === undefined)
     throw new HoldfastError(
       'not-found',

@@ -18,6 +18,7 @@ import { homeSessions } from './home-sessions.ts'
 import { ProofsHere } from './proofs-here.ts'
 import { SessionGuard } from './session-guard.ts'
 import { SessionUse } from './session-use.ts'
+import { UntrackedSessions } from './untracked-sessions.ts'
 
 interface SignInOptions {
   home: Home | null
@@ -35,16 +36,19 @@ export function signInServices(core: Authority, { home, lineShares, openSessions
     (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
   )
   const security = new SecurityEvents({ proposer, logger, clock })
+  const untracked = home === null ? new UntrackedSessions({ directory, db }) : null
   const use = new SessionUse({
     directory,
     proposer,
     clock,
     logger,
     open: openSessions,
+    untracked,
   })
   const proofs = new ProofsHere(clock)
   const sessions = new SessionGuard({
     use,
+    untracked,
     proofs,
     directory,
     dpop,
@@ -69,7 +73,11 @@ export function signInServices(core: Authority, { home, lineShares, openSessions
     passkeys,
     newest,
   })
-  const attempts = new Attempts(clock, () => facilitySettings(directory).lockoutAttempts)
+  const attempts = new Attempts(
+    clock,
+    () => facilitySettings(directory).lockoutAttempts,
+    (typed) => directory.personNamed(typed)?.name,
+  )
   const auth = new AuthService({
     directory,
     db,

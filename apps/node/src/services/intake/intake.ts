@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
-import { plainName } from '@holdfast/api/contract/name-text'
+import { findByName } from '@holdfast/api/contract/name-text'
 import type { Priority } from '@holdfast/api/contract/names'
 import type { Config } from '../../config/config.ts'
 import type { Listeners } from '../../data/changes.ts'
@@ -206,8 +206,7 @@ export class Intake implements Part {
     }
     try {
       const all = [...directory.channelsOf(program.no)]
-      const names = to.map(plainName)
-      const named = all.filter(({ name }) => name !== null && names.includes(name))
+      const named = [...new Set(to.flatMap((name) => findByName(all, name) ?? []))]
       const channels = named.length > 0 ? named : all
       await Promise.any(
         channels.map(({ id: channel }) =>

@@ -1,0 +1,30 @@
+/** The check for names from 0.1.0 that differ only in their Unicode form. */
+import { plainName } from '@holdfast/api/contract/name-text'
+import type Database from 'better-sqlite3'
+import { type Finding, warning } from './doctor-checks.ts'
+
+const tables = {
+  person: { plural: 'people', fix: 'To tell them apart, give them different display names.' },
+  group: { plural: 'groups', fix: 'To tell them apart, rename one.' },
+  channel: { plural: 'channels', fix: 'To tell them apart, rename one.' },
+}
+
+/** One warning for each set of names with the same normalised form. @param db cluster.db */
+export function nameCollisions(db: Database.Database): Finding[] {
+  return Object.entries(tables).flatMap(([table, { plural, fix }]) => {
+    const rows = db
+      .prepare<[], { id: string; name: string }>(
+        `SELECT id, name FROM "${table}" WHERE name IS NOT NULL ORDER BY id`,
+      )
+      .all()
+    return [...Map.groupBy(rows, ({ name }) => plainName(name)).values()]
+      .filter((same) => same.length > 1)
+      .map((same) =>
+        warning(
+          'names',
+          `${same.length} ${plural} have names that differ only in their Unicode form: ${same.map(({ id, name }) => `${name} (${id})`).join(', ')}.`,
+          `Each is found by its exact spelling or its id. ${fix}`,
+        ),
+      )
+  })
+}
