@@ -11,6 +11,7 @@ import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
 import type { HomeRequests } from './home-requests.ts'
+import type { ScrapeAlert } from './scrape-alert.ts'
 import type { ServiceRequests } from './service-requests.ts'
 
 /** The settings that the HTTP server takes; see config.ts. */
@@ -125,6 +126,8 @@ export interface HttpDependencies {
   metrics(): string
   /** Opens /metrics to requests that carry it; null: there is none. Signed-in staff need none. */
   metricsToken: Secret | null
+  /** Hears whether each request for /metrics was served. */
+  scrapes?: Pick<ScrapeAlert, 'served' | 'refused'>
   /** The facility's domain; null: it has none. */
   domain: () => string | null
   /** What /.well-known/holdfast answers: facility, node, protocol versions, CA fingerprint, paths. */

@@ -38,6 +38,7 @@ export async function metrics(
   own: string,
 ): Promise<void> {
   if (!(await mayReadMetrics(dependencies, request))) {
+    dependencies.scrapes?.refused(request)
     response.setHeader('WWW-Authenticate', 'Bearer realm="metrics"')
     answer(response, {
       status: 401,
@@ -45,6 +46,7 @@ export async function metrics(
     })
     return
   }
+  dependencies.scrapes?.served(request)
   answer(response, {
     type: 'text/plain; version=0.0.4; charset=utf-8',
     body: dependencies.metrics() + own,

@@ -25,6 +25,7 @@ import { builtUi } from './built-ui.ts'
 import type { HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
 import { keptOut } from './errors.ts'
 import { HttpServer } from './http-server.ts'
+import { ScrapeAlert } from './scrape-alert.ts'
 import { ServiceRequests } from './service-requests.ts'
 
 export interface WebOptions {
@@ -60,11 +61,13 @@ export class Web implements Part {
   readonly hears = { certificates: () => this.#server?.reloadCertificate(this.#tls()) }
   readonly #o: WebOptions
   readonly #routes: WebRoutes
+  readonly #scrapes: ScrapeAlert
   #server: HttpServer | null = null
 
   constructor(options: WebOptions, routes: WebRoutes) {
     this.#o = options
     this.#routes = routes
+    this.#scrapes = new ScrapeAlert(options.core.alerts, options.config.metricsTokenFile !== null)
     const revalidate = () => this.#revalidate()
     this.committed = {
       session: (ids) => {
@@ -87,6 +90,7 @@ export class Web implements Part {
 
   async stop(): Promise<void> {
     await this.#server?.[Symbol.asyncDispose]()
+    this.#scrapes.clear()
   }
 
   /** Ends all subscriptions; the pages find out why at their next call. */
@@ -170,6 +174,7 @@ export class Web implements Part {
           exceeded: budgets.exceeded,
         }),
       metricsToken,
+      scrapes: this.#scrapes,
       domain: () => facilityDomain(directory),
       wellKnown: () => ({
         holdfast: version,
