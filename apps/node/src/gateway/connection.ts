@@ -1,5 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { codeForFirstRelease } from '@holdfast/api/contract/old-clients'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { WebSocket } from 'ws'
 import { takeUpTo } from '../platform/socket-payload.ts'
@@ -38,6 +39,8 @@ export class Connection {
   sessionId = ''
   deviceId: string | null = null
   client = ''
+  /** The client is of version 0.1, and gets only the error codes that it knows. */
+  isFirstRelease = false
   /** What the person was when the connection was admitted. */
   role: Role = 'member'
   /** Whether it gets what is written in the person's channels; an auditor does not, nor a program that may only post. */
@@ -84,7 +87,12 @@ export class Connection {
   }
 
   send(frame: ServerFrame): void {
-    this.sendText(JSON.stringify(frame))
+    this.sendText(this.encode(frame))
+  }
+
+  encode(frame: ServerFrame): string {
+    const isSubstituted = this.isFirstRelease && frame.t === 'error'
+    return JSON.stringify(isSubstituted ? { ...frame, code: codeForFirstRelease(frame.code) } : frame)
   }
 
   sendText(text: string): void {

@@ -321,7 +321,7 @@ export class Gateway implements Part {
       ...(id !== undefined && { id }),
       ...(retryAfterMs !== null && { retryAfterMs }),
     }
-    if (connection.push(JSON.stringify(frame))) this.due(connection)
+    if (connection.push(connection.encode(frame))) this.due(connection)
   }
 
   close(connection: Connection, code: number, reason: string): void {

@@ -125,6 +125,19 @@ function toHoldfastError(error: unknown, origin: string): Error {
     const data: unknown = error.data
     if (typeof data === 'object' && data !== null && 'holdfast' in data && isErrorCode(data.holdfast))
       return new HoldfastError(data.holdfast, error.message, { cause: error, ...retryAfter(data) })
+    // A code of a later version is still a refusal by a node, not a network failure.
+    if (
+      typeof data === 'object' &&
+      data !== null &&
+      'holdfast' in data &&
+      typeof data.holdfast === 'string'
+    ) {
+      const isRefusal = 'httpStatus' in data && Number(data.httpStatus) < 500
+      return new HoldfastError(isRefusal ? 'forbidden' : 'internal', error.message, {
+        cause: error,
+        ...retryAfter(data),
+      })
+    }
     if (error.cause instanceof HoldfastError || error.cause instanceof UnreachableError) return error.cause
   }
   const message = error instanceof Error ? error.message : String(error)

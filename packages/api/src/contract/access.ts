@@ -9,6 +9,7 @@ import {
   beforeFactor,
   beforePasswordChange,
   programActions,
+  roles,
 } from './policy.ts'
 import { needsProof } from './results.ts'
 
@@ -16,7 +17,10 @@ import { needsProof } from './results.ts'
 export const proofMs = 5 * 60_000
 
 export const mustChangePassword = () =>
-  new HoldfastError('must-change-password', 'Your password was set by somebody else; choose your own first.')
+  new HoldfastError(
+    'must-change-password',
+    'Your password was set by somebody else; choose your own first, in the browser or with holdfast login --new-password-file FILE.',
+  )
 
 export const deviceRequired = () =>
   new HoldfastError(
@@ -33,7 +37,10 @@ export function refusalOf(
   if (!allowed(action, caller?.role ?? null))
     return caller === null
       ? new HoldfastError('unauthenticated', 'Sign in first.')
-      : new HoldfastError('forbidden', `Your role (${caller.role}) may not do this (${action}).`)
+      : new HoldfastError(
+          'forbidden',
+          `Your role (${caller.role}) may not do this (${action}). Ask somebody with one of these roles: ${roles.filter((role) => allowed(action, role)).join(', ')}.`,
+        )
   if (caller === null || allowed(action, null)) return null
   if (caller.can?.every((ability) => !programActions[ability].has(action)))
     return new HoldfastError(
@@ -60,5 +67,5 @@ export const goesOnDespite = (action: string, { code }: HoldfastError): boolean 
 export const proofNeeded = () =>
   new HoldfastError(
     'proof-needed',
-    'This needs your password or second factor again: the last time is over five minutes ago.',
+    'This needs re-authentication: you last gave your password or second factor over 5 minutes ago. Sign in again and repeat it within 5 minutes. Scripts can use a grant instead (holdfast grant create).',
   )

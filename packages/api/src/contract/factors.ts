@@ -36,7 +36,10 @@ export interface FactorDue {
 }
 
 export const factorRequired = () =>
-  new HoldfastError('factor-required', 'Your time to add a second factor has ended; add one first.')
+  new HoldfastError(
+    'factor-required',
+    'Your time to add a second factor has ended; add one first, in the browser or with holdfast factor add (version 0.2 or later).',
+  )
 
 /** Digits as an app shows them, with or without a gap. */
 const codeSchema = z

@@ -29,7 +29,7 @@ export const lineSchema = (max: number) =>
     .max(max)
     .regex(
       /^[^\p{Cc}\p{Zl}\p{Zp}\p{Cs}\p{Bidi_Control}\ufffd]*$/u,
-      'control characters, marks of direction and characters that could not be read (�) are not allowed',
+      'control characters, marks of direction and characters that could not be read (�) are not allowed; remove them (some, such as U+200F, are invisible) or type the text again',
     )
 
 export const displayNameSchema = lineSchema(limits.displayNameLength).min(1)

@@ -3,6 +3,7 @@ import { goesOnDespite, refusalOf } from '../contract/access.ts'
 import type { SignedIn } from '../contract/auth.ts'
 import type { Caller, Origin } from '../contract/calls.ts'
 import { type ErrorCode, errorStatus, HoldfastError } from '../contract/errors.ts'
+import { codeForFirstRelease, isFirstReleaseAgent } from '../contract/old-clients.ts'
 import type { Action } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
@@ -69,10 +70,11 @@ export function toHoldfastError(error: TRPCError, httpStatus: number): HoldfastE
 const t = initTRPC.context<Context>().create({
   // Subscriptions go over the WebSocket, which looks at its session again and again; a stream over HTTP would not.
   sse: { enabled: false },
-  errorFormatter({ shape, error }) {
+  errorFormatter({ shape, error, ctx }) {
     const { code, message, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)
     const { code: status, httpStatus, path } = shape.data
-    return { ...shape, message, data: { code: status, httpStatus, path, holdfast: code, retryAfterMs } }
+    const holdfast = isFirstReleaseAgent(ctx?.origin.userAgent ?? '') ? codeForFirstRelease(code) : code
+    return { ...shape, message, data: { code: status, httpStatus, path, holdfast, retryAfterMs } }
   },
 })
 

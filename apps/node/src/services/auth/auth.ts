@@ -481,7 +481,10 @@ const wrongFactor = {
 }
 const factorNeeded = (isPasskey: boolean) =>
   isPasskey
-    ? new HoldfastError('passkey-needed', 'Show your passkey as well.')
+    ? new HoldfastError(
+        'passkey-needed',
+        'Show your passkey as well. A client of version 0.1 cannot do that and must be updated.',
+      )
     : new HoldfastError('code-needed', codeNeeded)
 const notYourKey = 'This key belongs to none of your devices; sign in without it and enrol the device.'
 const wrong = (message: string) => new HoldfastError('wrong-credentials', message)

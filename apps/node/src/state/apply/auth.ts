@@ -37,7 +37,8 @@ export type ShownFactor = FactorProof['kind'] | 'session'
 
 export const wrongPassword = 'Name or password is wrong.'
 export const unknownPasskey = 'Nobody here has this passkey any more; sign in another way.'
-export const codeNeeded = 'Enter the code of your app as well.'
+export const codeNeeded =
+  'Enter the code of your app as well. A client of version 0.1 cannot send it and must be updated.'
 
 /** Sessions that one person may have; the oldest goes when another comes. */
 const maxSessionsPerPerson = 100
