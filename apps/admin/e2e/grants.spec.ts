@@ -54,3 +54,37 @@ test('an owner shows the password again, makes a grant for a script, and revokes
   await page.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click()
   await expect(row).toHaveCount(0)
 })
+
+test('an owner creates grants for settings, staff and retention', async ({ page, context, node }) => {
+  await signIn(context, node)
+  await page.goto(`${node.url}/settings?tab=grants`)
+  const dialog = page.getByRole('dialog', { name: 'Make a grant' })
+  const submit = () => dialog.getByRole('button', { name: 'Make the code' }).click()
+  const open = async (purpose: string) => {
+    await page.getByRole('button', { name: 'Make a grant' }).click()
+    await dialog.getByLabel('What the script may do').selectOption(purpose)
+  }
+  const expectCode = async (title: string, command: RegExp) => {
+    await expectAccessible(page)
+    await submit()
+    const made = page.getByRole('dialog', { name: title })
+    await expect(made.getByText(command)).toBeVisible()
+    await made.getByRole('button', { name: 'I have copied the code' }).click()
+    await expect(page.getByRole('grid', { name: 'Grants' }).getByText(title)).toBeVisible()
+  }
+
+  await open('Change settings')
+  await submit()
+  await expect(dialog.getByText('Choose at least one setting')).toBeVisible()
+  await dialog.getByLabel('sessionDays').check()
+  await expectCode('Change settings: sessionDays', /^holdfast settings set/)
+
+  await open('Add people and change roles')
+  await expect(dialog.getByRole('checkbox', { name: 'Owner' })).toHaveCount(0)
+  await dialog.getByRole('checkbox', { name: 'Operator' }).check()
+  await expectCode('Add people and change roles: Operator, Member', /^holdfast person set-role/)
+
+  await open('Set the retention of channels')
+  await dialog.getByLabel('Shortest retention').fill('90')
+  await expectCode('Set the retention of any channel to at least 90 days', /^holdfast channel set/)
+})

@@ -1,6 +1,14 @@
 'use client'
 
-import { Checkbox, FormGroup, FormSelect, FormSelectOption, Radio, Switch } from '@patternfly/react-core'
+import {
+  Checkbox,
+  FormGroup,
+  FormSelect,
+  FormSelectOption,
+  Grid,
+  Radio,
+  Switch,
+} from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { CustomField, type FieldProps, type Input, useField } from './custom-field.tsx'
 import { NumberInput } from './number-field.tsx'
@@ -118,6 +126,41 @@ export function SelectField<Value extends string | number>({ options, ...props }
         </FormSelect>
       )}
     </CustomField>
+  )
+}
+
+interface CheckboxesFieldProps<Value> extends FieldProps<Value[]> {
+  options: readonly { value: Value; label: string }[]
+}
+
+/** Any number of several, in as many columns as fit. */
+export function CheckboxesField<Value extends string>({
+  field,
+  label,
+  help,
+  options,
+}: CheckboxesFieldProps<Value>) {
+  const { input, message } = useField(field, help)
+  const { id, ref, isDisabled } = input.control
+  const toggle = (value: Value, isOn: boolean) =>
+    input.onChange(isOn ? [...input.value, value] : input.value.filter((other) => other !== value))
+  return (
+    <FormGroup role="group" label={label} fieldId={id}>
+      <Grid sm={6} md={4}>
+        {options.map(({ value, label: own }, index) => (
+          <Checkbox
+            key={value}
+            id={`${id}-${value}`}
+            ref={index === 0 ? ref : undefined}
+            label={own}
+            isChecked={input.value.includes(value)}
+            onChange={(_event, isOn) => toggle(value, isOn)}
+            isDisabled={isDisabled}
+          />
+        ))}
+      </Grid>
+      {message}
+    </FormGroup>
   )
 }
 

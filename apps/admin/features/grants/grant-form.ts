@@ -1,25 +1,35 @@
-import { type GrantCreate, type GrantedCall, grantCreate } from '@holdfast/api/contract/grants'
+import type { SettingKey, StaffRole } from '@holdfast/api/contract/grant-scopes'
+import { type GrantCreate, type GrantPurpose, grantCreate } from '@holdfast/api/contract/grants'
+import { retentionDaysSchema } from '@holdfast/api/contract/names'
 import { setRoleInput } from '@holdfast/api/contract/people'
 import * as z from 'zod'
 import { nobody } from '../people/people-field.tsx'
 import type { Picked } from '../people/person-picker.tsx'
 
-export const grantActions: { value: GrantedCall['action']; label: string }[] = [
+export const grantActions: { value: GrantPurpose['action']; label: string }[] = [
   { value: 'cluster.invite', label: 'Make a code for a new node' },
   { value: 'cluster.remove', label: 'Remove a node' },
   { value: 'cluster.renewKeys', label: 'Replace the keys between the nodes' },
   { value: 'edges.invite', label: 'Let gateways join' },
   { value: 'people.setRole', label: 'Give a person a role' },
   { value: 'people.erase', label: 'Erase a person' },
+  { value: 'scope.settings', label: 'Change settings' },
+  { value: 'scope.staff', label: 'Add people and change roles' },
+  { value: 'scope.retention', label: 'Set the retention of channels' },
 ]
 
 const { uses, days } = grantCreate.shape
 
 const fields = z.object({
-  action: z.custom<GrantedCall['action']>(),
+  action: z.custom<GrantPurpose['action']>(),
   person: z.array(z.custom<Picked>()),
   role: setRoleInput.shape.role,
   nodeId: z.string(),
+  keys: z.array(z.custom<SettingKey>()),
+  roles: z.array(z.custom<StaffRole>()),
+  /** Empty: every channel. */
+  channelId: z.string(),
+  minDays: z.custom<number>(),
   uses: uses.unwrap(),
   days: days.unwrap(),
 })
@@ -30,21 +40,29 @@ export const noGrant: GrantForm = {
   person: nobody,
   role: 'member',
   nodeId: '',
+  keys: [],
+  roles: [],
+  channelId: '',
+  minDays: 30,
   uses: 1,
   days: 7,
 }
 
 /** Only what the chosen action needs has to be filled in. */
 export const grantForm = fields
-  .superRefine(({ action, person, nodeId }, context) => {
+  .superRefine(({ action, person, nodeId, keys, roles, minDays }, context) => {
     const miss = (path: string, message: string) =>
       context.addIssue({ code: 'custom', path: [path], message })
     if (action.startsWith('people.') && person.length === 0) miss('person', 'choose a person')
     if (action === 'cluster.remove' && nodeId === '') miss('nodeId', 'choose a node')
+    if (action === 'scope.settings' && keys.length === 0) miss('keys', 'choose at least one setting')
+    if (action === 'scope.staff' && roles.length === 0) miss('roles', 'choose at least one role')
+    const fault = action === 'scope.retention' && retentionDaysSchema.safeParse(minDays).error?.issues[0]
+    if (fault) miss('minDays', fault.message)
   })
   .transform((form): GrantCreate => ({ call: callOf(form), uses: form.uses, days: form.days }))
 
-function callOf({ action, person, role, nodeId }: GrantForm): GrantedCall {
+function callOf({ action, person, role, nodeId, keys, roles, channelId, minDays }: GrantForm): GrantPurpose {
   const id = person[0]?.id ?? ''
   switch (action) {
     case 'cluster.invite':
@@ -62,5 +80,11 @@ function callOf({ action, person, role, nodeId }: GrantForm): GrantedCall {
       return { action, input: { id, role } }
     case 'people.erase':
       return { action, input: { id } }
+    case 'scope.settings':
+      return { action, input: { keys } }
+    case 'scope.staff':
+      return { action, input: { roles } }
+    case 'scope.retention':
+      return { action, input: { channels: channelId === '' ? null : [channelId], minDays } }
   }
 }

@@ -39,8 +39,8 @@ export function GrantsTab() {
       <CardTitle component="h2">Grants for scripts</CardTitle>
       <CardBody>
         <Content component="p">
-          What gives power or cannot be undone needs a person and their password. With the code of a grant a
-          script can do one such thing, so many times, without signing in.
+          Privileged and irreversible operations need re-authentication. A grant lets a script run one kind of
+          operation a limited number of times, without signing in.
         </Content>
         {may('grants.create') && <Button onClick={() => setIsMaking(true)}>Make a grant</Button>}
         <FailureAlert error={grants.error} onRetry={() => void grants.refetch()} />

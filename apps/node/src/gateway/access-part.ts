@@ -1,3 +1,4 @@
+import type { Caller } from '@holdfast/api/contract/calls'
 import type { Host } from '../data/host.ts'
 import type { Part } from '../data/part.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
@@ -34,8 +35,12 @@ export const accessPart = (o: AccessOptions): Part => ({
       complete: (value, origin) => o.setup.complete(value, origin, o.auth),
     },
     security: {
-      refused: (caller, action) =>
-        o.security.refused(callerActor(caller), action, caller.can ? 'token' : `role ${caller.role}`),
+      refused: (caller, action) => o.security.refused(callerActor(caller), action, whyRefused(caller)),
     },
   },
 })
+
+function whyRefused({ can, grant, role }: Caller): string {
+  if (grant !== undefined) return 'scope of the grant'
+  return can ? 'token' : `role ${role}`
+}

@@ -220,6 +220,15 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     uses: fc.integer({ min: 0, max: 2 }),
     lifeMs: fc.constantFrom(-1, retentionMs, 'x'),
   }),
+  'grant.createScoped': fc.record({
+    id: pick('gr', 3),
+    hash,
+    action: fc.constant('scope.staff'),
+    input: fc.constant({ roles: ['operator'] }),
+    uses: fc.integer({ min: 0, max: 2 }),
+    lifeMs: fc.constantFrom(-1, retentionMs),
+  }),
+  'grant.useScoped': byId(pick('gr', 3)),
   'grant.revoke': byId(pick('gr', 3)),
   'grant.use': byId(pick('gr', 3)),
   'device.enrol': fc.record({

@@ -1,4 +1,5 @@
 import { idInput } from '../contract/calls.ts'
+import { HoldfastError } from '../contract/errors.ts'
 import { grantCreate, grantUse } from '../contract/grants.ts'
 import { open, procedure, router } from './trpc.ts'
 
@@ -13,6 +14,14 @@ export const grants = router({
   /** Answers what the granted call answers. */
   use: open.input(grantUse).mutation(async ({ ctx, input }): Promise<unknown> => {
     const { caller, call } = await ctx.services.grants.use(input, ctx.origin)
-    return await ctx.callAs(caller, call)
+    try {
+      return await ctx.callAs(caller, call)
+    } catch (error) {
+      // A request outside the grant's scope may mean that its code was stolen.
+      const { cause } = error as Error
+      if (cause instanceof HoldfastError && cause.code === 'forbidden')
+        ctx.services.security.refused(caller, call.action)
+      throw error
+    }
   }),
 })

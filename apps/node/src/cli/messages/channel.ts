@@ -1,4 +1,4 @@
-import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelDetail, ChannelView } from '@holdfast/api/contract/channels'
 import { limits } from '@holdfast/api/contract/limits'
 import { memberRoles, nameSchema } from '@holdfast/api/contract/names'
 import { Command } from 'commander'
@@ -7,6 +7,7 @@ import { UsageError } from '../errors.ts'
 import { age, count, facts, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findChannel, findPerson } from '../resolve.ts'
+import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 
 const kinds = ['group', 'open', 'announcement'] as const
 
@@ -91,6 +92,7 @@ export function channelCommand(): Command {
           'remove files after so many days; 0 keeps them as long as their messages',
           integer(0, limits.retentionDaysMax),
         )
+        .option(...grantOption)
         .action(set),
     )
 }
@@ -259,7 +261,7 @@ async function leave(channel: string, flags: RemoteFlags): Promise<void> {
 
 async function set(
   channel: string,
-  flags: RemoteFlags & RetentionFlags & { name?: string; topic?: string },
+  flags: RemoteFlags & RetentionFlags & GrantFileFlag & { name?: string; topic?: string },
 ): Promise<void> {
   const { name, topic } = flags
   const change = {
@@ -269,9 +271,18 @@ async function set(
   }
   if (Object.keys(change).length === 0)
     throw new UsageError('Say what to change: --name, --topic, --retention-days or --file-retention-days.')
-  await using remote = await openRemote(flags)
-  const { id } = await findChannel(remote.api, channel, { all: true })
-  const view = await remote.api.channels.update.mutate({ id, ...change })
+  const update = async (): Promise<ChannelView> => {
+    if (flags.grantFile !== undefined) {
+      if (name !== undefined || topic !== undefined)
+        throw new UsageError('A grant covers only retention: change --name and --topic without --grant-file.')
+      const input = { channel: channel.replace(/^#/, ''), ...retention(flags) }
+      return useGrant(flags.grantFile, { action: 'channels.update', input })
+    }
+    await using remote = await openRemote(flags)
+    const { id } = await findChannel(remote.api, channel, { all: true })
+    return await remote.api.channels.update.mutate({ id, ...change })
+  }
+  const view = await update()
   if (flags.json) printJson(view)
   else print(`${view.title} is changed.`)
 }

@@ -4,6 +4,7 @@ import * as z from 'zod'
 import { UsageError } from '../errors.ts'
 import { facts, print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 
 /** What can be set; the version only guards against a second writer. */
 const { version: _, ...fields } = settingsUpdate.shape
@@ -23,6 +24,7 @@ export function settingsCommand(): Command {
         .description("Change one of the facility's settings.")
         .argument('<setting>', keys.join(', '))
         .argument('<value>', 'the new value; true or false, a number, a word, JSON, or none to unset it')
+        .option(...grantOption)
         .action(set),
     )
 }
@@ -45,14 +47,21 @@ async function get(setting: string | undefined, flags: RemoteFlags): Promise<voi
   else for (const line of facts(keys.map((name) => [name, text(settings[name])] as const))) print(line)
 }
 
-async function set(setting: string, value: string, flags: RemoteFlags): Promise<void> {
+async function set(setting: string, value: string, flags: RemoteFlags & GrantFileFlag): Promise<void> {
   const key = keyOf(setting)
-  const parsed = parseValue(key, value)
-  await using remote = await openRemote(flags)
-  const { version } = await remote.api.settings.get.query()
-  const settings = await remote.api.settings.update.mutate({ version, [key]: parsed })
+  const settings = await update({ [key]: parseValue(key, value) }, flags)
   if (flags.json) printJson(settings)
   else print(`${key} is ${text(settings[key])} now.`)
+}
+
+async function update(
+  input: Record<string, unknown>,
+  flags: RemoteFlags & GrantFileFlag,
+): Promise<FacilitySettings> {
+  if (flags.grantFile !== undefined) return useGrant(flags.grantFile, { action: 'settings.update', input })
+  await using remote = await openRemote(flags)
+  const { version } = await remote.api.settings.get.query()
+  return await remote.api.settings.update.mutate({ version, ...input })
 }
 
 /** The value as the contract's schema wants it; the first reading that the schema takes. */

@@ -1,20 +1,22 @@
 /** Grants: calls that an owner prepares on a terminal, and that a script makes later with the code alone. */
 import { invitationMinutes } from '@holdfast/api/contract/cluster'
+import { isScopeAction, scopeCommands, settingKeys, staffRoles } from '@holdfast/api/contract/grant-scopes'
 import {
   type GrantCreate,
-  type GrantedCall,
+  type GrantPurpose,
   type GrantView,
   grantDays,
   grantUses,
 } from '@holdfast/api/contract/grants'
+import { limits } from '@holdfast/api/contract/limits'
 import { type Role, roles } from '@holdfast/api/contract/policy'
 import { Command } from 'commander'
-import { integer, oneOf } from '../arguments.ts'
+import { integer, names, oneOf } from '../arguments.ts'
 import { findMember } from '../cluster/common.ts'
 import { dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { findPerson } from '../resolve.ts'
-import { readPassword } from '../secrets.ts'
+import { findChannel, findPerson } from '../resolve.ts'
+import { useGrant } from '../use-grant.ts'
 
 /** A gateway joins as soon as it has its invitation. */
 const joinMinutes = 60
@@ -35,7 +37,9 @@ export function grantCommand(): Command {
     )
     .addCommand(
       new Command('use')
-        .description('Do what a grant allows. Needs its code, and no login.')
+        .description(
+          'Make the call of a fixed grant. Needs its code, and no login. Settings, staff and retention grants are used with --grant-file.',
+        )
         .option('--code-file <file>', 'file with the code; - reads standard input; asked for without it')
         .option('--json', 'print what the node answers, as JSON')
         .action(use),
@@ -49,7 +53,7 @@ function createCommand(): Command {
       .option('--uses <n>', 'how often', integer(grantUses.least, grantUses.most), grantUses.usual)
       .option('--days <n>', 'for how long', integer(grantDays.least, grantDays.most), grantDays.usual)
   return new Command('create')
-    .description('Let a script do one thing without a person, so many times. Only owners can.')
+    .description('Let a script run a privileged operation without signing in. Only owners can create grants.')
     .addCommand(
       creating('invite', 'Make codes for new nodes, as holdfast cluster invite does.')
         .option(
@@ -115,23 +119,63 @@ function createCommand(): Command {
           })),
         ),
     )
+    .addCommand(
+      creating('settings', 'Change the named settings to any value, with holdfast settings set --grant-file.')
+        .argument('<settings...>', settingKeys.join(', '), someOf(settingKeys))
+        .action((keys: (typeof settingKeys)[number][], flags: GrantFlags) =>
+          create(flags, () => ({ action: 'scope.settings', input: { keys } })),
+        ),
+    )
+    .addCommand(
+      creating(
+        'staff',
+        'Add people and change roles, among the named roles and member, with holdfast person add or set-role --grant-file.',
+      )
+        .argument('<roles...>', staffRoles.join(', '), someOf(staffRoles))
+        .action((covered: (typeof staffRoles)[number][], flags: GrantFlags) =>
+          create(flags, () => ({ action: 'scope.staff', input: { roles: covered } })),
+        ),
+    )
+    .addCommand(
+      creating('retention', 'Set the retention of channels, with holdfast channel set --grant-file.')
+        .argument('[channels...]', 'channels by name or id; without any, all except direct ones')
+        .requiredOption(
+          '--min-days <days>',
+          'the shortest retention that the script may set',
+          integer(1, limits.retentionDaysMax),
+        )
+        .action((named: string[], flags: GrantFlags & { minDays: number }) =>
+          create(flags, async ({ api }) => {
+            const ids: string[] = []
+            for (const name of named) ids.push((await findChannel(api, name, { all: true })).id)
+            const channels = ids.length === 0 ? null : ids
+            return { action: 'scope.retention', input: { channels, minDays: flags.minDays } }
+          }),
+        ),
+    )
 }
+
+/** Parses a variadic argument whose values may also be separated by commas. */
+const someOf =
+  <T extends string>(choices: readonly T[]) =>
+  (text: string, before: readonly T[] = []): T[] => [...new Set(names(text, before).map(oneOf(choices)))]
 
 async function create(
   flags: GrantFlags,
-  callOf: (remote: Remote) => GrantedCall | Promise<GrantedCall>,
+  callOf: (remote: Remote) => GrantPurpose | Promise<GrantPurpose>,
 ): Promise<void> {
   await using remote = await openRemote(flags)
   const { uses, days } = flags
   const made = await remote.api.grants.create.mutate({ call: await callOf(remote), uses, days })
   if (flags.json) return printJson(made)
-  const { id, title, expiresAt } = made.grant
+  const { id, action, title, expiresAt } = made.grant
+  const commands = isScopeAction(action) ? scopeCommands[action] : ['holdfast grant use --code-file FILE']
   printSecret(made.code, {
     before: `${title}: ${times(uses)} until ${dateTime(expiresAt)}, by anyone who has this code:`,
     after: [
-      made.grant.action === 'edges.invite'
+      action === 'edges.invite'
         ? 'Keep it in a file that only the gateways can read, and name it in their setting gatewayCodeFile.'
-        : 'Keep it in a file that only the script can read:  holdfast grant use --code-file FILE',
+        : `Keep it in a file that only the script can read:  ${commands.join('  or  ')}`,
       `To revoke it: holdfast grant revoke ${id}`,
     ],
   })
@@ -168,18 +212,7 @@ async function revoke(id: string, flags: RemoteFlags): Promise<void> {
 }
 
 async function use({ codeFile, json }: { codeFile?: string; json?: boolean }): Promise<void> {
-  const text = await readPassword({
-    file: codeFile,
-    flag: '--code-file',
-    prompt: 'Code of the grant: ',
-    what: 'code',
-  })
-  const [{ decodeGrantCode }, { askFacility }] = await Promise.all([
-    import('../../cluster/join-code.ts'),
-    import('../../cluster/ask-facility.ts'),
-  ])
-  const code = decodeGrantCode(text)
-  const answer = await askFacility(code, ({ grants }) => grants.use.mutate({ secret: code.secret }))
+  const answer = await useGrant(codeFile)
   if (json) return printJson(answer ?? null)
   // An invitation is what its code says.
   const invitation = (answer as { code?: unknown } | null)?.code

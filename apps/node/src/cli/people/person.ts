@@ -15,6 +15,7 @@ import {
 } from '../remote.ts'
 import { allRows, findPerson } from '../resolve.ts'
 import { ask, readNewPassword } from '../secrets.ts'
+import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 import { importCommand } from './import.ts'
 
 const statuses = ['active', 'suspended', 'erased'] as const
@@ -36,6 +37,7 @@ export function personCommand(): Command {
         .option('--role <role>', roles.join(', '), oneOf(roles))
         .option('--service', 'a program, not a person')
         .option('--must-change', 'a new password must be chosen at the first login')
+        .option(...grantOption)
         .action(add),
     )
     .addCommand(
@@ -75,6 +77,7 @@ export function personCommand(): Command {
     .addCommand(
       provenCommand(named('set-role', 'Set what a person may do.'))
         .argument('<role>', roles.join(', '), oneOf(roles))
+        .option(...grantOption)
         .action(setRole),
     )
     .addCommand(
@@ -115,7 +118,7 @@ const asCaller = ({ ownPasswordFile, passwordFile: _, ...flags }: PasswordFlags)
   ...(ownPasswordFile === undefined ? {} : { passwordFile: ownPasswordFile }),
 })
 
-interface AddFlags extends PasswordFlags {
+interface AddFlags extends PasswordFlags, GrantFileFlag {
   displayName?: string
   role?: Role
   service?: boolean
@@ -127,8 +130,7 @@ async function add(name: string, flags: AddFlags): Promise<void> {
     flags.passwordFile === undefined
       ? undefined
       : await readNewPassword({ file: flags.passwordFile, flag: '--password-file', prompt: '' })
-  await using remote = await openRemote(asCaller(flags))
-  const view = await remote.api.people.add.mutate({
+  const view = await addPerson(flags, {
     name,
     kind: flags.service ? 'service' : 'person',
     mustChange: flags.mustChange === true,
@@ -140,6 +142,15 @@ async function add(name: string, flags: AddFlags): Promise<void> {
   print(`Added ${view.name} (${view.role}, ${view.id}).`)
   if (password === undefined && view.kind === 'person')
     print(`Without a password ${view.name} cannot sign in: holdfast person set-password ${view.name}`)
+}
+
+async function addPerson(
+  flags: AddFlags,
+  input: Parameters<Remote['api']['people']['add']['mutate']>[0],
+): Promise<PersonView> {
+  if (flags.grantFile !== undefined) return useGrant(flags.grantFile, { action: 'people.add', input })
+  await using remote = await openRemote(asCaller(flags))
+  return await remote.api.people.add.mutate(input)
 }
 
 async function list(
@@ -214,10 +225,18 @@ function change(
   }
 }
 
-async function setRole(name: string, role: Role, flags: RemoteFlags): Promise<void> {
-  await using remote = await openRemote(flags)
-  const { id } = await findPerson(remote.api, name)
-  const view = await remote.api.people.setRole.mutate({ id, role })
+async function setRole(name: string, role: Role, flags: RemoteFlags & GrantFileFlag): Promise<void> {
+  const update = async (): Promise<PersonView> => {
+    if (flags.grantFile !== undefined)
+      return useGrant(flags.grantFile, {
+        action: 'people.setRole',
+        input: { person: name.replace(/^@/, ''), role },
+      })
+    await using remote = await openRemote(flags)
+    const { id } = await findPerson(remote.api, name)
+    return await remote.api.people.setRole.mutate({ id, role })
+  }
+  const view = await update()
   if (flags.json) printJson(view)
   else print(`${view.name} is ${view.role} now.`)
 }

@@ -25,6 +25,8 @@ import { type ChannelViews, isFound } from './channel-views.ts'
 export class ChannelsService implements Part {
   readonly name = 'channels'
   readonly service = 'channels'
+  /** A grant is carried out in the process where it is used, and may set a retention. */
+  readonly isEverywhere = true
   readonly api = { channels: this }
   private readonly directory: Directory
   private readonly proposer: Proposer

@@ -1,12 +1,13 @@
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { isScope } from '@holdfast/api/contract/grant-scopes'
 import {
   type GrantCreate,
-  type GrantedCall,
+  type GrantPurpose,
   type GrantsApi,
   type GrantUse,
   type GrantView,
-  grantedCall,
+  grantPurpose,
 } from '@holdfast/api/contract/grants'
 import { roleTitles } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
@@ -18,6 +19,7 @@ import { newId } from '../../platform/random.ts'
 import { type GrantRow, openInvitationsSql } from '../../state/apply/grants.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
+import { demandMatchingRequest, requestedCall } from './requests.ts'
 
 const dayMs = 24 * 60 * 60_000
 
@@ -58,13 +60,24 @@ export class GrantsService implements Part, GrantsApi {
   ): Promise<{ grant: GrantView; code: string }> {
     const secret = newSecret()
     const hash = secretHash(secret)
-    await this.o.proposer.propose('grant.create', callerActor(caller), {
-      id: newId('gr'),
-      hash,
-      ...call,
-      uses,
-      lifeMs: days * dayMs,
-    })
+    if (call.action === 'scope.retention')
+      for (const id of call.input.channels ?? [])
+        if (!this.o.directory.channels.get(id)?.name)
+          throw new HoldfastError(
+            'not-found',
+            `There is no channel with the id ${id}, or it is a direct one.`,
+          )
+    await this.o.proposer.propose(
+      isScope(call) ? 'grant.createScoped' : 'grant.create',
+      callerActor(caller),
+      {
+        id: newId('gr'),
+        hash,
+        ...call,
+        uses,
+        lifeMs: days * dayMs,
+      },
+    )
     const row = this.byHash.get(hash) as GrantRow
     return { grant: this.view(row, 0), code: encodeGrantCode({ ...this.o.facility(), secret }) }
   }
@@ -73,13 +86,15 @@ export class GrantsService implements Part, GrantsApi {
     await this.o.proposer.propose('grant.revoke', callerActor(caller), { id })
   }
 
-  /** @throws HoldfastError `wrong-code`, `forbidden` */
-  async use({ secret }: GrantUse, { remote }: Origin): Promise<{ caller: Caller; call: GrantedCall }> {
+  /** @throws HoldfastError `wrong-code`, `forbidden`, `bad-request`, `not-found` */
+  async use({ secret, request }: GrantUse, { remote }: Origin): ReturnType<GrantsApi['use']> {
     const row = await this.find(secretHash(secret))
     const giver = this.o.directory.people.get(row?.createdBy ?? '')
     // A wrong code is refused from memory: guessing writes nothing into the log.
     if (row === undefined || giver === undefined)
       throw new HoldfastError('wrong-code', 'There is no such grant; it may have been revoked.')
+    const purpose = purposeOf(row)
+    demandMatchingRequest(purpose, request)
     const { id: personId, name, displayName, role } = giver
     const caller: Caller = {
       personId,
@@ -92,8 +107,11 @@ export class GrantsService implements Part, GrantsApi {
       isProven: true,
       grant: row.id,
     }
-    await this.o.proposer.propose('grant.use', callerActor(caller), { id: row.id })
-    return { caller, call: callOf(row) }
+    await this.o.proposer.propose(isScope(purpose) ? 'grant.useScoped' : 'grant.use', callerActor(caller), {
+      id: row.id,
+    })
+    // Names are looked up after the use is counted, so an expired code cannot probe for them.
+    return { caller, call: isScope(purpose) ? requestedCall(request!, this.o.directory) : purpose }
   }
 
   /** One that another node has just made may not be known here yet. */
@@ -106,7 +124,7 @@ export class GrantsService implements Part, GrantsApi {
 
   private view(row: GrantRow, invitations: number): GrantView {
     const { id, createdAt, expiresAt, uses, used, usedAt } = row
-    const call = callOf(row)
+    const call = purposeOf(row)
     const createdBy = this.o.directory.people.get(row.createdBy)?.name ?? ''
     const title = titleOf(call, this.o.directory)
     return {
@@ -124,10 +142,10 @@ export class GrantsService implements Part, GrantsApi {
   }
 }
 
-const callOf = ({ action, input }: GrantRow): GrantedCall =>
-  grantedCall.parse({ action, input: JSON.parse(input) })
+const purposeOf = ({ action, input }: GrantRow): GrantPurpose =>
+  grantPurpose.parse({ action, input: JSON.parse(input) })
 
-function titleOf({ action, input }: GrantedCall, { people, nodes }: Directory): string {
+function titleOf({ action, input }: GrantPurpose, { people, nodes, channels }: Directory): string {
   const person = (id: string) => people.get(id)?.name ?? id
   switch (action) {
     case 'cluster.invite':
@@ -142,5 +160,13 @@ function titleOf({ action, input }: GrantedCall, { people, nodes }: Directory): 
       return `Give ${person(input.id)} the role ${roleTitles[input.role]}`
     case 'people.erase':
       return `Erase ${person(input.id)}`
+    case 'scope.settings':
+      return `Change settings: ${input.keys.join(', ')}`
+    case 'scope.staff':
+      return `Add people and change roles: ${[...input.roles, 'member' as const].map((role) => roleTitles[role]).join(', ')}`
+    case 'scope.retention': {
+      const names = input.channels?.map((id) => channels.get(id)?.name ?? id).join(', ') ?? 'any channel'
+      return `Set the retention of ${names} to at least ${input.minDays} ${input.minDays === 1 ? 'day' : 'days'}`
+    }
   }
 }

@@ -1,4 +1,5 @@
 /** Channels and their membership as the state machine changes them. */
+
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
@@ -6,6 +7,7 @@ import { admit } from '../conversation.ts'
 import type { ChannelRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
 import { allNodesKnow } from '../present-rules.ts'
+import { demandRetentionScope } from './grant-scope.ts'
 import { changeMembers, demandManager } from './members.ts'
 import { personOf } from './people.ts'
 
@@ -155,6 +157,7 @@ interface ChannelChange {
 }
 
 const update: Handler<ChannelChange> = (applying, p, actor) => {
+  demandRetentionScope(applying, actor, p)
   const channel = groupLike(applying, p.id)
   if (p.name !== undefined) nameFree(applying, p.name, p.id)
   const fields = changeable.filter((field) => isKnown(applying, field))

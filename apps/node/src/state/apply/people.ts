@@ -13,6 +13,7 @@ import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
+import { demandStaffScope } from './grant-scope.ts'
 import { closePast, passwordChosen } from './past.ts'
 import { demandSession, forgetBrowsers, removeSession } from './places.ts'
 import { dropSetAside } from './set-aside.ts'
@@ -81,9 +82,11 @@ export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
   const by = applying.directory.people.get(actor.id)
   if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, p.role)))
     refuse('forbidden', `You may not grant the role ${p.role}.`)
+  demandStaffScope(applying, actor, { kind: p.kind, roles: [p.role] })
   const isPresent = presentRulesHold(applying.directory)
   if (isPresent && p.kind === 'service' && p.passwordHash !== null) demandSpeaker(by, p.name)
-  const isKept = !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role))
+  const isKept =
+    !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined)
   const mustChange = p.mustChange || (!isKept && p.kind === 'person' && p.passwordHash !== null)
   insertPerson(applying, { ...p, mustChange })
   applying.audit(actor, {
@@ -113,6 +116,7 @@ const updatePerson: Handler<{ id: string; displayName: string }> = (applying, p,
 const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
   mayChange(applying, actor, person)
+  demandStaffScope(applying, actor, { kind: person.kind, roles: [person.role, p.role] })
   refuseProgram(person, 'It is a member, and can do what its tokens are for.')
   const by = applying.directory.people.get(actor.id)
   if (by && !mayGrant(by.role, p.role)) refuse('forbidden', `You may not grant the role ${p.role}.`)
@@ -261,7 +265,7 @@ function demandSpeaker(by: PersonRecord | undefined, service: string): void {
   if (by === undefined || !maySpeakForServices(by.role))
     refuse(
       'forbidden',
-      `Only owners and security officers set the password of a service, such as ${service}.`,
+      `Only owners and security officers set the password of a service, such as ${service}. Ask one of them to set it.`,
     )
 }
 

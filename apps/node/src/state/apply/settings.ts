@@ -1,5 +1,6 @@
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
+import { demandSettingsScope } from './grant-scope.ts'
 
 /** Facility-wide policy is one versioned document, so that two administrators cannot overwrite each other unseen. */
 const update: Handler<{ version: number; policy: Record<string, unknown>; facility: string | null }> = (
@@ -7,6 +8,10 @@ const update: Handler<{ version: number; policy: Record<string, unknown>; facili
   p,
   actor,
 ) => {
+  demandSettingsScope(applying, actor, [
+    ...Object.keys(p.policy),
+    ...(p.facility === null ? [] : ['facility']),
+  ])
   const current = applying.directory.settings.get('policy')
   if (current !== undefined && current.version !== p.version)
     refuse('conflict', 'Somebody changed the settings meanwhile; look at them again.')

@@ -1,0 +1,33 @@
+/** Calls with the code of a grant instead of a session. */
+import type { GrantRequestInput } from '@holdfast/api/contract/grant-scopes'
+import { readPassword } from './secrets.ts'
+
+export interface GrantFileFlag {
+  grantFile?: string
+}
+
+export const grantOption = [
+  '--grant-file <file>',
+  'file with the code of a grant, used instead of a login; - reads standard input',
+] as const
+
+/**
+ * @param file with the code; asked for on the terminal without it
+ * @param request for a scoped grant
+ * @returns the answer of the granted call
+ */
+export async function useGrant<Answer>(
+  file: string | undefined,
+  request?: GrantRequestInput,
+): Promise<Answer> {
+  const text = await readPassword({ file, flag: '--code-file', prompt: 'Code of the grant: ', what: 'code' })
+  const [{ decodeGrantCode }, { askFacility }] = await Promise.all([
+    import('../cluster/join-code.ts'),
+    import('../cluster/ask-facility.ts'),
+  ])
+  const code = decodeGrantCode(text)
+  const answer = await askFacility(code, ({ grants }) =>
+    grants.use.mutate({ secret: code.secret, ...(request && { request }) }),
+  )
+  return answer as Answer
+}
