@@ -115,11 +115,13 @@ function documents(tree, version, epochSeconds) {
       const page = readFileSync(join(root, 'docs', part, name), 'utf8')
       write(join(folder, part, name), withoutLinksOut(page))
     }
+  // Debian's policy (12.7) names release notes NEWS.gz.
+  write(join(folder, 'NEWS.gz'), gzip(withoutLinksOut(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))))
   const date = new Date(epochSeconds * 1000).toUTCString().replace('GMT', '+0000')
   write(
     join(folder, 'changelog.gz'),
     gzip(
-      `holdfast (${debianVersion(version)}) stable; urgency=medium\n\n  * Version ${version}.\n\n -- Holdfast <root@localhost>  ${date}\n`,
+      `holdfast (${debianVersion(version)}) stable; urgency=medium\n\n  * Version ${version}; NEWS.gz lists its changes.\n\n -- Holdfast <root@localhost>  ${date}\n`,
     ),
   )
 }

@@ -20,6 +20,7 @@ import { StepError, step } from '../../scripts/lib/run.mjs'
 import { imageOf } from '../chart/build.mjs'
 import { releaseKeys } from '../image/keys.mjs'
 import { compatible, productVersion, sha256, sourceDate, tool } from '../image/lib.mjs'
+import { releaseNotes } from '../lib/release-notes.mjs'
 
 /** Whatever the release has beside its image, by the end of its name. */
 const kinds = [
@@ -160,9 +161,12 @@ export async function main(args) {
   const image = values.image ?? join(out, `holdfast-${version}.squashfs`)
   if (!existsSync(image)) throw new StepError(`${image} is missing: run npm run appliance:image first`)
   await installPrograms(['image'])
-  const notes = values.notes ?? join(root, 'docs/releases', `${version}.md`)
-  if (!existsSync(notes))
-    throw new StepError(`the release notes ${notes} are missing: write them, or give --notes FILE`)
+  const notes =
+    values.notes === undefined
+      ? releaseNotes(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version)
+      : readFileSync(values.notes, 'utf8')
+  if (notes === null)
+    throw new StepError(`CHANGELOG.md has no section "## ${version}": write it, or give --notes FILE`)
   const others = partsIn(values.out, version)
   const to = join(values.out, `holdfast-${version}.raucb`)
   const keys = await releaseKeys()
@@ -170,7 +174,7 @@ export async function main(args) {
     makeBundle({
       image,
       others,
-      notes: readFileSync(notes, 'utf8'),
+      notes,
       version,
       minVersion: values['min-version'],
       keys,
