@@ -116,11 +116,13 @@ function documents(tree, version, epochSeconds) {
   const folder = join(tree, 'usr/share/doc/holdfast')
   write(join(folder, 'copyright'), licences())
   for (const path of handbook) write(join(folder, path), withoutLinksOut(path))
+  // Debian's policy (12.7) names release notes NEWS.gz.
+  write(join(folder, 'NEWS.gz'), gzip(withoutLinksOut('../CHANGELOG.md')))
   const date = new Date(epochSeconds * 1000).toUTCString().replace('GMT', '+0000')
   write(
     join(folder, 'changelog.gz'),
     gzip(
-      `holdfast (${debianVersion(version)}) stable; urgency=medium\n\n  * Version ${version}.\n\n -- Holdfast <root@localhost>  ${date}\n`,
+      `holdfast (${debianVersion(version)}) stable; urgency=medium\n\n  * Version ${version}; NEWS.gz lists its changes.\n\n -- Holdfast <root@localhost>  ${date}\n`,
     ),
   )
 }
