@@ -160,13 +160,13 @@ export async function main(args) {
   const { version } = values
   const image = values.image ?? join(out, `holdfast-${version}.squashfs`)
   if (!existsSync(image)) throw new StepError(`${image} is missing: run npm run appliance:image first`)
-  await installPrograms(['image'])
   const notes =
     values.notes === undefined
       ? releaseNotes(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version)
       : readFileSync(values.notes, 'utf8')
   if (notes === null)
     throw new StepError(`CHANGELOG.md has no section "## ${version}": write it, or give --notes FILE`)
+  await installPrograms(['image'])
   const others = partsIn(values.out, version)
   const to = join(values.out, `holdfast-${version}.raucb`)
   const keys = await releaseKeys()
