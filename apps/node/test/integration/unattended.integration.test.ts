@@ -89,7 +89,7 @@ test('after 5 minutes a password file re-authenticates, and a client of 0.1 is t
     node.dataDir,
     'UPDATE session SET createdAt = createdAt - 400000, provenAt = provenAt - 400000',
   )
-  await node.start()
+  await node.startAgain()
   for (const [userAgent, code] of [
     ['holdfast-cli/0.1.0', 'forbidden'],
     ['holdfast-cli/0.2.0', 'proof-needed'],
