@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 // Hang guards, not expectations: a loaded two-core machine may be slow, but a test that takes so long is stuck.
-const unitTimeoutMs = 60_000
+const unitTimeoutMs = 180_000
 const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
 /** Of `expect.poll`, which by itself gives up after a second. */

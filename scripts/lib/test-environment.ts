@@ -23,3 +23,5 @@ function hasMemoryFolder(): boolean {
 if (process.env.TMPDIR === undefined && hasMemoryFolder()) process.env.TMPDIR = memory
 // Each thread that runs sources would strip them of their types again. The command of the daemon takes the same folder.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '../../node_modules/.cache/holdfast/compile')
+// Debian keeps daemons such as dnsmasq outside the PATH of users who are not root.
+process.env.PATH += ':/usr/sbin:/sbin'

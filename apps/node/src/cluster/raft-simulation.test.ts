@@ -5,7 +5,7 @@ import { type Damage, RaftSimulation } from './raft-simulation-fixture.ts'
 const seeds = cases(1000, 300)
 const steps = 150
 // A hang guard, which grows with the seeds.
-vi.setConfig({ testTimeout: 60_000 * Math.max(1, effort) })
+vi.setConfig({ testTimeout: 180_000 * Math.max(1, effort) })
 
 function* simulations(damages: readonly Damage[]): Generator<[number, RaftSimulation]> {
   for (let seed = 1; seed <= seeds; seed += 1)

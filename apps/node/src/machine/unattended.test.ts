@@ -40,7 +40,7 @@ function offer(
     paths: paths(),
     credentials,
     run,
-    owner: { uid: 0, gid: 0 },
+    owner: { uid: process.getuid!(), gid: process.getgid!() },
     say,
     ...(command.length > 0 && { command }),
   })

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import {
   appendFileSync,
+  chmodSync,
   cpSync,
   mkdtempSync,
   readdirSync,
@@ -197,6 +198,7 @@ describe('verify', () => {
       name: 'an audit file that was changed',
       tamper: ({ dataDir }) => {
         const [file = ''] = readdirSync(join(dataDir, 'audit'))
+        chmodSync(join(dataDir, 'audit', file), 0o600)
         appendFileSync(join(dataDir, 'audit', file), 'more\n')
       },
       expected: { unproved: 1 },

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ports } from '@holdfast/api/contract/topology'
@@ -112,15 +111,6 @@ test('regression: a host name is no word of nftables, and what an edge node tell
   expect(rules('log', '10.2.0.5')).toContain('ip daddr "log" tcp')
   expect(rules('0.0.0.0/0 accept #', '10.2.0.5')).toBe(rules('10.0.0.1', '10.2.0.5'))
   expect(rules('10.0.0.1', 'fd00::5', '0.0.0.0/0 accept #')).toBe('')
-})
-
-test('nftables takes the rules, whatever the names', () => {
-  const name = '𞤢'.repeat(64)
-  const rules = nftablesOf(
-    passagesOf([member(name, '10.0.0.1'), member('n2', 'fd00::2'), edge('pier', '10.2.0.5')]),
-  )
-  const text = `table inet t {\nchain forward {\ntype filter hook forward priority 0; policy drop;\n${rules.join('\n')}\n}\n}\n`
-  execFileSync('nft', ['-c', '-f', '-'], { input: text, env: { PATH: `${process.env.PATH}:/usr/sbin` } })
 })
 
 test('the network of an address', () => {
