@@ -127,7 +127,7 @@ export class PeopleService {
     const person = this.find(id)
     if (mustChange === false && person.kind === 'person')
       throw new HoldfastError(
-        'bad-request',
+        'forbidden',
         `The password was not set: ${person.name} is a person, and must replace a password that somebody else knows. Only a service can keep it. Leave out --keep (mustChange: false).`,
       )
     this.checkPassword(password, [person.name, person.displayName])
