@@ -1,6 +1,6 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import { isFirstReleaseSocket } from '@holdfast/api/contract/old-clients'
+import { isFirstReleaseAgent } from '@holdfast/api/contract/old-clients'
 import type { Standing } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { SessionGuard } from '../services/auth/session-guard.ts'
@@ -40,7 +40,7 @@ export class SessionFrames {
       const { nonce } = connection
       if (nonce === '') throw new HoldfastError('conflict', 'One auth frame at a time.')
       connection.nonce = ''
-      connection.isFirstRelease = isFirstReleaseSocket(connection.meta.userAgent, frame)
+      connection.isFirstRelease = isFirstReleaseAgent(connection.meta.userAgent)
       const token = frame.token ?? connection.meta.cookieToken
       if (token === null)
         throw new HoldfastError('unauthenticated', 'Sign in first: the auth frame has no token.')

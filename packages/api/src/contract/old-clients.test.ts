@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { createApi } from '../client/api.ts'
 import { type ErrorCode, errorStatus } from './errors.ts'
-import { codeForFirstRelease, isFirstReleaseAgent, isFirstReleaseSocket } from './old-clients.ts'
+import { codeForFirstRelease, isFirstReleaseAgent } from './old-clients.ts'
 
 test('only codes that version 0.1 lacks are substituted', () => {
   const pairs = (Object.keys(errorStatus) as ErrorCode[]).map((code) => [code, codeForFirstRelease(code)])
@@ -18,14 +18,6 @@ test('a User-Agent counts as version 0.1 only when it says so', () => {
   const old = ['holdfast-cli/0.1.0', 'holdfast-sdk/0.1', 'pump/3 holdfast-sdk/0.1.0']
   const others = ['', 'holdfast-cli/0.2.0', 'holdfast-cli/0.10.0', 'curl/0.1.0']
   expect([...old, ...others].filter(isFirstReleaseAgent)).toEqual(old)
-})
-
-test('on a WebSocket the SDK of 0.1 is told from both SDKs of 0.2, and from other programs', () => {
-  expect(isFirstReleaseSocket('', {})).toBe(true)
-  expect(isFirstReleaseSocket('holdfast-cli/0.1.0', { client: 'holdfast-cli/0.1.0' })).toBe(true)
-  expect(isFirstReleaseSocket('', { ordered: true })).toBe(false)
-  expect(isFirstReleaseSocket('', { client: 'holdfast.py' })).toBe(false)
-  expect(isFirstReleaseSocket('Python/3.13 websockets/15', {})).toBe(false)
 })
 
 test.each([

@@ -49,18 +49,7 @@ export const codeForFirstRelease = (code: ErrorCode): ErrorCode =>
 
 /**
  * Whether a User-Agent names the command or the SDK of version 0.1. The SDK sends one only if the program sets it; without one,
- * its HTTP requests are identical to those of version 0.2, which needs the exact code to re-authenticate.
+ * its requests cannot be told from those of a 0.2 client, which needs the exact code.
  */
 export const isFirstReleaseAgent = (userAgent: string): boolean =>
   /(?:^| )holdfast-(?:cli|sdk)\/0\.1(?!\d)/.test(userAgent)
-
-/**
- * The same for a WebSocket, where the SDK's default `auth` frame can be recognised: since 0.2 the JavaScript SDK sends
- * `ordered`, and the Python SDK `client`.
- */
-export const isFirstReleaseSocket = (
-  userAgent: string,
-  auth: { ordered?: boolean | undefined; client?: string | undefined },
-): boolean =>
-  isFirstReleaseAgent(userAgent) ||
-  (userAgent === '' && auth.ordered === undefined && auth.client === undefined)
