@@ -159,9 +159,11 @@ export class TestNodes implements AsyncDisposable {
     const { code } = await this.api(this.first).cluster.invite.mutate({})
     const codeFile = join(this.folder, `${name}-code`)
     writeFileSync(codeFile, code, { mode: 0o600 })
+    const program = this.node(name).setUpProgram
     const joined = await holdfast(
       ['cluster', 'join', '--code-file', codeFile, '--data', dataDir, '--node', name, '--address', address],
       {
+        ...(program && { program }),
         env: {
           HOLDFAST_PORT: String(ports.https),
           HOLDFAST_PEER_PORT: String(ports.peer),
@@ -180,7 +182,7 @@ export class TestNodes implements AsyncDisposable {
 }
 
 /** What a node of this name runs, and with which variables. */
-export type PerNode = (name: string) => Pick<NodeOptions, 'env' | 'program'>
+export type PerNode = (name: string) => Pick<NodeOptions, 'env' | 'program' | 'setUpProgram'>
 
 /** A single node that has become a cluster, and others that joined it. */
 export async function startCluster(size: number, perNode: PerNode = () => ({})): Promise<TestNodes> {

@@ -14,7 +14,7 @@ export interface TestEdge extends AsyncDisposable {
   id: string
 }
 
-interface EdgeOptions extends Pick<NodeOptions, 'env'> {
+interface EdgeOptions extends Pick<NodeOptions, 'env' | 'program'> {
   name?: string
   groups?: string[] | null
   isRelay?: boolean
@@ -31,18 +31,13 @@ export async function startEdge(
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-edge-'))
   const { id, code } = await home.owner.api.edges.invite.mutate({ name, groups, isRelay })
   const known = { ...decodeEdgeCode(code), members: [{ address: '127.0.0.1', httpsPort: line.port }] }
-  const joined = await holdfast([
-    'edge',
-    'join',
-    encodeEdgeCode(known),
-    '--data',
-    dataDir,
-    '--node',
-    name,
-    '--json',
-  ])
+  const running = options.program && { program: options.program }
+  const joined = await holdfast(
+    ['edge', 'join', encodeEdgeCode(known), '--data', dataDir, '--node', name, '--json'],
+    running,
+  )
   if (joined.code !== 0) throw new Error(`the edge node could not join: ${joined.stderr}`)
-  const node = await startNode({ dataDir, env, setUp: false })
+  const node = await startNode({ dataDir, env, setUp: false, ...running })
   return {
     ...{ node, line, id },
     [Symbol.asyncDispose]: async () => {

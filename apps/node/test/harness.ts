@@ -38,6 +38,8 @@ export interface NodeOptions {
   env?: Record<string, string>
   /** As in RunOptions. */
   program?: readonly string[]
+  /** The program that creates the data folder (`init`, `join`), for a `program` that cannot open this version's. */
+  setUpProgram?: readonly string[]
   /** How it is announced; by default not at all. */
   discovery?: DiscoverySettings
 }
@@ -61,8 +63,11 @@ const eventuallyGuardMs = 120_000
 const pauseMs = { least: 10, most: 200 }
 const facility = 'Testbed'
 
-const setUpIn = (dataDir: string) =>
-  initialize({ dataDir, facility, nodeName, admin: ownerName, password: testPassword })
+const setUpIn = (dataDir: string, program?: readonly string[]) =>
+  initialize(
+    { dataDir, facility, nodeName, admin: ownerName, password: testPassword },
+    program && { program },
+  )
 const firstFolders = new FirstFolders(setUpIn)
 
 export class TestNode implements AsyncDisposable {
@@ -268,13 +273,13 @@ export class TestNode implements AsyncDisposable {
 
 /** A running node, taken away when the test's scope ends. */
 export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
-  const { setUp = true, policy, flags = [], env = {}, program } = options
+  const { setUp = true, policy, flags = [], env = {}, program, setUpProgram } = options
   const temporary = options.dataDir === undefined
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-test-'))
   let first: FirstFolder | null = null
-  if (setUp && (temporary || !existsSync(dataDir))) first = await firstFolders.fill(dataDir)
+  if (setUp && !setUpProgram && (temporary || !existsSync(dataDir))) first = await firstFolders.fill(dataDir)
   // A folder that the test has made may be special, such as one on a small disk.
-  else if (setUp) first = { recoveryCodes: await setUpIn(dataDir), release: () => {} }
+  else if (setUp) first = { recoveryCodes: await setUpIn(dataDir, setUpProgram), release: () => {} }
   keepQuiet(dataDir, options.discovery)
   const node = new TestNode({
     dataDir,

@@ -112,7 +112,9 @@ const silent: DiscoverySettings = {
 /** Switches announcing off before the first start: a test's node is of no interest to the LAN it runs on. */
 export function keepQuiet(dataDir: string, discovery: DiscoverySettings = silent): void {
   const db = openDatabase(join(dataDir, 'node.db'), { role: 'writer' })
-  migrate(db, nodeMigrations)
+  // An existing database may belong to an earlier release, which could not open it after a migration.
+  if (!db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'node_setting'").get())
+    migrate(db, nodeMigrations)
   db.prepare("INSERT OR REPLACE INTO node_setting (key, value, updatedAt) VALUES ('settings', ?, ?)").run(
     JSON.stringify({ discovery }),
     Date.now(),
