@@ -25,7 +25,7 @@ export interface SourceFile {
 const sourceFolders = ['apps', 'packages', 'bench', 'scripts', 'appliance', 'examples']
 const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/
 const sourceName = /\.(ts|tsx|mjs|css)$/
-const binaryName = /\.(?:png|bin)$/
+const binaryName = /\.(?:png|bin|gz)$/
 const generatedNames = new Set(['next-env.d.ts'])
 
 /** Every hand-written source file of the repository. */

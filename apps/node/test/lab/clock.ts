@@ -5,6 +5,14 @@ const libraries = ['x86_64', 'aarch64'].map(
   (machine) => `/usr/lib/${machine}-linux-gnu/faketime/libfaketimeMT.so.1`,
 )
 
+/** @throws Error with the line that installs libfaketime */
+export function faketimeLibrary(): string {
+  const library = libraries.find((path) => existsSync(path))
+  if (library === undefined)
+    throw new Error('libfaketime is missing. Install it: apt-get install -y libfaketime')
+  return library
+}
+
 /**
  * The clock of one process, which jumps when told so (libfaketime, which looks at its file
  * again after a second). Only
@@ -16,10 +24,7 @@ export class Clock {
 
   /** @param file made here; says how far the clock is off. @throws Error with the line that installs libfaketime */
   constructor(file: string) {
-    const library = libraries.find((path) => existsSync(path))
-    if (library === undefined)
-      throw new Error('libfaketime is missing. Install it: apt-get install -y libfaketime')
-    this.#library = library
+    this.#library = faketimeLibrary()
     this.#file = file
     this.#set(0)
   }

@@ -1,0 +1,75 @@
+/** The previous release's real core and edge node are updated to this version one at a time, each during an outage. */
+import { expect, test } from 'vitest'
+import { version } from '../../src/platform/version.ts'
+import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { eventually, ownerName, startNode } from '../harness.ts'
+import { nextId } from '../raw-client.ts'
+import { previousRelease, runBy, useRelease } from './built-releases.ts'
+
+const previous = useRelease(previousRelease)
+const guardMs = 600_000
+
+test.each([
+  ['core', 'edge'],
+  ['edge', 'core'],
+] as const)(
+  `from ${previousRelease.version}, first the %s node and then the %s node: every message arrives once on both`,
+  { timeout: guardMs },
+  async (...order) => {
+    await using core = await startNode(runBy(previous()))
+    const [{ name }, atCore] = [await core.newPerson({ name: 'anna' }), core.owner]
+    const { id: channel } = await atCore.api.channels.create.mutate({
+      name: 'pier',
+      kind: 'group',
+      members: [name],
+    })
+    await using site = await startEdge(core, runBy(previous()))
+    const nodes = { core, edge: site.node }
+    const atEdge = await site.node.signIn(name)
+    const expected: string[] = []
+    const expectNext = (body: string) => expected.push(`${expected.length + 1} ${body}`)
+    const sendAtCore = async (body: string) => {
+      await (await core.connect(atCore)).say(channel, body)
+      expectNext(body)
+    }
+    /** An edge node answers `pending` during an outage, and also when the core is slow. */
+    const sendAtEdge = async (body: string) => {
+      const client = await site.node.connect(atEdge)
+      const id = nextId()
+      client.send({ t: 'send', channel, id, body })
+      await eventually('the edge node stores the message', async () =>
+        [...client.all('pending'), ...client.all('ack')].some((frame) => frame.id === id),
+      )
+      expectNext(body)
+    }
+    const expectReplicated = async () => {
+      await eventually('replication', async () => {
+        return (await bodiesAt(site.node, atEdge, channel)).length >= expected.length
+      })
+      expect(await bodiesAt(site.node, atEdge, channel)).toEqual(expected)
+      expect(await bodiesAt(core, atCore, channel)).toEqual(expected)
+    }
+    const exchangeMessages = async (when: string) => {
+      await sendAtCore(`core, ${when}`)
+      await sendAtEdge(`edge, ${when}`)
+      await expectReplicated()
+    }
+
+    await exchangeMessages('before the updates')
+    for (const updated of order) {
+      site.line.cut()
+      await sendAtCore(`core, outage before the ${updated} update`)
+      await sendAtEdge(`edge, outage before the ${updated} update`)
+      nodes[updated].program = undefined
+      await nodes[updated].restart()
+      await sendAtEdge(`edge, outage after the ${updated} update`)
+      site.line.repair()
+      await expectReplicated()
+      await exchangeMessages(`after the ${updated} update`)
+      // The edge node forwards sign-ins and API calls to the core.
+      const { api } = await eventually('a sign-in', () => site.node.signIn(ownerName).catch(() => null))
+      expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
+    }
+    await expect.poll(() => atCore.api.edges.list.query()).toMatchObject([{ version }])
+  },
+)

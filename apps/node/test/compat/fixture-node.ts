@@ -1,0 +1,118 @@
+/** A node of any version on a fixture's clock, driven only through its public interfaces: HTTPS and the command. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Secret, TOTP } from 'otpauth'
+import { freePort } from '../free-ports.ts'
+import { type CallOptions, httpsCaller } from '../https-caller.ts'
+import { Daemon, holdfast, type RunOptions } from '../node-process.ts'
+import type { Account } from './fixture.ts'
+import type { FixtureClock } from './fixture-clock.ts'
+import { jsonLines } from './json-lines.ts'
+
+export interface FixtureContext {
+  clock: FixtureClock
+  /** XDG_CONFIG_HOME of the command. */
+  config: string
+  /** A release's bin/holdfast; this checkout's by default. */
+  program?: string
+  /** More environment variables. */
+  env?: Record<string, string>
+}
+
+function runOptions({ clock, config, program, env }: FixtureContext): RunOptions {
+  return { env: { ...clock.env, ...env, XDG_CONFIG_HOME: config }, ...(program && { program: [program] }) }
+}
+
+/** Runs a command with `--json` and returns its output values. @throws Error unless it exits with 0 */
+export async function runJson<T = unknown>(context: FixtureContext, ...args: string[]): Promise<T[]> {
+  const { code, stdout, stderr } = await holdfast([...args, '--json'], runOptions(context))
+  if (code !== 0) throw new Error(`holdfast ${args.join(' ')} exited with ${code}: ${stderr}${stdout}`)
+  return jsonLines(stdout) as T[]
+}
+
+export const totpCode = (secret: string, timestamp: number): string =>
+  TOTP.generate({ secret: Secret.fromBase32(secret), timestamp })
+
+export class FixtureNode implements AsyncDisposable {
+  readonly dataDir: string
+  readonly #context: FixtureContext
+  readonly #daemon: Daemon
+  #requests = 0
+
+  private constructor(context: FixtureContext, dataDir: string, port: number) {
+    this.dataDir = dataDir
+    this.#context = context
+    this.#daemon = new Daemon(dataDir, ['--port', String(port)], runOptions(context))
+  }
+
+  static async start(context: FixtureContext, dataDir: string, port?: number): Promise<FixtureNode> {
+    const node = new FixtureNode(context, dataDir, port ?? (await freePort()))
+    await node.#daemon.started().catch(async (error) => {
+      await node[Symbol.asyncDispose]()
+      throw error
+    })
+    return node
+  }
+
+  get port(): number {
+    return this.#daemon.port
+  }
+  get url(): string {
+    return `https://127.0.0.1:${this.port}`
+  }
+  get log(): string {
+    return this.#daemon.log
+  }
+
+  async ca(): Promise<string> {
+    return (await this.#request('/ca.pem', {})).body
+  }
+
+  query<T = unknown>(token: string, procedure: string, input?: unknown): Promise<T> {
+    const search = input === undefined ? '' : `?input=${encodeURIComponent(JSON.stringify(input))}`
+    return this.#call(`/trpc/${procedure}${search}`, token, {})
+  }
+
+  mutate<T = unknown>(token: string | null, procedure: string, input?: unknown): Promise<T> {
+    return this.#call(`/trpc/${procedure}`, token, { method: 'POST', body: JSON.stringify(input ?? {}) })
+  }
+
+  signIn({ name, password, totpSecret }: Account): Promise<{ token: string; person: { id: string } }> {
+    const factor = totpSecret && { kind: 'code', code: totpCode(totpSecret, this.#context.clock.now()) }
+    return this.mutate(null, 'auth.login', { name, password, ...(factor && { factor }) })
+  }
+
+  /** Points a stored CLI profile at this node's port. */
+  adoptProfile(profile: string): void {
+    const file = join(this.#context.config, 'holdfast', `${profile}.json`)
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/https:\/\/[^"]+/g, this.url))
+  }
+
+  async stop(): Promise<void> {
+    const code = await this.#daemon.end('SIGTERM')
+    if (code !== 0) throw new Error(`the node stopped with exit code ${code}:\n${this.log}`)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#daemon.end('SIGKILL')
+  }
+
+  async #call<T>(path: string, token: string | null, options: CallOptions): Promise<T> {
+    const headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) }
+    const { status, body } = await this.#request(path, { ...options, headers })
+    if (status !== 200) throw new Error(`${decodeURIComponent(path)} answered ${status}: ${body}`)
+    return JSON.parse(body).result.data
+  }
+
+  /** This process has the machine's clock, by which the certificate may have expired. The command verifies it instead. */
+  async #request(path: string, options: CallOptions) {
+    // Rate limits count per address.
+    const localAddress = `127.1.0.${(this.#requests++ % 250) + 1}`
+    const caller = httpsCaller({ port: () => this.port, ca: () => '', localAddress })
+    try {
+      return await caller.call(path, { ...options, trustNobody: true })
+    } finally {
+      caller.close()
+    }
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * `record-fixture.ts VERSION COMMIT PROGRAM` runs a release through 12 days of use and packs what it stored.
+ * add-release.ts starts it in an isolated network namespace.
+ */
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
+import { archiveOf, type Manifest } from '../fixture.ts'
+import { recordCommands, recordFiles, recordQueries } from './content.ts'
+import { recordEdgeOutage } from './edge-outage.ts'
+import {
+  addConversations,
+  addDevices,
+  addFiles,
+  addPeople,
+  addToken,
+  initialise,
+  lockOut,
+} from './facility.ts'
+import { ownerName, Recording } from './recording.ts'
+
+const dayMs = 86_400_000
+/** Longer than the default idle timeout of sessions, 7 days. */
+const days = 12
+const flushWaitMs = 1000
+const agedProfiles = ['pump-3', 'anna'].map((profile) => ({ profile, channel: 'harbour' }))
+
+async function useDaily(recording: Recording): Promise<void> {
+  const { clock } = recording.context
+  for (let day = 1; day <= days; day += 1) {
+    await recording.stopCore()
+    clock.advance(dayMs)
+    await recording.startCore()
+    // Since 0.2.0, downtime ages sessions only once the clock is confirmed.
+    if (recording.isAtLeast('0.2.0')) await recording.mutate('time.confirm', { at: clock.now() })
+    for (const { profile, channel } of agedProfiles)
+      await recording.run(profile, 'send', channel, `Status of day ${day}`)
+    await sleep(flushWaitMs)
+  }
+}
+
+async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 'commit'>> {
+  const { paths, context } = recording
+  const hasFilesAndEdges = recording.isAtLeast('0.2.0')
+  const { recoveryCode } = await initialise(recording)
+  await addPeople(recording)
+  await addDevices(recording)
+  await addConversations(recording)
+  const lockedOut = await lockOut(recording)
+  if (hasFilesAndEdges) await addFiles(recording)
+  const token = hasFilesAndEdges ? await addToken(recording) : undefined
+  await useDaily(recording)
+  recording.forgetSessions()
+  const edge = hasFilesAndEdges ? await recordEdgeOutage(recording) : undefined
+
+  // Creating the recovery key needs recent authentication.
+  await recording.login(ownerName)
+  await recording.run(ownerName, 'backup', 'key', 'create', '--out', paths.recoveryKey)
+  await recording.mutate('audit.takeCheckpoint')
+  const { newest } = await recording.query<{ newest: { note: string } }>('audit.checkpoint')
+  const files = hasFilesAndEdges ? await recordFiles(recording) : []
+  const commands = await recordCommands(recording)
+  const queries = await recordQueries(recording)
+  await recording.run(ownerName, 'backup', 'create')
+  const ca = await recording.core.ca()
+  await recording.stopCore()
+  renameSync(join(paths.core, 'backups'), paths.backups)
+  const backupName = readdirSync(paths.backups).find((name) => name.endsWith('.hfbackup'))
+
+  return {
+    stoppedAt: context.clock.now(),
+    owner: recording.account(ownerName),
+    accounts: recording.accounts.filter((account) => !lockedOut.includes(account)),
+    backup: { file: `backups/${backupName}`, isSigned: recording.isAtLeast('0.2.0') },
+    ...{ ca, lockedOut, recoveryCode, agedProfiles, checkpoint: newest.note, files, commands, queries },
+    ...(token && { token }),
+    ...(edge && { edge }),
+  }
+}
+
+const [version = '', commit = '', program = ''] = process.argv.slice(2)
+const scratch = mkdtempSync(join(tmpdir(), 'holdfast-fixture-'))
+try {
+  const folder = join(scratch, 'fixture')
+  mkdirSync(folder, { mode: 0o700 })
+  const recording = new Recording({
+    version,
+    program,
+    folder,
+    scratch,
+    startMs: Date.now() - (days + 1) * dayMs,
+  })
+  const manifest: Manifest = { version, commit, ...(await record(recording)) }
+  writeFileSync(recording.paths.manifest, JSON.stringify(manifest, null, 2))
+  // The ballast is only reserved disk space, which a node creates at its start.
+  const flags = ['--create', '--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--exclude=ballast']
+  const tar = execFileSync('tar', [...flags, ...readdirSync(folder)], {
+    cwd: folder,
+    maxBuffer: 256 * 1024 ** 2,
+  })
+  writeFileSync(archiveOf(version), gzipSync(tar, { level: 9 }))
+} catch (error) {
+  console.error(error)
+  process.exitCode = 1
+} finally {
+  rmSync(scratch, { recursive: true, force: true })
+}
+// Kills any node that a failed step left running.
+process.exit()

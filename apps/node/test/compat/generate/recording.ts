@@ -1,0 +1,102 @@
+/** The state that the steps of a fixture's scenario share. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import semver from 'semver'
+import { type Account, fixturePaths } from '../fixture.ts'
+import { FixtureClock } from '../fixture-clock.ts'
+import { type FixtureContext, FixtureNode, runJson } from '../fixture-node.ts'
+
+export const ownerName = 'olga'
+/** Free, because the recording has a network namespace of its own. */
+export const ports = { core: 17443, edge: 17444 }
+
+export class Recording {
+  readonly paths: ReturnType<typeof fixturePaths>
+  readonly context: FixtureContext
+  readonly accounts: Account[] = []
+  readonly #version: string
+  readonly #scratch: string
+  readonly #tokens = new Map<string, string>()
+  #core: FixtureNode | null = null
+
+  /** @param options.folder becomes the archive; files in `scratch` are discarded */
+  constructor(options: {
+    version: string
+    program: string
+    startMs: number
+    folder: string
+    scratch: string
+  }) {
+    this.#version = options.version
+    this.#scratch = options.scratch
+    this.paths = fixturePaths(options.folder)
+    const clock = new FixtureClock(options.startMs)
+    const env = { NODE_OPTIONS: `--import=${import.meta.resolve('./preload.ts')}` }
+    this.context = { clock, env, config: this.paths.config, program: options.program }
+  }
+
+  get core(): FixtureNode {
+    if (this.#core === null) throw new Error('The core is not running.')
+    return this.#core
+  }
+
+  isAtLeast(version: string): boolean {
+    return semver.gte(this.#version, version)
+  }
+
+  account(name: string): Account {
+    const found = this.accounts.find((each) => each.name === name)
+    if (found === undefined) throw new Error(`There is no account ${name}.`)
+    return found
+  }
+
+  scratchFile(name: string, content: string | Buffer): string {
+    const path = join(this.#scratch, name)
+    writeFileSync(path, content, { mode: 0o600 })
+    return path
+  }
+
+  async startCore(): Promise<void> {
+    this.#core = await FixtureNode.start(this.context, this.paths.core, ports.core)
+  }
+
+  async stopCore(): Promise<void> {
+    await this.core.stop()
+    this.#core = null
+    this.forgetSessions()
+  }
+
+  /** Later calls sign in again, which satisfies procedures that need recent authentication. */
+  forgetSessions(): void {
+    this.#tokens.clear()
+  }
+
+  async token(name: string): Promise<string> {
+    const token = this.#tokens.get(name) ?? (await this.core.signIn(this.account(name))).token
+    this.#tokens.set(name, token)
+    return token
+  }
+
+  async query<T = unknown>(procedure: string, input?: unknown, as = ownerName): Promise<T> {
+    return this.core.query(await this.token(as), procedure, input)
+  }
+
+  async mutate<T = { id: string }>(procedure: string, input?: unknown, as = ownerName): Promise<T> {
+    return this.core.mutate(await this.token(as), procedure, input)
+  }
+
+  /** Runs the release's command; a profile has the name of its account. */
+  run<T = unknown>(profile: string, ...args: string[]): Promise<T[]> {
+    return runJson<T>(this.context, ...args, '--profile', profile)
+  }
+
+  async login(name: string, options: { node?: FixtureNode; device?: boolean } = {}): Promise<void> {
+    const { node = this.core, device = true } = options
+    await this.run(
+      name,
+      ...['login', '--url', node.url, '--user', name, ...(device ? [] : ['--no-device'])],
+      ...['--ca', this.scratchFile('ca.pem', await this.core.ca())],
+      ...['--password-file', this.scratchFile('password', this.account(name).password)],
+    )
+  }
+}

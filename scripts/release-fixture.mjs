@@ -1,0 +1,5 @@
+// `npm run release:fixture -- VERSION COMMIT`: lists a release and records its data for the compatibility tests.
+import { usePinnedNode } from './lib/pinned-node.mjs'
+
+usePinnedNode()
+await import('../apps/node/test/compat/generate/add-release.ts')
