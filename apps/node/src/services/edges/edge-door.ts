@@ -111,7 +111,9 @@ export class EdgeDoor {
     const { dpop, directory, sessions, clock } = this.#o
     const nonce = randomToken(18)
     const first = followSchema.parse(await answerTo(socket, { t: 'hello', nonce, at: clock.now() }))
-    const { thumbprint } = await dpop.verify(first.proof, { method: 'GET', path: edgePath, nonce })
+    // The nonce makes the proof fresh. Its time is the facility's, which may differ from the verifier's machine clock.
+    const expected = { method: 'GET', path: edgePath, nonce, maxAgeMs: Number.POSITIVE_INFINITY }
+    const { thumbprint } = await dpop.verify(first.proof, expected)
     // It may have joined at another node a moment ago.
     if (!directory.edges.has(first.edge)) await sessions.newest()
     const edge = directory.edges.get(first.edge)
