@@ -43,9 +43,11 @@ test.each([
       expectNext(body)
     }
     const expectReplicated = async () => {
-      await eventually('replication', async () => {
-        return (await bodiesAt(site.node, atEdge, channel)).length >= expected.length
-      })
+      const client = await site.node.connect(atEdge)
+      await eventually(
+        'replication',
+        async () => (await client.history(channel)).entries.length >= expected.length,
+      )
       expect(await bodiesAt(site.node, atEdge, channel)).toEqual(expected)
       expect(await bodiesAt(core, atCore, channel)).toEqual(expected)
     }
