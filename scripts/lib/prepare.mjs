@@ -44,11 +44,16 @@ export async function installPackages() {
   if (packagesCurrent()) return
   await step('Installing packages (a minute or two, once)', () =>
     // Packages that only builds and tests need are wanted too, whatever NODE_ENV or npm's settings say.
-    must('npm', ['ci', '--include=dev', '--include=optional', '--no-audit', '--no-fund'], {
-      cwd: root,
-      env: npmEnv(),
-      advice: 'see that npm reaches its registry (npm ping), then run this again',
-    }),
+    // --ignore-scripts repeats .npmrc, which npm leaves out of a tarball.
+    must(
+      'npm',
+      ['ci', '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund'],
+      {
+        cwd: root,
+        env: npmEnv(),
+        advice: 'see that npm reaches its registry (npm ping), then run this again',
+      },
+    ),
   )
   if (!existsSync(pinnedNode)) {
     throw new StepError(
@@ -117,7 +122,7 @@ async function bundleDaemon() {
   })
 }
 
-async function buildAdmin() {
+export async function buildAdmin() {
   await whenChanged({
     name: 'admin',
     sources: [

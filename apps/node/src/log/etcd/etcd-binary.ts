@@ -15,7 +15,8 @@ const maxRootDepth = 6
 /** A program that has not said its version by then hangs. */
 const versionTimeoutMs = 10_000
 const maxVersionBytes = 65_536
-const remedy = 'install etcd-server of Debian 13, or run npm start in the checkout, which fetches it'
+const remedy =
+  'install etcd-server of Debian 13, or download it by running npm start in the checkout or by repeating npm install --global'
 
 export interface EtcdBinary {
   path: string
