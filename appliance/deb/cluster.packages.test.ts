@@ -9,6 +9,7 @@ import { until } from '../test/debian-machine.ts'
 import { Lan } from '../test/lan.ts'
 import { buildPackage, data, PackagedNode, password } from '../test/packaged-node.ts'
 import { cacheFolder } from '../test/programs.ts'
+import { releases } from '../test/versions.ts'
 
 const names = ['kaldvik-1', 'kaldvik-2', 'kaldvik-3'] as const
 let folder: string
@@ -65,7 +66,7 @@ afterAll(async () => {
 })
 
 test('all three are updated while people write; no message is lost, doubled or refused for good', async () => {
-  const bundle = await release('0.3.0')
+  const bundle = await release(releases.next)
   const clients = spaceOf(names.length).slice('/run/netns/'.length)
   const place = {
     folder,
@@ -85,7 +86,7 @@ test('all three are updated while people write; no message is lost, doubled or r
   })
   await load.start({ window: 4, messagesPerSecond: 60, bodyBytes: 100 })
   const startedAt = performance.now()
-  expect(await holdfast('update', 'cluster', bundle)).toContain('Every node runs 0.3.0.\n')
+  expect(await holdfast('update', 'cluster', bundle)).toContain(`Every node runs ${releases.next}.\n`)
   const seconds = (performance.now() - startedAt) / 1000
   await load.recovered()
   const { longestGapMs, p99Ms, refusals } = await load.phase()
@@ -98,16 +99,16 @@ test('all three are updated while people write; no message is lost, doubled or r
   expect(report.faults).toEqual([])
   expect(report.ok).toBe(true)
   expect(report.acknowledged).toBeGreaterThan(500)
-  expect(await versions()).toEqual(['0.3.0', '0.3.0', '0.3.0'])
+  expect(await versions()).toEqual([releases.next, releases.next, releases.next])
   await whole()
 })
 
 test('a version that does not serve is tried on one machine only, which goes back by itself', async () => {
-  const bundle = await release('0.4.0', '--broken')
+  const bundle = await release(releases.second, '--broken')
   const { code, stdout } = await first().machine.run(['holdfast', 'update', 'cluster', bundle])
   expect(stdout).toMatch(/Stopped after 0 of 3 nodes: kaldvik-\d: .*the service is failed/)
   expect(code).toBe(1)
-  expect(await versions()).toEqual(['0.3.0', '0.3.0', '0.3.0'])
+  expect(await versions()).toEqual([releases.next, releases.next, releases.next])
   await whole()
   const audit = await holdfast('audit', 'search', '--action', 'update.', '--json')
   for (const action of ['rollout-begun', 'rollout-asked', 'rollout-updated', 'rollout-failed', 'confirmed'])

@@ -7,6 +7,7 @@ import { type DebianMachine, until } from '../test/debian-machine.ts'
 import { flipBit } from '../test/flip-bit.ts'
 import { buildPackage, PackagedNode } from '../test/packaged-node.ts'
 import { cacheFolder } from '../test/programs.ts'
+import { pattern, releases } from '../test/versions.ts'
 
 let folder: string
 let deb: string
@@ -45,19 +46,21 @@ afterAll(async () => {
 })
 
 test('a good bundle is installed, tried and confirmed; nothing is lost, and the node is back on its port', async () => {
-  const bundle = await release('0.3.0')
+  const bundle = await release(releases.next)
   expect(await holdfast('update', 'check', bundle)).toMatch(
     /signed by the vendor, whole\.\n.*machine: a package for/,
   )
-  expect(await holdfast('update', 'install', bundle)).toBe('from 0.2.0 to 0.3.0, done\n')
-  expect(await node.installed()).toBe('0.3.0')
+  expect(await holdfast('update', 'install', bundle)).toBe(
+    `from ${releases.current} to ${releases.next}, done\n`,
+  )
+  expect(await node.installed()).toBe(releases.next)
   expect((await history()).map(({ phase }) => phase)).toEqual(['installed', 'trial', 'confirmed'])
   await node.serves()
   expect(await messages()).toContain('before every update')
   // The package that runs is kept as the next way back, and nothing else of the update.
   expect(readdirSync(node.path('var/lib/holdfast-update')).toSorted()).toEqual([
     'history.jsonl',
-    expect.stringMatching(/^holdfast_0\.3\.0_.*\.deb$/),
+    expect.stringMatching(pattern`^holdfast_${releases.next}_.*\.deb$`),
     'state.json',
   ])
   await machine.must(['systemctl', 'is-active', 'holdfast-443.socket', 'holdfast-update.path'])
@@ -65,17 +68,17 @@ test('a good bundle is installed, tried and confirmed; nothing is lost, and the 
 })
 
 test('older, foreign, cut and changed bundles are refused with the reason, and nothing changes', async () => {
-  const older = await release('0.2.5')
-  const foreign = await release('0.5.0', '--vendor', join(folder, 'stranger'))
-  const far = await release('2.0.0', '--min-version', '1.0.0')
-  const whole = await release('0.6.0')
+  const older = await release(releases.between)
+  const foreign = await release(releases.third, '--vendor', join(folder, 'stranger'))
+  const far = await release(releases.secondMajor, '--min-version', releases.nextMajor)
+  const whole = await release(releases.fourth)
   for (const name of ['cut', 'changed']) copyFileSync(node.path(whole), node.path(`root/${name}.raucb`))
   truncateSync(node.path('root/cut.raucb'), 10_000_000)
   await flipBit(node.path('root/changed.raucb'), 5_000_000)
   for (const [bundle, reason] of [
-    [older, 'Version 0.2.5 is older than 0.3.0'],
+    [older, `Version ${releases.between} is older than ${releases.next}`],
     [foreign, 'is not signed by the vendor'],
-    [far, 'needs 1.0.0 or newer first'],
+    [far, `needs ${releases.nextMajor} or newer first`],
     ['/root/cut.raucb', 'is incomplete'],
     ['/root/changed.raucb', 'is damaged or was changed'],
   ] as const) {
@@ -89,16 +92,16 @@ test('older, foreign, cut and changed bundles are refused with the reason, and n
     rmSync(node.path(bundle))
   }
   rmSync(node.path(whole))
-  expect(await node.installed()).toBe('0.3.0')
+  expect(await node.installed()).toBe(releases.next)
   await node.serves()
 })
 
 test('a version that does not serve is rolled back by itself, with the package that was kept', async () => {
-  const bundle = await release('0.4.0', '--broken')
+  const bundle = await release(releases.second, '--broken')
   const { code, stdout } = await machine.run(['holdfast', 'update', 'install', bundle])
-  expect(stdout).toMatch(/^0\.4\.0 was rolled back: the service is failed/)
+  expect(stdout).toMatch(pattern`^${releases.second} was rolled back: the service is failed`)
   expect(code).toBe(1)
-  expect(await node.installed()).toBe('0.3.0')
+  expect(await node.installed()).toBe(releases.next)
   await node.serves()
   expect(await messages()).toContain('before every update')
   const again = await machine.run(['holdfast', 'update', 'install', bundle])
@@ -106,7 +109,7 @@ test('a version that does not serve is rolled back by itself, with the package t
 })
 
 test('a machine that stops in the middle is settled at its start: the old version or the new one, whole', async () => {
-  const bundle = await release('0.5.0')
+  const bundle = await release(releases.third)
   const moments: [string, () => Promise<boolean>][] = [
     ['dpkg', isOnTrial],
     ['the trial', async () => (await history()).at(-1)?.phase === 'trial'],
@@ -132,7 +135,7 @@ test('a machine that stops in the middle is settled at its start: the old versio
     await node.serves()
     expect(await machine.must(['dpkg', '--audit'])).toBe('')
     const last = (await history()).at(-1)
-    expect(await node.installed()).toBe(last?.phase === 'confirmed' ? '0.5.0' : '0.3.0')
+    expect(await node.installed()).toBe(last?.phase === 'confirmed' ? releases.third : releases.next)
     expect(await messages()).toContain('before every update')
     expect(existsSync(node.path('var/lib/holdfast-update/program'))).toBe(false)
     if (last?.phase === 'confirmed') break
@@ -141,16 +144,18 @@ test('a machine that stops in the middle is settled at its start: the old versio
 
 test('an updater that is killed on the way is started again, and brings it to an end', async () => {
   const before = await node.installed()
-  const bundle = await release('0.6.0')
+  const bundle = await release(releases.fourth)
   const asked = machine.run(['holdfast', 'update', 'install', bundle])
   await until('clients are kept out', isOnTrial)
   await machine.must(['systemctl', 'kill', '--signal=KILL', 'holdfast-update.service'])
   const { stdout } = await asked
   const last = (await history()).at(-1)
   expect(stdout).toMatch(
-    last?.phase === 'confirmed' ? /^from .* to 0\.6\.0, done/ : /^0\.6\.0 was rolled back/,
+    last?.phase === 'confirmed'
+      ? pattern`^from .* to ${releases.fourth}, done`
+      : pattern`^${releases.fourth} was rolled back`,
   )
-  expect(await node.installed()).toBe(last?.phase === 'confirmed' ? '0.6.0' : before)
+  expect(await node.installed()).toBe(last?.phase === 'confirmed' ? releases.fourth : before)
   await node.serves()
   await machine.must(['systemctl', 'is-active', 'holdfast-443.socket'])
   expect(await machine.must(['dpkg', '--audit'])).toBe('')

@@ -18,6 +18,7 @@ import { Lan } from '../test/lan.ts'
 import { Podman, type Runtime } from '../test/podman.ts'
 import { cacheFolder, must, pinnedNode, repoRoot, run } from '../test/programs.ts'
 import { findSecrets } from '../test/secrets.ts'
+import { pattern, releases } from '../test/versions.ts'
 
 const maxImageBytes = 200 * 1000 * 1000
 const password = 'correct horse battery staple 7'
@@ -228,13 +229,13 @@ describe('a bundle, opened by the image that runs', () => {
   })
 
   it('gives the new image, whole, and says what to do with it', async () => {
-    const { stdout, stderr } = await unpack(await makeRelease('0.3.0'))
+    const { stdout, stderr } = await unpack(await makeRelease(releases.next))
     expect(stderr).toBe('')
-    expect(stdout).toContain('podman load -i /media/out/holdfast_0.3.0_amd64.oci.tar')
-    expect(stdout).toMatch(/HOLDFAST_VERSION=0\.3\.0 .*\.env.*\n +docker compose up -d/)
-    const taken = readFileSync(join(to, 'out/holdfast_0.3.0_amd64.oci.tar'))
+    expect(stdout).toContain(`podman load -i /media/out/holdfast_${releases.next}_amd64.oci.tar`)
+    expect(stdout).toMatch(pattern`HOLDFAST_VERSION=${releases.next} .*\.env.*\n +docker compose up -d`)
+    const taken = readFileSync(join(to, `out/holdfast_${releases.next}_amd64.oci.tar`))
     expect(taken.equals(readFileSync(archive))).toBe(true)
-    await podman.must(['load', '--input', join(to, 'out/holdfast_0.3.0_amd64.oci.tar')])
+    await podman.must(['load', '--input', join(to, `out/holdfast_${releases.next}_amd64.oci.tar`)])
   })
 
   it('on the machine itself goes straight into the engine that its user has set up', async () => {
@@ -243,7 +244,7 @@ describe('a bundle, opened by the image that runs', () => {
     const [root, runRoot] = [join(place, 'root'), join(place, 'run')]
     writeFileSync(settings, `[storage]\ndriver = "vfs"\ngraphroot = "${root}"\nrunroot = "${runRoot}"\n`)
     const env = { CONTAINERS_STORAGE_CONF: settings }
-    const bundle = join(to, 'releases/holdfast-0.3.0.raucb')
+    const bundle = join(to, `releases/holdfast-${releases.next}.raucb`)
     const out = join(place, 'out')
     const flags = ['--to', out, '--load', 'podman', '--release-root', vendor]
     const said = await run([join(repoRoot, 'bin/holdfast'), 'update', 'unpack', bundle, ...flags], { env })
@@ -260,14 +261,14 @@ describe('a bundle, opened by the image that runs', () => {
   })
 
   it('refuses what is older, foreign, cut or changed, with the reason, in the history of the node too', async () => {
-    const older = await makeRelease('0.0.9')
-    const foreign = await makeRelease('0.5.0', '--vendor', join(folder, 'stranger'))
-    const whole = readFileSync(join(to, 'releases/holdfast-0.3.0.raucb'))
+    const older = await makeRelease(releases.older)
+    const foreign = await makeRelease(releases.third, '--vendor', join(folder, 'stranger'))
+    const whole = readFileSync(join(to, `releases/holdfast-${releases.next}.raucb`))
     writeFileSync(join(to, 'releases/cut.raucb'), whole.subarray(0, 20_000_000))
     whole.writeUInt8(whole.readUInt8(10_000_000) ^ 1, 10_000_000)
     writeFileSync(join(to, 'releases/changed.raucb'), whole)
     for (const [bundle, reason] of [
-      [older, 'Version 0.0.9 is older than 0.2.0'],
+      [older, `Version ${releases.older} is older than ${releases.current}`],
       [foreign, 'is not signed by the vendor'],
       ['/media/releases/cut.raucb', 'is incomplete'],
       ['/media/releases/changed.raucb', 'is damaged or was changed'],
@@ -277,7 +278,7 @@ describe('a bundle, opened by the image that runs', () => {
     }
     const history = await podman.must(['exec', name, 'holdfast', 'update', 'history', '--json'])
     expect(history.trim().split('\n')).toHaveLength(4)
-    expect(readdirSync(join(to, 'out'))).toEqual(['holdfast_0.3.0_amd64.oci.tar'])
+    expect(readdirSync(join(to, 'out'))).toEqual([`holdfast_${releases.next}_amd64.oci.tar`])
   })
 })
 

@@ -9,6 +9,7 @@ import { verify } from '../../apps/node/test/lab/verify.ts'
 import { root, testFolder } from './built.ts'
 import { nodeDataOf } from './data-partition.ts'
 import { CommandLine, origin, owner } from './node-over-https.ts'
+import { pattern, releases } from './versions.ts'
 import { VmCluster } from './vm-cluster.ts'
 
 const bootSeconds = 1200
@@ -20,7 +21,7 @@ const leastMessages = 100
 test('three machines are updated under load: no send fails, no message is lost, the quorum stays', async () => {
   const folder = testFolder('cluster-update')
   const maker = join(root, 'appliance/test/make-release.mjs')
-  execFileSync(process.execPath, [maker, '0.3.0', folder], {
+  execFileSync(process.execPath, [maker, releases.next, folder], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   })
@@ -32,10 +33,11 @@ test('three machines are updated under load: no send fails, no message is lost, 
     using quorum = watchQuorum(cluster)
     const patient = new CommandLine(machines[0]!, join(folder, 'client'), updateMs)
     const startedAt = performance.now()
-    const said = await patient.run('update', 'cluster', join(folder, 'holdfast-0.3.0.raucb'))
+    const said = await patient.run('update', 'cluster', join(folder, `holdfast-${releases.next}.raucb`))
     const seconds = (performance.now() - startedAt) / 1000
-    expect(said).toContain('Every node runs 0.3.0.')
-    for (const vm of machines) expect(vm.serial).toMatch(/UPDATE-CONFIRMED 0\.2\.0 to 0\.3\.0/)
+    expect(said).toContain(`Every node runs ${releases.next}.`)
+    for (const vm of machines)
+      expect(vm.serial).toMatch(pattern`UPDATE-CONFIRMED ${releases.current} to ${releases.next}`)
     await load.recovered()
     const { longestGapMs, p99Ms, refusals } = await load.phase()
     const record = await load.stop()

@@ -8,6 +8,7 @@ import { built, root, testFolder } from './built.ts'
 import { flipBit } from './flip-bit.ts'
 import { CommandLine, readConsole, setUp, untilReady, wellKnown } from './node-over-https.ts'
 import { makeStick } from './sticks.ts'
+import { pattern, releases } from './versions.ts'
 import { overlayOf, Vm } from './vm.ts'
 
 /** Emulated machines on two busy cores. */
@@ -52,27 +53,27 @@ afterAll(async () => {
 
 test('a good bundle on a stick is installed, tried, confirmed, and everything is still there', async () => {
   const started = performance.now()
-  await vm.powerOn({ sticks: [stick('good', release('0.3.0'))] })
-  await vm.says(/UPDATE-INSTALL 0\.2\.0 to 0\.3\.0/, bootSeconds)
+  await vm.powerOn({ sticks: [stick('good', release(releases.next))] })
+  await vm.says(pattern`UPDATE-INSTALL ${releases.current} to ${releases.next}`, bootSeconds)
   const asked = performance.now()
-  await vm.says(/UPDATE-INSTALLED 0\.3\.0 in slot B/, installSeconds)
-  await vm.says(/UPDATE-TRIAL 0\.2\.0 to 0\.3\.0 in slot B/, bootSeconds)
-  await vm.says(/UPDATE-CONFIRMED 0\.2\.0 to 0\.3\.0/, bootSeconds)
+  await vm.says(pattern`UPDATE-INSTALLED ${releases.next} in slot B`, installSeconds)
+  await vm.says(pattern`UPDATE-TRIAL ${releases.current} to ${releases.next} in slot B`, bootSeconds)
+  await vm.says(pattern`UPDATE-CONFIRMED ${releases.current} to ${releases.next}`, bootSeconds)
   console.log(
     `update: ${((performance.now() - asked) / 1000).toFixed(0)} s from reading to confirmed, ${((performance.now() - started) / 1000).toFixed(0)} s with the start before`,
   )
   await untilReady(vm, bootSeconds)
   expect(await wellKnown(vm)).toMatchObject({ setUp: true })
   expect(await messages()).toContain('before every update')
-  expect(vm.serial).toMatch(/Holdfast 0\.3\.0, slot B/)
+  expect(vm.serial).toMatch(pattern`Holdfast ${releases.next}, slot B`)
   // The stick is still in: the same version is passed over, not refused and not installed again.
-  await vm.says(/UPDATE-PASSED holdfast-0\.3\.0\.raucb/, bootSeconds)
+  await vm.says(pattern`UPDATE-PASSED holdfast-${releases.next}\.raucb`, bootSeconds)
 })
 
 test('older, foreign, cut and changed bundles are refused with the reason', async () => {
-  const older = release('0.2.5')
-  const foreign = release('0.5.0', '--vendor', join(folder, 'stranger'))
-  const whole = release('0.6.0')
+  const older = release(releases.between)
+  const foreign = release(releases.third, '--vendor', join(folder, 'stranger'))
+  const whole = release(releases.fourth)
   const cut = join(folder, 'holdfast-cut.raucb')
   copyFileSync(whole, cut)
   truncateSync(cut, 100_000_000)
@@ -81,7 +82,7 @@ test('older, foreign, cut and changed bundles are refused with the reason', asyn
   await flipBit(changed, 50_000_000)
   rmSync(whole)
   for (const [bundle, reason] of [
-    [older, /UPDATE-REFUSED Version 0\.2\.5 is older than 0\.3\.0/],
+    [older, pattern`UPDATE-REFUSED Version ${releases.between} is older than ${releases.next}`],
     [foreign, /UPDATE-REFUSED .* is not signed by the vendor/],
     [cut, /UPDATE-REFUSED .* is incomplete/],
     [changed, /UPDATE-REFUSED .* is damaged or was changed/],
@@ -91,23 +92,23 @@ test('older, foreign, cut and changed bundles are refused with the reason', asyn
     rmSync(bundle)
   }
   await untilReady(vm, bootSeconds)
-  expect(vm.serial).not.toMatch(/UPDATE-INSTALLED 0\.[1-9]\.[1-9]/)
+  expect(vm.serial).not.toMatch(pattern`UPDATE-INSTALLED ${releases.between}`)
 })
 
 test('a version that does not serve is rolled back by itself, and no client met it', async () => {
-  await vm.powerOn({ sticks: [stick('broken', release('0.4.0', '--broken'))] })
-  await vm.says(/UPDATE-INSTALLED 0\.4\.0 in slot A/, bootSeconds + installSeconds)
-  await vm.says(/UPDATE-TRIAL 0\.3\.0 to 0\.4\.0 in slot A/, bootSeconds)
-  await vm.says(/HEALTH-FAILED slot A: .*going back to 0\.3\.0/, bootSeconds)
-  await vm.says(/UPDATE-ROLLED-BACK 0\.4\.0 to 0\.3\.0/, bootSeconds)
+  await vm.powerOn({ sticks: [stick('broken', release(releases.second, '--broken'))] })
+  await vm.says(pattern`UPDATE-INSTALLED ${releases.second} in slot A`, bootSeconds + installSeconds)
+  await vm.says(pattern`UPDATE-TRIAL ${releases.next} to ${releases.second} in slot A`, bootSeconds)
+  await vm.says(pattern`HEALTH-FAILED slot A: .*going back to ${releases.next}`, bootSeconds)
+  await vm.says(pattern`UPDATE-ROLLED-BACK ${releases.second} to ${releases.next}`, bootSeconds)
   await vm.says(/HEALTH-OK slot B/, bootSeconds)
   expect(await messages()).toContain('before every update')
   // The stick is still in.
-  await vm.says(/UPDATE-PASSED holdfast-0\.4\.0\.raucb/, bootSeconds)
+  await vm.says(pattern`UPDATE-PASSED holdfast-${releases.second}\.raucb`, bootSeconds)
 })
 
 test('the plug pulled at any moment of an update leaves a version that serves, with every message', async () => {
-  const bundle = release('0.5.0')
+  const bundle = release(releases.third)
   const image = stick('cut', bundle)
   for (const delay of [5, 20, 60]) {
     await vm.powerOn({ sticks: [image] })
