@@ -44,8 +44,8 @@ const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string }
     body: 'The operator starts the new image, on Kubernetes by the new chart: docs/operating/update.md, “In containers”.',
   },
   program: {
-    title: 'This node runs from a checkout.',
-    body: 'Stop it, check out the new version, build and start that: docs/operating/install-checkout.md, “Updating”.',
+    title: 'This node was built from source.',
+    body: 'Stop it, build or install the new version, then start it: docs/operating/install-checkout.md, “Updating”.',
   },
 }
 
