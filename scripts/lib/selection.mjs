@@ -46,6 +46,8 @@ export const quickIntegration = [
   // A crash and a restore.
   'apps/node/test/chaos/kill.integration.test.ts',
   'apps/node/test/integration/restore.integration.test.ts',
+  // The data of earlier releases.
+  'apps/node/test/compat/old-data.integration.test.ts',
   // A cluster of three that loses a node, and an edge node.
   'apps/node/test/integration/sdk-cluster.integration.test.ts',
   'apps/node/test/integration/edge.integration.test.ts',
