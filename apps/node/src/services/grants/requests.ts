@@ -43,9 +43,8 @@ export function requestedCall(
   }
 }
 
-function channelId({ channels }: Directory, reference: string): string {
-  const channel =
-    channels.get(reference) ?? [...channels.values()].find(({ name }) => name?.normalize() === reference)
+function channelId(directory: Directory, reference: string): string {
+  const channel = directory.findChannel(reference)
   if (channel === undefined) throw new HoldfastError('not-found', `There is no channel ${reference}.`)
   return channel.id
 }
