@@ -33,7 +33,6 @@ export const runnerNames = [...checks, ...fullRunners, 'packages']
  */
 export const quickIntegration = [
   // One node.
-  'apps/node/src/cli/cli.integration.test.ts',
   'apps/node/src/http/cross-site.integration.test.ts',
   'apps/node/src/http/endpoints.integration.test.ts',
   'apps/node/test/integration/api.integration.test.ts',
@@ -42,7 +41,6 @@ export const quickIntegration = [
   'apps/node/test/integration/messaging.integration.test.ts',
   'apps/node/test/integration/policy.integration.test.ts',
   'apps/node/test/integration/sdk.integration.test.ts',
-  'apps/node/test/integration/sessions.integration.test.ts',
   // A crash and a restore.
   'apps/node/test/chaos/kill.integration.test.ts',
   'apps/node/test/integration/restore.integration.test.ts',
@@ -50,7 +48,7 @@ export const quickIntegration = [
   'apps/node/test/compat/old-data.integration.test.ts',
   // A cluster of three that loses a node, and an edge node.
   'apps/node/test/integration/sdk-cluster.integration.test.ts',
-  'apps/node/test/integration/edge.integration.test.ts',
+  'apps/node/test/integration/edge-basics.integration.test.ts',
 ]
 
 const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/

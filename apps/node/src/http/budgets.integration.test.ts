@@ -10,7 +10,6 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, test } from 'vitest'
-import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { Budgets } from '../services/budgets/budgets.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
@@ -89,13 +88,13 @@ test('calls of one person that are not answered yet are few, and others go on', 
 
 test('one person at full speed is told to wait, and others are not', async () => {
   const logger = createLogger({ level: 'silent' })
-  const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
+  const budgets = new Budgets({ clock: new TestClock(), logger, factorOf: () => 1 })
   await using server = await startHttp({ budgets })
-  // At the pace of `steps` the whole burst would take a quarter of a minute.
-  const left = 50
+  // Few enough to stay within `steps`, which would pace them.
+  const left = 10
   budgets.spend('calls', 'fast', rates.calls.burst - left)
   const [fast, calm] = [signIn(server, 'fast'), signIn(server, 'calm')]
-  const calls = httpBounds.batchCalls
+  const calls = 5
   const path = `/trpc/${Array(calls).fill('presence.list').join(',')}?batch=1`
   let taken = 0
   let answer = await server.call(path, { headers: fast })

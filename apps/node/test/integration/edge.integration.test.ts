@@ -21,47 +21,8 @@ import { hostnamesOf, publicKeyText } from '../../src/trust/certificates.ts'
 import { loadEdgeKey } from '../../src/trust/edge-key.ts'
 import { bodiesAt, courierWith, expectMerged, startEdge } from '../edge-harness.ts'
 import { cases } from '../effort.ts'
-import { eventually, type Person, startNode, testPassword } from '../harness.ts'
+import { eventually, startNode, testPassword } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
-
-test('people use the facility through an edge node as they would at home', async () => {
-  await using home = await startNode()
-  const [anna, ben] = [await home.newPerson({ name: 'anna' }), await home.newPerson({ name: 'ben' })]
-  const channel = await home.newChannel([anna, ben])
-  const atHome = await home.connect(ben)
-  await atHome.say(channel, 'before the edge')
-  await using edge = await startEdge(home)
-  // Home checks the password, and opens the session.
-  const annaThere = await edge.node.signIn('anna')
-  const atEdge = await edge.node.connect(annaThere)
-  const { entries } = await atEdge.history(channel)
-  expect(entries.map(({ body }) => body)).toContain('before the edge')
-  const { seq } = await atEdge.say(channel, 'from the edge')
-  expect(await atHome.next('entry', ({ body }) => body === 'from the edge')).toMatchObject({
-    seq,
-    from: anna.id,
-  })
-  await atHome.say(channel, 'from home')
-  expect(await atEdge.next('entry', ({ body }) => body === 'from home')).toMatchObject({ seq: seq + 1 })
-  atHome.send({ t: 'typing', channel })
-  expect(await atEdge.next('typing')).toMatchObject({ person: ben.id })
-  await eventually('both sides know who is there', async () => {
-    const here = async (person: Person) =>
-      (await person.api.presence.list.query())
-        .filter(({ state }) => state === 'online')
-        .map((each) => each.person)
-    const [there, athome] = [await here(annaThere), await here(ben)]
-    return [anna.id, ben.id].every((id) => there.includes(id) && athome.includes(id))
-  })
-  await atEdge.edit(channel, seq, 'from the edge, changed')
-  await atHome.next('entry', ({ kind, body }) => kind === 'edit' && body === 'from the edge, changed')
-  // What is no message goes home as it came.
-  const { id } = await annaThere.api.channels.direct.mutate({ person: 'ben' })
-  expect(await home.connect(anna).then((client) => client.say(id, 'hello'))).toMatchObject({ seq: 1 })
-  expect(await home.owner.api.edges.list.query()).toMatchObject([
-    { name: 'pier', state: 'connected', node: 'node1' },
-  ])
-})
 
 test('clients at an edge node stay connected when home restarts, and are cut when it may have lost something', async () => {
   await using home = await startNode()
@@ -166,41 +127,6 @@ test('what came through an edge node after it was lost says so everywhere, and n
     await reader.next('entry', ({ body }) => body.includes('not marked any more'))
     expect(await doubted(reader)).toEqual([])
   }
-})
-
-test('while the line is cut messages wait at the edge, also when it is killed, and are stored in their order', async () => {
-  await using home = await startNode()
-  const ben = await home.newPerson({ name: 'ben' })
-  const anna = await home.newPerson({ name: 'anna' })
-  const channel = await home.newChannel([anna, ben])
-  await using edge = await startEdge(home)
-  const [annaThere, benThere] = [await edge.node.signIn('anna'), await edge.node.signIn('ben')]
-  const client = await edge.node.connect(annaThere)
-  const other = await edge.node.connect(benThere)
-  await client.say(channel, 'connected')
-  edge.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
-  for (const body of ['one', 'two', 'three']) {
-    client.send({ t: 'send', channel, id: `cut-${body}`, body, priority: 'high' })
-    expect(await client.next('pending', ({ id }) => id === `cut-${body}`)).toMatchObject({ priority: 'high' })
-  }
-  expect(await other.next('pending', ({ body }) => body === 'two')).toMatchObject({ from: anna.id, channel })
-  await edge.node.kill('SIGKILL')
-  await edge.node.startAgain()
-  // Who comes now sees what waits.
-  const later = await edge.node.connect(benThere)
-  expect(await later.next('pending', ({ body }) => body === 'three')).toMatchObject({ from: anna.id })
-  const atHome = await home.connect(ben)
-  await atHome.say(channel, 'meanwhile')
-  edge.line.repair()
-  const three = await atHome.next('entry', ({ body }) => body === 'three')
-  expect(three.writtenAt).toBeLessThanOrEqual(three.at)
-  const expected = ['connected', 'meanwhile', 'one', 'two', 'three'].map((body, i) => `${i + 1} ${body}`)
-  expect(await bodiesAt(home, ben, channel)).toEqual(expected)
-  await eventually('the edge has the same', async () => {
-    const bodies = await bodiesAt(edge.node, benThere, channel)
-    return JSON.stringify(bodies) === JSON.stringify(expected)
-  })
 })
 
 test('a courier carries messages both ways in a file, twice as well as once, and in any order', async () => {
@@ -381,7 +307,7 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
     edge.node.sdk(await edge.node.signIn(third!.name)),
   ]
   let rounds = 0
-  const isOver = () => rounds >= cases(12, 8)
+  const isOver = () => rounds >= cases(12)
   const cutting = async () => {
     for (; !isOver(); rounds++) {
       // Within a handshake, or within what is said after it.
