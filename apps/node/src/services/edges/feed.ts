@@ -138,6 +138,15 @@ export class Feed {
     return inOrder(rows.filter(({ kind }) => kind === 'messages' || kind in columns))
   }
 
+  /**
+   * Known sessions that the writer thread has changed after `index`. The table keeps only a record's last change, so `changes`
+   * misses them, and an edge node that has just asked for one would get the answer first and refuse a valid token.
+   */
+  sessionsChangedAgain(index: number): Change[] {
+    const ahead = this.changes(index, Number.MAX_SAFE_INTEGER)
+    return ahead.filter(({ kind, id }) => kind === 'session' && this.#directory.sessions.has(id))
+  }
+
   /** All records, and the entries that were changed: an edge may have them as they were. */
   everything(): Change[] {
     const { settings, nodes, people, channels } = this.#directory

@@ -1,96 +1,16 @@
 import { writeFileSync } from 'node:fs'
-import { type LineClass, lineClasses } from '@holdfast/api/contract/edges'
+import type { LineClass } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
-import { FollowedState } from '../../log/follow/followed-state.ts'
-import { columns, type FollowedKind, type Place, type StateFrame } from '../../log/follow/protocol.ts'
+import { columns, type FollowedKind } from '../../log/follow/protocol.ts'
 import { beginRun } from '../../state/branches.ts'
 import { sensibleCommand } from '../../state/command-fixture.ts'
-import type { Effect } from '../../state/effects.ts'
+import { systemActor } from '../../state/commands.ts'
 import { idOf, storedDirectory, TestMachine } from '../../state/machine-fixture.ts'
 import { Feed } from './feed.ts'
 import { Follower } from './follower.ts'
-
-const edgeId = idOf('e', 1)
-
-/** An edge whose line can be cut between any two frames. */
-class TestEdge implements Disposable {
-  readonly machine = new TestMachine()
-  readonly state = new FollowedState(this.machine.db)
-  home: TestMachine
-  /** Bytes that a frame may take on the line. */
-  room = 100_000
-  /** Entries that go before all have to wait for a share; null: the line has no bound. */
-  share: number | null = null
-  #follower: Follower | null = null
-  #parts: StateFrame[] = []
-
-  constructor(home: TestMachine) {
-    this.home = home
-  }
-
-  /** Takes at most so many frames; true: it has everything. */
-  follow(most: number, version = '1'): boolean {
-    const { machine, db } = this.home
-    if (this.#follower === null) {
-      this.#follower = new Follower({
-        edgeId,
-        feed: new Feed(db, machine.directory),
-        log: machine,
-        directory: machine.directory,
-        clock: { now: () => machine.at },
-        version,
-        isTextUsedUp: () => false,
-        shares: {
-          isBounded: () => this.share !== null,
-          isScarce: () => this.share === 0,
-          isOver: () => this.share === 0,
-          takes: () => {
-            if (this.share) this.share -= 1
-          },
-        },
-      })
-      this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as Place)
-    }
-    // Home's node hears of each commit; here the follower looks at all channels.
-    for (const { no } of machine.directory.channels.values()) this.#follower.written(no, true)
-    for (let frames = 0; frames < most; frames++) {
-      const frame = this.#next(this.#follower)
-      if (frame === null) return true
-      this.#parts.push(JSON.parse(JSON.stringify(frame)) as StateFrame)
-      if (frame.index !== undefined) this.state.store(this.#parts.splice(0))
-    }
-    return false
-  }
-
-  #next(follower: Follower): StateFrame | null {
-    for (const kind of lineClasses) {
-      const frame = follower.next(kind, this.room)
-      if (frame !== null) return frame
-    }
-    return null
-  }
-
-  /** Home's node tells its lines of marks as they move. */
-  hear(effects: readonly Effect[]): void {
-    for (const effect of effects) if (effect.e === 'marks') this.#follower?.moved(effect.marks)
-  }
-
-  /** As home's node does when a group has changed. */
-  rescope(): void {
-    this.#follower?.rescope()
-  }
-
-  cut(): void {
-    this.#follower = null
-    this.#parts = []
-  }
-
-  [Symbol.dispose](): void {
-    this.machine[Symbol.dispose]()
-  }
-}
+import { edgeId, TestEdge } from './follower-fixture.ts'
 
 const rows = ({ db }: TestMachine, sql: string) => db.prepare(sql).raw().all()
 const select = (kind: FollowedKind, except: readonly string[] = []) =>
@@ -492,4 +412,28 @@ test('regression: an edge that claims to have other channels, or older days, lea
   const learned = String(rows(edge.machine, 'SELECT name FROM channel UNION SELECT body FROM message'))
   expect(learned).toContain('of late')
   expect(learned.match(/secret-\w+/g)).toBeNull()
+})
+
+test('regression: a session reaches the edge also when the database is a commit ahead with its first use', () => {
+  using home = new TestMachine().setUp().populate()
+  home.control('edge.invite', {
+    id: edgeId,
+    name: 'far',
+    hash: 'far',
+    channels: null,
+    days: null,
+    lifeMs: 9e9,
+  })
+  const id = idOf('s', 90)
+  const origin = { deviceId: null, userAgent: '', remote: '' }
+  home.control('session.create', { id, personId: idOf('p', 1), tokenHash: 'h', expiresAt: 9e9, ...origin })
+  using edge = new TestEdge(home)
+  const has = () => storedDirectory(edge.machine.db).sessions.has(id)
+  edge.follow(100)
+  expect(has()).toBe(false)
+  home.apply([[4, 'edge.shown', systemActor, { edge: edgeId, session: id }]], home.machine.at + 1)
+  home.apply([[4, 'session.used', systemActor, { ids: [id] }]], home.machine.at + 1)
+  edge.unheard = 1
+  edge.follow(100)
+  expect(has()).toBe(true)
 })

@@ -182,7 +182,7 @@ export class Follower {
       return null
     const at = clock.now()
     if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
-      this.#due = feed.changes(this.#until, log.index)
+      this.#due = [...feed.changes(this.#until, log.index), ...feed.sessionsChangedAgain(log.index)]
       this.#until = log.index
       this.#looked = { at, before: this.#looked.at }
       // Behind the people who are in them.
