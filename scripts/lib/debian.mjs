@@ -34,6 +34,8 @@ const programs = [
   { program: 'snmptrap', package: 'snmp', runners: ['integration'] },
   { program: 'swaks', package: 'swaks', runners: ['integration'] },
   { program: 'mosquitto_pub', package: 'mosquitto-clients', runners: ['integration'] },
+  { program: 'rsyslogd', package: 'rsyslog', runners: ['integration'] },
+  { program: 'prometheus-alertmanager', package: 'prometheus-alertmanager', runners: ['integration'] },
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },
   { program: '/usr/bin/python3', package: 'python3', runners: ['quick', 'unit', 'integration'] },

@@ -38,10 +38,13 @@ export interface Alarm {
   to?: readonly string[]
 }
 
+/** Why a protocol refused a device's input before it became an alarm. */
+export type DropReason = 'malformed' | 'unauthenticated' | 'too-large'
+
 export interface ProtocolOptions {
   port: number
   host: string
-  intake: Pick<Intake, 'knows' | 'take'>
+  intake: Pick<Intake, 'knows' | 'take' | 'drop'>
   /** The node's certificate, as it is now. */
   trust: () => Pick<Trust, 'node'>
   logger: Logger
@@ -121,6 +124,11 @@ export class Intake implements Part {
       this.#o.logger.warn({ address: plain(address) }, 'alarms come from an address that no program has')
     }
     return isKnown
+  }
+
+  /** Records input that is refused. `detail` is logged and must not contain a secret. */
+  drop(address: string, reason: DropReason, detail: string): void {
+    this.#o.logger.warn({ address: plain(address), reason, detail }, 'input from a device was dropped')
   }
 
   /** @returns whether the alarm is stored, now or since it came before; one that says nothing needs no storing */
