@@ -19,17 +19,16 @@ import type { Proposer } from '../../log/proposer.ts'
 import { isWithoutMajority } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { newId, randomToken } from '../../platform/random.ts'
-import { codeWindow, type FactorRow } from '../../state/apply/factors.ts'
+import type { FactorRow, UsePayload } from '../../state/apply/factors.ts'
 import { type Actor, callerActor } from '../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../state/directory.ts'
 import type { KeyedCertificate } from '../../trust/ca.ts'
-import { codePeriodMs, matchCode } from '../../trust/one-time-codes.ts'
+import { matchCode } from '../../trust/one-time-codes.ts'
 import { hashRecoveryCode } from '../../trust/recovery-codes.ts'
+import { CodeMatcher, offsetWindow } from './code-matcher.ts'
 import { FactorKey } from './factor-key.ts'
 import type { Passkeys, StoredPasskey } from './passkeys.ts'
 
-/** At the first code an app may be ten minutes off; by how much is remembered. Without internet, clocks differ. */
-const firstWindow = 20
 /** A session that was opened so recently with a factor shows it again, for example while a device is enrolled. */
 const freshMs = 5 * 60_000
 /** What tickets are sealed for; factors are sealed for their ids. */
@@ -62,6 +61,7 @@ interface Use {
 export class FactorsService implements FactorsApi {
   private readonly o: FactorsOptions
   private readonly key: FactorKey
+  private readonly codes = new CodeMatcher()
   private readonly passkeys: Passkeys
   private readonly rows: Database.Statement
   private readonly passkey: Database.Statement
@@ -97,7 +97,7 @@ export class FactorsService implements FactorsApi {
   /** @throws HoldfastError `wrong-code`, `too-many` */
   async addCode({ name, secret, code }: AddCode, caller: Caller): Promise<FactorView> {
     const { clock } = this.o
-    const matched = matchCode(secret, code, { at: clock.now(), window: firstWindow })
+    const matched = matchCode(secret, code, { at: clock.now(), window: offsetWindow })
     if (matched === null)
       throw new HoldfastError(
         'wrong-code',
@@ -238,18 +238,12 @@ export class FactorsService implements FactorsApi {
     return session?.personId === person.id && this.o.clock.now() - (shownAt ?? 0) < freshMs
   }
 
-  /** The person's app that shows this code now, and for the first time. */
-  private shownBy(
-    personId: string,
-    code: string,
-  ): { id: string; counter: number; ahead: number } | undefined {
-    const at = this.o.clock.now()
-    for (const { id, kind, key, drift, counter } of this.rowsOf(personId)) {
-      if (kind !== 'code') continue
-      const byApp = at + drift * codePeriodMs
-      const matched = matchCode(this.key.unseal(key, id), code, { at: byApp, window: codeWindow })
-      if (matched === null || matched.counter <= counter) continue
-      return { id, counter: matched.counter, ahead: drift + matched.ahead }
+  /** The person's app that shows this code now. */
+  private shownBy(personId: string, code: string): UsePayload | undefined {
+    for (const row of this.rowsOf(personId)) {
+      if (row.kind !== 'code') continue
+      const use = this.codes.match(row, this.key.unseal(row.key, row.id), code, this.o.clock.now())
+      if (use !== null) return use
     }
     return undefined
   }
@@ -270,7 +264,7 @@ export class FactorsService implements FactorsApi {
   }
 
   private async add(
-    factor: Omit<FactorRow, 'id' | 'personId' | 'createdAt' | 'usedAt'> & { id?: string },
+    factor: Omit<FactorRow, 'id' | 'personId' | 'spent' | 'createdAt' | 'usedAt'> & { id?: string },
     caller: Caller,
   ): Promise<FactorView> {
     const id = factor.id ?? newId('fa')

@@ -6,6 +6,7 @@ import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { factorTime, lackingFactor } from '../factor-demand.ts'
 import { tell } from '../notices.ts'
+import { allNodesKnow } from '../present-rules.ts'
 import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
 import { endSessions, mayChange, personOf } from './people.ts'
@@ -13,6 +14,8 @@ import { demandSession } from './places.ts'
 
 /** Periods before and after the expected one whose codes are taken: a minute for typing and for clocks that drift. */
 export const codeWindow = 2
+/** Used periods that are remembered per app. */
+const maxSpent = 64
 /** Factors of one person. */
 const maxFactors = 10
 /** The key that seals secrets of factors, itself sealed for the nodes. */
@@ -29,10 +32,12 @@ export interface FactorRow {
   relyingParty: string | null
   counter: number
   drift: number
+  /** JSON array of periods. */
+  spent: string
   createdAt: number
   usedAt: number | null
 }
-type NewFactor = Omit<FactorRow, 'personId' | 'createdAt' | 'usedAt'>
+type NewFactor = Omit<FactorRow, 'personId' | 'spent' | 'createdAt' | 'usedAt'>
 
 function ownFactor(applying: Applying, id: string, actor: Actor): FactorRow {
   const factor = applying.get<FactorRow>('SELECT * FROM factor WHERE id = ?', id)
@@ -83,11 +88,13 @@ function dropResetRequest(applying: Applying, person: PersonRecord): void {
   applying.changed('person', person.id)
 }
 
-interface UsePayload {
+export interface UsePayload {
   id: string
   counter: number
   /** code: periods by which the app was ahead of the facility's time when it showed this. */
   ahead: number
+  /** code: a clock was corrected. The offset is replaced, and the period may precede the last one used. */
+  isResync?: boolean
 }
 
 const use: Handler<UsePayload> = (applying, p, actor) => {
@@ -96,13 +103,18 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
   const off = factor.kind === 'code' ? p.ahead - factor.drift : 0
   // Passkeys that are copied between a person's devices do not count.
   const isUncounted = factor.kind === 'passkey' && p.counter === 0 && factor.counter === 0
-  if ((p.counter <= factor.counter && !isUncounted) || Math.abs(off) > codeWindow)
+  const canResync = factor.kind === 'code' && allNodesKnow(applying.directory, '0.3.0')
+  const isResync = canResync && p.isResync === true
+  const spent: number[] = canResync ? [...JSON.parse(factor.spent), factor.counter].slice(-maxSpent) : []
+  const isInSequence = (p.counter > factor.counter || isUncounted) && Math.abs(off) <= codeWindow
+  if (spent.includes(p.counter) || !(isInSequence || isResync))
     refuse('wrong-credentials', 'This was shown before; wait for the next code, or try again.')
   applying.run(
-    'UPDATE factor SET counter = ?, drift = ?, usedAt = ? WHERE id = ?',
+    'UPDATE factor SET counter = ?, drift = ?, spent = ?, usedAt = ? WHERE id = ?',
     p.counter,
     // Follows a clock that moves away, and not a person who typed late once.
-    factor.drift + Math.trunc(off / codeWindow),
+    isResync ? p.ahead : factor.drift + Math.trunc(off / codeWindow),
+    JSON.stringify(spent),
     applying.at,
     p.id,
   )

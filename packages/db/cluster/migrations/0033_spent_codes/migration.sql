@@ -1,0 +1,2 @@
+-- AlterTable
+ALTER TABLE "factor" ADD COLUMN "spent" TEXT NOT NULL DEFAULT '[]';
