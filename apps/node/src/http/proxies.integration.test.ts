@@ -69,6 +69,18 @@ test('a listed proxy says whose connection it hands on, in whatever pieces it co
   expect(await addressSeen(server, [])).toBe('127.0.0.1')
 })
 
+test('regression: the version 1 header that nginx sends names the client', async () => {
+  await using server = await behind(['127.0.0.0/8'])
+  const seenAfter = (...pieces: string[]) =>
+    addressSeen(
+      server,
+      pieces.map((piece) => Buffer.from(piece)),
+    )
+  expect(await seenAfter('PRO', 'XY TCP4 10.1.2.3 10.0.0.1 51234 443\r', '\n')).toBe('10.1.2.3')
+  expect(await seenAfter('PROXY UNKNOWN\r\n')).toBe('127.0.0.1')
+  expect(await seenAfter(`PROXY ${'x'.repeat(200)}`)).toBeUndefined()
+})
+
 test('of the addresses that a request passed, the nearest counts that is no proxy', async () => {
   await using server = await behind(['127.0.0.1', '10.9.0.0/16'])
   const told = (chain: string) => addressSeen(server, [], `X-Forwarded-For: ${chain}\r\n`)

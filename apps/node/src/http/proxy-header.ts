@@ -1,10 +1,10 @@
 /**
- * What a proxy says of a connection before it hands it on: the PROXY protocol, version 2, section 2.2.
+ * What a proxy says of a connection before it hands it on: the PROXY protocol, versions 1 (section 2.1) and 2 (section 2.2).
  *
  * A relay of the facility adds a proof, which covers the header and the client's first TLS record. That record has the client's part of the key
  * exchange: who repeats both from elsewhere is taken for that client, and cannot go on.
  */
-import { isIPv4, SocketAddress } from 'node:net'
+import { isIP, isIPv4, SocketAddress } from 'node:net'
 import { isProven, type Prove, proofBytes } from '../trust/relay-proof.ts'
 
 const signature = Buffer.from('0d0a0d0a000d0a515549540a', 'hex')
@@ -15,6 +15,11 @@ export const mostHeaderBytes = 2048
 const families = { 17: 4, 33: 16 } as const
 /** Of the types that are left to applications, with the length of its value. */
 const proofTlv = Buffer.from([0xe0, 0, proofBytes])
+
+const textSignature = Buffer.from('PROXY ')
+/** The longest version 1 line, including CRLF. */
+const mostTextBytes = 107
+const textLine = /^PROXY TCP([46]) ([\da-fA-F.:]+) \S+ \d{1,5} \d{1,5}\r\n$/
 
 const recordHeadBytes = 5
 const mostRecordBytes = recordHeadBytes + 2 ** 14
@@ -29,9 +34,17 @@ export interface HandedOn {
 
 /** Bytes of the header that a connection begins with. More than were said: it may be one; 0: it is none. */
 export function headerBytes(said: Buffer): number {
-  const known = Math.min(said.length, signature.length)
-  if (!signature.subarray(0, known).equals(said.subarray(0, known))) return 0
-  return said.length < headBytes ? headBytes : headBytes + said.readUInt16BE(14)
+  if (mayStartWith(said, signature))
+    return said.length < headBytes ? headBytes : headBytes + said.readUInt16BE(14)
+  if (!mayStartWith(said, textSignature)) return 0
+  const lineEnd = said.subarray(0, mostTextBytes).indexOf('\r\n')
+  if (lineEnd >= 0) return lineEnd + 2
+  return said.length < mostTextBytes ? said.length + 1 : Number.POSITIVE_INFINITY
+}
+
+function mayStartWith(said: Buffer, start: Buffer): boolean {
+  const known = Math.min(said.length, start.length)
+  return start.subarray(0, known).equals(said.subarray(0, known))
 }
 
 /** Bytes of the TLS record that a client begins with. More than were said: it may be one; 0: it is none. */
@@ -63,12 +76,19 @@ export function isOfRelay(header: Buffer, said: Buffer, keys: readonly string[])
 
 /** The client's address; null: the header names none. */
 export function addressIn(header: Buffer): string | null {
+  if (header[0] === textSignature[0]) return addressInText(header.toString('latin1'))
   const bytes = families[header[13] as keyof typeof families]
   if (header[12] !== 0x21 || bytes === undefined || header.length < headBytes + bytes) return null
   const address = header.subarray(headBytes, headBytes + bytes)
   if (bytes === 4) return address.join('.')
   const groups = Array.from({ length: 8 }, (_, i) => address.readUInt16BE(i * 2).toString(16)).join(':')
   return plainAddress(new SocketAddress({ address: groups, family: 'ipv6' }).address)
+}
+
+function addressInText(line: string): string | null {
+  const [, version, address = ''] = textLine.exec(line) ?? []
+  if (isIP(address) !== Number(version)) return null
+  return version === '4' ? address : plainAddress(new SocketAddress({ address, family: 'ipv6' }).address)
 }
 
 const mappedPrefix = '::ffff:'
