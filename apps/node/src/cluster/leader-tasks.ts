@@ -3,6 +3,7 @@ import type { EtcdLog } from '../log/etcd/etcd-log.ts'
 import { raftUrl } from '../platform/addresses.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Directory } from '../state/directory.ts'
+import { SpaceRecovery } from './space-recovery.ts'
 
 const tickMs = 1000
 /** Ticks between compactions of the log. */
@@ -18,6 +19,7 @@ export class LeaderTasks {
   private readonly directory: Directory
   private readonly logger: Logger
   private readonly hasState: (nodeId: string) => Promise<boolean>
+  private readonly space: SpaceRecovery
   private timer: NodeJS.Timeout | null = null
   private ticks = 0
   private busy = false
@@ -35,6 +37,7 @@ export class LeaderTasks {
     this.log = options.log
     this.directory = options.directory
     this.logger = options.logger
+    this.space = new SpaceRecovery(options.log, options.logger)
   }
 
   /** etcd's members as last seen by this node. */
@@ -55,12 +58,13 @@ export class LeaderTasks {
     this.busy = true
     this.ticks += 1
     try {
+      // Every member does this, not only the leader.
+      await this.space.tick()
       this.known = await this.log.client.members(false)
       if (!this.log.leads) return
       await this.promote()
       await this.dismiss()
-      if (this.log.status?.errors.some((e) => /NOSPACE/i.test(e))) await this.makeRoom()
-      else if (this.ticks % compactTicks === 0) await this.compact()
+      if (this.ticks % compactTicks === 0) await this.compact()
     } catch (error) {
       this.logger.debug({ err: error }, 'a task of the leader failed; it is tried again')
     } finally {
@@ -118,13 +122,5 @@ export class LeaderTasks {
       if (!forgotten) least = Math.min(least, report?.durableRevision ?? 0)
     }
     return least
-  }
-
-  /** etcd refuses to write since its database is full. */
-  private async makeRoom(): Promise<void> {
-    await this.log.client.compact(this.log.durableRevision)
-    await this.log.client.defragment()
-    await this.log.client.disarmNoSpace()
-    this.logger.warn('the log had filled its space and was truncated')
   }
 }

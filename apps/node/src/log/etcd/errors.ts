@@ -11,6 +11,9 @@ const notLeaderText = 'etcdserver: not leader'
 /** The same, ErrGRPCUnhealthy. */
 const unhealthyText = 'etcdserver: unhealthy cluster'
 
+/** The same, ErrGRPCCompacted. */
+const compactedText = 'etcdserver: mvcc: required revision has been compacted'
+
 /** An error of etcd or of the way to it. */
 export class EtcdError extends Error {
   /** gRPC status code. */
@@ -35,6 +38,11 @@ export class EtcdError extends Error {
   /** Whether it changes no members, because it takes voters for away. */
   get unhealthy(): boolean {
     return this.message === unhealthyText
+  }
+
+  /** Whether the log no longer contains the requested revision. */
+  get compacted(): boolean {
+    return this.message === compactedText
   }
 
   /** Whether etcd could not be reached or did not answer in time, so that nobody knows whether it was done. */

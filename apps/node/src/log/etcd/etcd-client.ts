@@ -176,9 +176,16 @@ export class EtcdClient {
     await this.call('KV', 'DeleteRange', { key: Buffer.from(key) })
   }
 
-  /** Forgets what came before `revision`. */
-  async compact(revision: number): Promise<void> {
-    await this.call('KV', 'Compact', { revision: String(revision), physical: false }, maintenanceMs)
+  /**
+   * Discards the history before `revision`. An earlier compaction up to that revision counts as success.
+   * @param physical waits until this member's database has freed the pages
+   */
+  async compact(revision: number, { physical = false } = {}): Promise<void> {
+    try {
+      await this.call('KV', 'Compact', { revision: String(revision), physical }, maintenanceMs)
+    } catch (error) {
+      if (!(error instanceof EtcdError && error.compacted)) throw error
+    }
   }
 
   /** Brings every write of keys that begin with `prefix`, from `startRevision` on. */
