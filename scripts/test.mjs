@@ -2,6 +2,7 @@
 // slowest files and one line of totals.
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { installCondaPrograms } from './lib/conda.mjs'
 import { installPrograms } from './lib/debian.mjs'
 import { installOlderNodes } from './lib/older-nodes.mjs'
 import { prepare, root } from './lib/prepare.mjs'
@@ -94,6 +95,8 @@ async function prepareAll() {
     etcd: needs('integration', 'e2e', 'vm'),
   })
   if (programSets.includes('integration')) await installOlderNodes(root)
+  if (groups.some(({ files = [] }) => files.some((path) => path.includes('/tls-clients/'))))
+    await installCondaPrograms(root)
   return null
 }
 

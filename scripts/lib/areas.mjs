@@ -40,7 +40,7 @@ export const areas = [
   {
     name: 'certificates',
     sources: /\/(ca|trust)[/.]/,
-    tests: /[/-]ca\.integration|trust\.spec|doctor/,
+    tests: /[/-]ca\.integration|trust\.spec|doctor|tls-clients/,
   },
   {
     name: 'files',

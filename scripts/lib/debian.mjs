@@ -39,6 +39,10 @@ const programs = [
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },
   { program: '/usr/bin/python3', package: 'python3', runners: ['quick', 'unit', 'integration'] },
+  // TLS clients.
+  { program: 'javac', package: 'default-jdk-headless', runners: ['integration'] },
+  { program: 'gcc', package: 'gcc', runners: ['integration'] },
+  { program: '/usr/include/stdio.h', package: 'libc6-dev', runners: ['integration'] },
   // What examples/client.py needs.
   { program: `${modules}/websockets/__init__.py`, package: 'python3-websockets', runners: ['integration'] },
   {

@@ -5,6 +5,7 @@ import type { Authority } from '../data/authority.ts'
 import type { HomePlace } from '../data/home-place.ts'
 import type { FollowLog } from '../log/follow/follow-log.ts'
 import { caChangeOf, knownNames } from '../state/ca-change.ts'
+import { allNodesKnow } from '../state/present-rules.ts'
 import { createKeyPair } from '../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../trust/certificates.ts'
 import { keepCourierKey } from '../trust/edge-key.ts'
@@ -66,7 +67,8 @@ export class EdgeTrust {
     // An overlap has more certificates, and its end fewer.
     const isPlain = !isOverlap && !this.#wasOverlap && folder.trust.former === null
     if (isPresent && isPlain && serves(node.certificate, ca, { ...names, nowMs })) return false
-    const asked = JSON.stringify([keyHash(ca), isOverlap, names])
+    // An updated core issues certificates without the URI name that Go rejects, so the same request is worth repeating.
+    const asked = JSON.stringify([keyHash(ca), isOverlap, names, allNodesKnow(directory, '0.3.0')])
     if (asked === this.#asked && !renewalDue(node.certificate, nowMs)) return false
     const { request, webKey } = certificateRequest(names)
     const issued = await this.#log.certify(request)

@@ -37,6 +37,8 @@ export interface ServedCertificate {
 /** The node's certificate, and the CA that signed it, PEM. */
 export interface TlsMaterial extends ServedCertificate {
   ca: string
+  /** The CA for Mbed TLS; null if this node cannot provide it. By default `ca`. */
+  embeddedCa?: () => Promise<string | null>
   /** For clients that ask for one of these names; the first that has it. */
   byName?: readonly (ServedCertificate & { names: readonly string[] })[]
 }

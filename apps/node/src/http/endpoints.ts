@@ -1,10 +1,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Secret } from '../config/secrets.ts'
 import { answer, answerJson } from './answers.ts'
 import type { CaFile } from './ca-files.ts'
-import type { HttpDependencies } from './dependencies.ts'
+import type { HttpDependencies, TlsMaterial } from './dependencies.ts'
 import { headerToken } from './request.ts'
 import { findCaller } from './trpc-context.ts'
 
@@ -25,6 +26,16 @@ export function wellKnown(dependencies: HttpDependencies, response: ServerRespon
 export function caCertificate({ type, name, body }: CaFile, response: ServerResponse): void {
   response.setHeader('Content-Disposition', `attachment; filename="${name}"`)
   answer(response, { type, body })
+}
+
+export async function embeddedCa(tls: TlsMaterial, response: ServerResponse): Promise<void> {
+  const body = tls.embeddedCa ? await tls.embeddedCa() : tls.ca
+  if (body === null)
+    throw new HoldfastError(
+      'not-found',
+      'This node does not have the CA key. Download the file from a core node.',
+    )
+  caCertificate({ type: 'application/x-pem-file', name: 'holdfast-ca-embedded.pem', body }, response)
 }
 
 /**

@@ -309,6 +309,8 @@ export class HttpServer implements AsyncDisposable {
         return (request, response) => endpoints.metrics(dependencies, request, response, this.#ownMetrics())
       case '/.well-known/holdfast':
         return (_, response) => endpoints.wellKnown(dependencies, response)
+      case '/ca-embedded.pem':
+        return (_, response) => endpoints.embeddedCa(this.#tls, response)
       default: {
         const file = caFile(path, this.#tls.ca)
         return file && ((_, response) => endpoints.caCertificate(file, response))

@@ -19,7 +19,7 @@ import type { Presence } from '../services/presence/presence.ts'
 import type { Processes } from '../services/processes/processes.ts'
 import { bridgeFor, knownNames } from '../state/ca-change.ts'
 import { facilityDomain, facilitySettings } from '../state/facility-settings.ts'
-import type { KeyedCertificate } from '../trust/ca.ts'
+import { embeddedAuthority, type KeyedCertificate } from '../trust/ca.ts'
 import { hostnamesOf } from '../trust/certificates.ts'
 import { builtUi } from './built-ui.ts'
 import type { HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
@@ -114,10 +114,15 @@ export class Web implements Part {
       cert: pair.certificate + chain,
       names,
     })
+    let embeddedCa: Promise<string | null> | undefined
     return {
       key: node.key,
       cert: node.certificate + bridge,
       ca: authority.certificate,
+      embeddedCa: () => {
+        embeddedCa ??= embeddedAuthority(authority)
+        return embeddedCa
+      },
       byName: [
         ...(domain && known.domain !== null ? [named(domain, '', [checkHost(known.domain)])] : []),
         ...(domain ? [named(domain, bridge)] : []),

@@ -113,7 +113,7 @@ describe('a node’s certificate', () => {
     expect(certificate.ca).toBe(false)
     expect(certificate.subjectAltName).toBe(
       'DNS:localhost, DNS:node1.local, DNS:xn--strae-oqa.local, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1, ' +
-        'IP Address:FD00:0:0:0:0:0:0:5, IP Address:10.0.0.5, URI:holdfast:node:stra%C3%9Fe-1',
+        'IP Address:FD00:0:0:0:0:0:0:5, IP Address:10.0.0.5',
     )
     expect(certificate.serialNumber.toLowerCase()).toBe(node.serial)
     expect(node.serial).toMatch(/^[4-7][0-9a-f]{31}$/)

@@ -11,7 +11,12 @@ import type { Extension, JsonGeneralName, JsonName } from '@peculiar/x509'
 import { validity } from './certificates.ts'
 import { derivedKey } from './derived-key.ts'
 import type { PublicJwk } from './dpop.ts'
-import { nameConstraints, nameConstraintsId, type PermittedNames } from './name-constraints.ts'
+import {
+  nameConstraints,
+  nameConstraintsId,
+  type PermittedNames,
+  permittedNames,
+} from './name-constraints.ts'
 
 const dayMs = 24 * 3600_000
 
@@ -136,6 +141,22 @@ export async function limitAuthority(
   return signItself(key, name, { ...request, untilMs: endOf(request) })
 }
 
+/**
+ * The CA certificate in a form that Mbed TLS loads. A CA created by version 0.2 has critical name constraints, so it is
+ * signed again with the same key, name and constraints. Null if that is necessary and the key is missing.
+ */
+export async function embeddedAuthority(authority: {
+  certificate: string
+  key: string | null
+}): Promise<string | null> {
+  const x509 = await loadX509()
+  const parsed = new x509.X509Certificate(authority.certificate)
+  if (!parsed.getExtension(nameConstraintsId)?.critical) return authority.certificate
+  if (authority.key === null) return null
+  const limits = { permitted: permittedNames(authority.certificate), untilMs: parsed.notAfter.getTime() }
+  return (await signItself(authority.key, parsed.subjectName.toJSON(), limits)).certificate
+}
+
 /** Both ends belong to a life (RFC 5280, section 4.1.2.5), hence the second less. */
 const endOf = ({ nowMs }: { nowMs: number }) =>
   Math.max(nowMs, programMs) + certificateLimits.authorityDays * dayMs - 1000
@@ -168,7 +189,8 @@ async function signItself(
 function limitsOf(permitted: PermittedNames, { Extension, ...x509 }: X509): Extension[] {
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage
   return [
-    new Extension(nameConstraintsId, true, new Uint8Array(nameConstraints(permitted))),
+    // Not critical: Mbed TLS refuses to load such a CA. Clients that know the extension enforce it either way.
+    new Extension(nameConstraintsId, false, new Uint8Array(nameConstraints(permitted))),
     new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
   ]
 }
@@ -320,10 +342,6 @@ function alternativeNames(request: NodeRequest): JsonGeneralName[] {
   return [
     ...[...hostnames].map((value): JsonGeneralName => ({ type: 'dns', value })),
     ...[...addresses].map((value): JsonGeneralName => ({ type: 'ip', value })),
-    {
-      type: 'url',
-      value: `holdfast:node:${encodeURIComponent(request.nodeName)}`,
-    },
   ]
 }
 

@@ -62,6 +62,13 @@ export function hostnamesOf(certificatePem: string): string[] {
   return subjectAltName.split(', ').flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4)] : []))
 }
 
+/**
+ * Versions before 0.3 put `holdfast:node:NAME` into node certificates. Go 1.26 rejects a URI without a host under a CA
+ * with name constraints.
+ */
+export const hasUriName = (certificatePem: string): boolean =>
+  /(^|, )URI:/.test(new X509Certificate(certificatePem).subjectAltName ?? '')
+
 /** Whether little of the life is left at `nowMs`; also when it is over. */
 export function renewalDue(certificatePem: string, nowMs: number): boolean {
   return validity(certificatePem).until - nowMs <= renewalMs

@@ -17,7 +17,7 @@ import {
   limitAuthority,
   type NodeRequest,
 } from './ca.ts'
-import { issuedBy, keyHash, keyMatches, renewalDue, validity } from './certificates.ts'
+import { hasUriName, issuedBy, keyHash, keyMatches, renewalDue, validity } from './certificates.ts'
 import { fitsClock } from './clock-ahead.ts'
 import { TrustFileError } from './errors.ts'
 import { permits, permittedNames, permittedOf, permittedWith } from './name-constraints.ts'
@@ -349,6 +349,7 @@ export function serves(
   return (
     request.nowMs >= parsed.validFromDate.getTime() &&
     (isLast || !renewalDue(certificate, request.nowMs)) &&
+    !(hasUriName(certificate) && permittedNames(authority) !== null) &&
     request.hostnames.every((name) => parsed.checkHost(domainToASCII(name)) !== undefined) &&
     request.ipAddresses.every((address) => parsed.checkIP(address) !== undefined)
   )

@@ -1,0 +1,26 @@
+// Programs that slow tests need in a newer version than Debian has.
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { must, step } from './run.mjs'
+
+const packages = ['go-nocgo=1.26', 'mbedtls=4.1.0']
+
+/** Installs them from conda-forge into .tools/conda. Without micromamba, the tests that need them are skipped. */
+export async function installCondaPrograms(root) {
+  const folder = join(root, '.tools/conda')
+  if (existsSync(join(folder, 'bin/go'))) return
+  if (spawnSync('micromamba', ['--version']).status !== 0) {
+    console.log('micromamba is not installed: the tests with Go and Mbed TLS are skipped.')
+    return
+  }
+  await step(`Installing ${packages.join(', ')}`, () =>
+    must(
+      'micromamba',
+      ['create', '-y', '-q', '-p', folder, '--override-channels', '-c', 'conda-forge', ...packages],
+      {
+        advice: 'see that micromamba reaches conda-forge, then run this again',
+      },
+    ),
+  )
+}
