@@ -71,4 +71,5 @@ test('an owner exports a channel as a table', async ({ page, context, node }) =>
   expect(file.suggestedFilename()).toBe('to-export.csv')
   const text = await (await file.createReadStream()).toArray()
   expect(Buffer.concat(text).toString()).toContain('Gate 4 is open')
+  expect(Buffer.concat(text).toString()).toMatch(/^\ufeffseq,/)
 })

@@ -98,7 +98,7 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
         any="Any time"
         options={ranges.map((name) => [name, rangeWords[name]])}
         value={range.name}
-        onChange={(name) => setRange({ name })}
+        onChange={(name) => setRange({ name, isFromInvalid: false, isToInvalid: false })}
       />
       {range.name === 'custom' && (
         <InputGroup>
@@ -107,7 +107,8 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
               type="datetime-local"
               aria-label="From"
               value={range.from}
-              onChange={(_event, from) => setRange({ from })}
+              onChange={(_event, from) => setRange({ from, isFromInvalid: false })}
+              onBlur={({ target }) => setRange({ isFromInvalid: target.validity.badInput })}
             />
           </InputGroupItem>
           <InputGroupText isPlain>to</InputGroupText>
@@ -116,7 +117,8 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
               type="datetime-local"
               aria-label="To"
               value={range.to}
-              onChange={(_event, to) => setRange({ to })}
+              onChange={(_event, to) => setRange({ to, isToInvalid: false })}
+              onBlur={({ target }) => setRange({ isToInvalid: target.validity.badInput })}
             />
           </InputGroupItem>
         </InputGroup>

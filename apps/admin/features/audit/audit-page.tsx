@@ -36,7 +36,7 @@ import { ExportDialog } from './audit-export.tsx'
 import { AuditFilterBar, type AuditFilters, noFilters } from './audit-filters.tsx'
 import { CheckpointPanel } from './checkpoint-panel.tsx'
 import { TargetName } from './target-name.tsx'
-import { isBackwards, rangeBounds } from './time-range.ts'
+import { rangeBounds, rangeFault } from './time-range.ts'
 import { VerifyPanel } from './verify-panel.tsx'
 
 /** Presets move on in steps of this, so that a search stays the same while it is looked at. */
@@ -76,13 +76,14 @@ function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: 
     ...(filters.isPeopleOnly ? { peopleOnly: true } : {}),
     ...rangeBounds(filters.range, minute),
   }
+  const fault = rangeFault(filters.range)
   const query = useQuery(
     trpc.audit.search.queryOptions(
       { ...set, ...paging },
-      { placeholderData: keepPreviousData, enabled: minute > 0 },
+      { placeholderData: keepPreviousData, enabled: minute > 0 && fault === null },
     ),
   )
-  return { query, isFiltered: Object.keys(set).length > 0 }
+  return { query, fault, isFiltered: fault !== null || Object.keys(set).length > 0 }
 }
 
 export function AuditPage() {
@@ -91,7 +92,7 @@ export function AuditPage() {
   const [filters, setFilters] = useState(noFilters)
   const [isExporting, setIsExporting] = useState(false)
   const paging = usePaging()
-  const { query, isFiltered } = useAuditSearch(filters, { offset: paging.offset, limit: paging.limit })
+  const { query, fault, isFiltered } = useAuditSearch(filters, { offset: paging.offset, limit: paging.limit })
   const selectedSeq = selected === null ? null : Number(selected)
   const detail = useQuery(
     trpc.audit.get.queryOptions(
@@ -150,17 +151,15 @@ export function AuditPage() {
           {may('audit.checkpoint') && <CheckpointPanel />}
           <FailureAlert error={verify.error} onRetry={() => verify.mutate()} />
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
-          {isBackwards(filters.range) && (
-            <Alert variant="warning" isInline isPlain title="The range ends before it begins." />
-          )}
+          {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
           <DataTable
             label="Audit events"
             columns={columns}
-            rows={query.data?.rows}
+            rows={fault === null ? query.data?.rows : []}
             rowKey={(row) => String(row.seq)}
             error={query.error}
             onRetry={() => void query.refetch()}
-            paging={{ ...paging, total: query.data?.total ?? 0 }}
+            paging={{ ...paging, total: fault === null ? (query.data?.total ?? 0) : 0 }}
             onOpen={(row) => select(String(row.seq))}
             openKey={selected}
             onClearFilters={isFiltered ? () => change(noFilters) : undefined}

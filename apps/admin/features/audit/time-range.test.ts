@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { anyTime, isBackwards, rangeBounds } from './time-range.ts'
+import { anyTime, isBackwards, rangeBounds, rangeFault } from './time-range.ts'
 
 const now = 1_800_000_000_000
 
@@ -14,4 +14,14 @@ test('custom bounds are local times, and either may be open', () => {
   expect(rangeBounds({ name: 'custom', from: '', to: 'nonsense' }, now)).toEqual({})
   expect(isBackwards({ name: 'custom', from: '2026-11-20T08:30', to: '2026-11-19T08:30' })).toBe(true)
   expect(isBackwards({ name: 'custom', from: '2026-11-20T08:30', to: '' })).toBe(false)
+})
+
+test('a reversed or impossible range is not searched', () => {
+  const range = { name: 'custom', from: '2026-11-20T08:30', to: '' } as const
+  expect(rangeFault(range)).toBeNull()
+  expect(rangeFault({ ...range, to: '2026-11-19T08:30' })).toBe('The range ends before it begins.')
+  expect(rangeFault({ ...range, isToInvalid: true })).toBe(
+    'The end of the range is incomplete or does not exist.',
+  )
+  expect(rangeFault({ ...range, name: 'day', isToInvalid: true })).toBeNull()
 })

@@ -1,4 +1,6 @@
 /** Time ranges of the audit search. Milliseconds since 1970. */
+import { impossibleDate, reversedRangeText } from '@holdfast/api/contract/date-text'
+
 export const ranges = ['hour', 'day', 'week', 'month', 'custom'] as const
 type RangeName = (typeof ranges)[number]
 
@@ -24,6 +26,9 @@ export interface ChosenRange {
   name: RangeName | ''
   from: string
   to: string
+  /** The input holds an incomplete or impossible date, for which the browser reports an empty value. */
+  isFromInvalid?: boolean
+  isToInvalid?: boolean
 }
 
 export const anyTime: ChosenRange = { name: '', from: '', to: '' }
@@ -41,6 +46,16 @@ export function rangeBounds(range: ChosenRange, now: number): { from?: number; t
   const from = parse(range.from)
   const to = parse(range.to)
   return { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) }
+}
+
+/** Why the range cannot be searched; null: it can. */
+export function rangeFault(range: ChosenRange): string | null {
+  if (range.name !== 'custom') return null
+  if (range.isFromInvalid || range.isToInvalid)
+    return `The ${range.isFromInvalid ? 'start' : 'end'} of the range is incomplete or does not exist.`
+  return (
+    impossibleDate(range.from) ?? impossibleDate(range.to) ?? (isBackwards(range) ? reversedRangeText : null)
+  )
 }
 
 /** Whether a chosen range cannot match anything. */

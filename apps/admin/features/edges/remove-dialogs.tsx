@@ -1,5 +1,6 @@
 'use client'
 
+import { impossibleDate } from '@holdfast/api/contract/date-text'
 import { type EdgeView, edgeRemove, type FormerEdgeView } from '@holdfast/api/contract/edges'
 import { Content, TextInput } from '@patternfly/react-core'
 import * as z from 'zod'
@@ -25,6 +26,7 @@ function localTime(at: number): string {
 const moment = (proposed: number) =>
   z
     .string()
+    .refine((text) => impossibleDate(text) === null, 'must be a date and a time that exist')
     .transform((text) => (text === localTime(proposed) ? proposed : new Date(text).getTime()))
     .pipe(z.number({ error: 'must be a date and a time' }))
     .pipe(edgeRemove.shape.since.unwrap().unwrap())

@@ -206,7 +206,7 @@ export function EraseDialog({ person, onClose }: PersonDialogProps) {
       onClose={onClose}
     >
       <Content component="p">
-        Name, password, sessions, devices, memberships and the files that the person sent are removed and
+        Name, password, sessions, devices, memberships and sent files, with their names, are removed and
         cannot be brought back. What the person wrote stays, without the name. To keep somebody out for a
         while, suspend instead.
       </Content>

@@ -1,7 +1,9 @@
 /** Parsers of arguments and flags; what they refuse is a usage error with the flag's name, by commander. */
+import { impossibleDate, isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { limits } from '@holdfast/api/contract/limits'
 import { InvalidArgumentError } from 'commander'
 import type { ZodType } from 'zod'
+import { UsageError } from './errors.ts'
 
 /** A whole number within bounds. */
 export function integer(minimum: number, maximum: number): (text: string) => number {
@@ -24,9 +26,12 @@ export const sequence = integer(0, 0xffff_ffff)
 export const rows = integer(1, limits.listRows)
 
 /** A moment: `2026-03-01`, `2026-03-01T14:00`, or so long ago: `30m`, `12h`, `7d`. In milliseconds since 1970. */
-export function moment(text: string): number {
+export function moment(typed: string): number {
+  const text = typed.trim()
   const ago = /^(\d{1,6})([mhd])$/.exec(text)
   if (ago) return Date.now() - Number(ago[1]) * unitMs[ago[2] as 'm' | 'h' | 'd']
+  const fault = impossibleDate(text)
+  if (fault !== null) throw new InvalidArgumentError(fault)
   const at = Date.parse(dayPattern.test(text) ? `${text}T00:00` : text)
   if (/^\d{4}-\d{2}-\d{2}/.test(text) && !Number.isNaN(at)) return at
   throw new InvalidArgumentError(
@@ -37,10 +42,16 @@ export function moment(text: string): number {
 /** The same as the end of a range: a day is meant whole. */
 export function lastMoment(text: string): number {
   const from = moment(text)
-  if (!dayPattern.test(text)) return from
+  if (!dayPattern.test(text.trim())) return from
   const next = new Date(from)
-  next.setDate(next.getDate() + 1)
+  // Not by adding a day: where daylight saving time skips midnight, `from` is 01:00.
+  next.setHours(24, 0, 0, 0)
   return next.getTime() - 1
+}
+
+/** @throws UsageError when `--from` is later than `--to` */
+export function demandRange(range: { from?: number | undefined; to?: number | undefined }): void {
+  if (isReversed(range)) throw new UsageError(`${reversedRangeText} Swap --from and --to.`)
 }
 
 const dayPattern = /^\d{4}-\d{2}-\d{2}$/
@@ -48,7 +59,7 @@ const dayPattern = /^\d{4}-\d{2}-\d{2}$/
 /** A length of time in ms: `12h`, `7d`, `1y`. */
 export function duration(leastMs: number, mostMs: number): (text: string) => number {
   return (text) => {
-    const [, count = '', unit = ''] = /^(\d{1,6})([mhdwy])$/.exec(text) ?? []
+    const [, count = '', unit = ''] = /^(\d{1,6})([mhdwy])$/.exec(text.trim()) ?? []
     const ms = Number(count) * (unitMs[unit as keyof typeof unitMs] ?? Number.NaN)
     if (count !== '' && ms >= leastMs && ms <= mostMs) return ms
     throw new InvalidArgumentError(

@@ -2,8 +2,10 @@
  * The machine's clock: whether a time server keeps it, and how it is set. The daemon may not set it; it writes a request that
  * root's program takes up, as for updates.
  */
+
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { impossibleDate } from '@holdfast/api/contract/date-text'
 import { type TimeView, timeInput } from '@holdfast/api/contract/time'
 import { atomicWriteFile } from '../platform/files.ts'
 import type { AppliancePaths } from './paths.ts'
@@ -61,7 +63,9 @@ export function clockSetAtMachine(paths: AppliancePaths): number | null {
 /** A time as people type it, in UTC; null: it is none. */
 export function typedTime(text: string): number | null {
   const parts = /^(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(:\d\d)?)$/.exec(text.trim())
-  return timeInput.safeParse({ at: Date.parse(`${parts?.[1]}T${parts?.[2]}Z`) }).data?.at ?? null
+  const utc = `${parts?.[1]}T${parts?.[2]}Z`
+  if (impossibleDate(utc) !== null) return null
+  return timeInput.safeParse({ at: Date.parse(utc) }).data?.at ?? null
 }
 
 /** Called by the daemon. */

@@ -11,6 +11,7 @@ import * as z from 'zod'
 import { unicodeText } from '../platform/unicode-text.ts'
 import { defaultPolicy } from '../state/facility-settings.ts'
 import { checkPassword } from '../trust/password-rules.ts'
+import { syntaxErrorLine } from './json-error-line.ts'
 import { addressFault, gatewayFault, isAddress, maxTimeServers } from './network.ts'
 
 /** A password is longer than a name and shorter than a page. */
@@ -76,11 +77,17 @@ function passwordFault(value: z.output<typeof facilitySchema>): string | null {
 /** @throws SetupFileError in one line that names what is wrong and where it came from */
 export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
   let value: unknown
+  let text = ''
   try {
-    value = JSON.parse(unicodeText(bytes, origin))
+    text = unicodeText(bytes, origin)
+    value = JSON.parse(text)
   } catch {
+    const place =
+      text.trim() === ''
+        ? ''
+        : ` at line ${syntaxErrorLine(text)} (comments and trailing commas are not allowed)`
     throw new SetupFileError(
-      `The set-up in ${origin} is not JSON; it needs facility, nodeName, owner and password, or join and nodeName.`,
+      `The set-up in ${origin} is not JSON${place}; it needs facility, nodeName, owner and password, or join and nodeName.`,
     )
   }
   const joins = typeof value === 'object' && value !== null && 'join' in value

@@ -1,9 +1,14 @@
+import { fileNames } from '@holdfast/api/contract/file-name'
+import { entryKinds } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
 import { currentBranch, sharedWith } from '../state/branches.ts'
-import { messageKey } from '../state/keys.ts'
+import { erasedFileName, erasedPersonName } from '../state/erased.ts'
+import { channelNoOf, messageKey, seqOf } from '../state/keys.ts'
+import { IndexPurge } from './index-purge.ts'
 import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
 import type { SearchAnswer, SearchQuestion } from './protocol.ts'
-import { pairsOf, snippetOf, termsOf, type Wanted, wantedIn } from './search-words.ts'
+import { type ChangeCursor, ScrubbedMessages } from './scrubbed-messages.ts'
+import { hasAll, pairsOf, snippetOf, termsOf, type Wanted, wantedIn } from './search-words.ts'
 
 /**
  * Entries indexed in one transaction, of however many channels; the reader answers questions in between. A transaction writes
@@ -11,7 +16,7 @@ import { pairsOf, snippetOf, termsOf, type Wanted, wantedIn } from './search-wor
  */
 const chunkEntries = 500
 /** Changes whenever the same text gives other terms. */
-const format = 2
+const format = 3
 /** Longer words are looked through for shorter ones inside, as `pumpe` in `kühlwasserpumpe`. */
 const compound = /^\p{L}{6,60}$/u
 /** So many words that have a searched one inside are looked for, the oldest of the facility first. */
@@ -35,10 +40,16 @@ export class SearchIndex {
   private readonly index: Database.Database
   /** Words of the chunk before, which need not be looked up again. */
   private stored: ReadonlySet<string> = new Set()
+  private readonly scrubbed: ScrubbedMessages
+  private readonly purge: IndexPurge
+  /** Stored only after a step that changed the index. */
+  private cursor: ChangeCursor = [0, '', '']
 
   constructor(cluster: Database.Database, index: Database.Database) {
     this.cluster = cluster
     this.index = index
+    this.scrubbed = new ScrubbedMessages(cluster)
+    this.purge = new IndexPurge(index)
   }
 
   /** @throws OutdatedIndexError when another version of this program made it */
@@ -52,8 +63,16 @@ export class SearchIndex {
       CREATE TABLE IF NOT EXISTS branch (one INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
       CREATE TABLE IF NOT EXISTS compound (id INTEGER PRIMARY KEY, word TEXT NOT NULL UNIQUE) STRICT;
       CREATE VIRTUAL TABLE IF NOT EXISTS inside USING fts5(word, content='compound', content_rowid='id', tokenize='trigram', detail=none);
+      CREATE TABLE IF NOT EXISTS change_cursor (one INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT;
+      CREATE TABLE IF NOT EXISTS purge (one INTEGER PRIMARY KEY, wordId INTEGER NOT NULL, isMerging INTEGER NOT NULL) STRICT;
       PRAGMA user_version = ${format};
     `)
+    const stored = this.index.prepare<[], string>('SELECT json FROM change_cursor').pluck().get()
+    const end = this.scrubbed.end()
+    this.cursor = stored === undefined ? end : (JSON.parse(stored) as ChangeCursor)
+    // A cursor beyond the end means that cluster.db was replaced by an older state.
+    if (this.cursor[0] > end[0]) this.cursor = [0, '', '']
+    if (stored === undefined) this.storeCursor(end)
   }
 
   close(): void {
@@ -68,10 +87,49 @@ export class SearchIndex {
   /** Indexes up to chunkEntries entries; false when there was nothing to do. */
   step(): boolean {
     this.followBranch()
+    if (this.followErasures()) return true
     const positions = this.behind()
-    if (positions.length === 0) return false
+    if (positions.length === 0) {
+      const hasPurged = this.purge.step()
+      if (hasPurged) this.stored = new Set()
+      return hasPurged
+    }
     this.stored = this.index.transaction(() => this.advance(positions))()
     return true
+  }
+
+  /** Reindexes messages that an erasure rewrote; false when there were none. */
+  private followErasures(): boolean {
+    const { index } = this
+    for (;;) {
+      const found = this.scrubbed.after(this.cursor)
+      if (found === null) return false
+      const { messages, next } = found
+      if (messages.length > 0) {
+        const indexedSeq = index
+          .prepare<[number], number>('SELECT seq FROM position WHERE channelNo = ?')
+          .pluck()
+        index.transaction(() => {
+          for (const { key, body, files } of messages) {
+            if (seqOf(key) > (indexedSeq.get(channelNoOf(key)) ?? 0)) continue
+            const terms = termsOf(searchedText(body, files))
+            index.prepare('DELETE FROM entry WHERE rowid = ?').run(key)
+            index.prepare('INSERT INTO entry (rowid, terms) VALUES (?, ?)').run(key, terms.join(' '))
+            this.keepCompounds(new Set(terms))
+          }
+          this.purge.begin()
+          this.storeCursor(next)
+        })()
+      }
+      this.cursor = next
+      if (messages.length > 0) return true
+    }
+  }
+
+  private storeCursor(cursor: ChangeCursor): void {
+    this.index
+      .prepare('INSERT OR REPLACE INTO change_cursor (one, json) VALUES (1, ?)')
+      .run(JSON.stringify(cursor))
   }
 
   /** The state of an edge node goes back with that of its home, and gets other entries at the same places. */
@@ -127,8 +185,8 @@ export class SearchIndex {
       'INSERT INTO position (channelNo, seq, floor) VALUES (?, ?, ?) ON CONFLICT (channelNo) DO UPDATE SET seq = excluded.seq, floor = excluded.floor',
     )
     const words = new Set<string>()
-    const keep = (key: number, body: string) => {
-      const terms = termsOf(body)
+    const keep = (key: number, body: string, files: string | null) => {
+      const terms = termsOf(searchedText(body, files))
       if (terms.length > 0) insert.run(key, terms.join(' '))
       for (const term of terms) words.add(term)
     }
@@ -142,11 +200,11 @@ export class SearchIndex {
         last = row.key - messageKey(no, 0)
         if (row.kind === 0) {
           // Behind the position nothing of it is in the index: both move in one transaction.
-          keep(row.key, row.body)
-        } else if (row.target !== null && row.target >= floor) {
+          keep(row.key, row.body, row.files)
+        } else if (entryKinds[row.kind] !== 'notice' && row.target !== null && row.target >= floor) {
           const key = messageKey(no, row.target)
           remove.run(key)
-          if (row.targetBody !== null) keep(key, row.targetBody)
+          if (row.targetBody !== null) keep(key, row.targetBody, row.targetFiles)
         }
       }
       move.run(no, last, floor)
@@ -208,7 +266,11 @@ export class SearchIndex {
         const row = read.get(key)
         // The writer may have deleted it meanwhile.
         if (row === undefined || row.body === '') return []
-        return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(row.body, words) }]
+        const searched = searchedText(row.body, row.files)
+        // Until it is reindexed, the index still has the erased name.
+        const isScrubbed = searched.includes(erasedPersonName) || searched.includes(erasedFileName)
+        if (isScrubbed && !hasAll(searched, words)) return []
+        return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(searched, words) }]
       })
     return { hits, more: found.length > offset + limit, lag: this.lag() }
   }
@@ -225,6 +287,12 @@ export class SearchIndex {
       : []
     return `(${[begins ? `"${first}"*` : `"${first}"`, ...longer.map((word) => `"${word}"`)].join(' OR ')})`
   }
+}
+
+/** A message's text, followed by the names of its files. */
+function searchedText(body: string, files: string | null): string {
+  const names = files === null ? body : fileNames(JSON.parse(files) as { name: string }[])
+  return names === body ? body : `${body}\n${names}`
 }
 
 type Dated = { key: number; at: number }

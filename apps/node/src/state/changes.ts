@@ -46,3 +46,7 @@ export function forgetChanges(applying: Pick<Applying, 'run' | 'get'>, until: nu
   )
   applying.run('UPDATE applied SET changesFrom = ?', until)
 }
+
+/** At an edge node: notes a range of messages that the core has sent again, for the search index. The index is a local counter. */
+export const noteResentSql = `INSERT OR REPLACE INTO change (kind, id, "index")
+  VALUES ('messages', ?, (SELECT coalesce(max("index"), 0) + 1 FROM change))`

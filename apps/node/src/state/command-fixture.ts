@@ -122,6 +122,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'person.unlock': byId(personId),
   'person.erase': byId(personId),
   'person.eraseAndKeepName': byId(personId),
+  'person.scrubErased': fc.constant({}),
   'person.endSessions': byId(personId),
   'person.setPassword': fc.record({
     id: personId,

@@ -7,6 +7,7 @@ import { clusterHandlers } from './apply/cluster.ts'
 import { copyHandlers } from './apply/copies.ts'
 import { deviceHandlers } from './apply/devices.ts'
 import { edgeHandlers } from './apply/edges.ts'
+import { erasedNameHandlers } from './apply/erased-names.ts'
 import { factorHandlers } from './apply/factors.ts'
 import { fileHandlers } from './apply/files.ts'
 import { grantHandlers } from './apply/grants.ts'
@@ -27,6 +28,7 @@ import type { Handler, Handling } from './applying.ts'
 
 const table = {
   ...personHandlers,
+  ...erasedNameHandlers,
   ...pastHandlers,
   ...groupHandlers,
   ...grantHandlers,

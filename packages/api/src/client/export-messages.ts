@@ -14,17 +14,19 @@ const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'l
 
 /**
  * The parts of the file, oldest message first; what was deleted or only changes another message is left out.
+ * Without `people`, authors who left the channel appear by id.
  * @param onMissing told of each range of entries that the node should have and does not; the export continues after it
  * @throws HoldfastError `not-member`, `forbidden`
  */
 export async function* exportMessages(
-  { messages }: Pick<Api, 'messages'>,
+  { messages, people }: Pick<Api, 'messages'> & Partial<Pick<Api, 'people'>>,
   wanted: MessagesExport & { format: ExportFormat },
   onMissing: (range: { from: number; to: number }) => void = () => {},
 ): AsyncGenerator<{ text: string; messages: number }> {
   const { channel, first, last } = await messages.export.mutate(wanted)
   const members = await messages.marks.query({ channel })
   const names = new Map(members.map(({ person, name }) => [person, name]))
+  let everyone: ReadonlyMap<string, string> | undefined
   const isTable = wanted.format === 'csv'
   if (isTable) yield { text: `${columns.join(',')}\r\n`, messages: 0 }
   for (let after = first - 1; after < last; ) {
@@ -35,14 +37,30 @@ export async function* exportMessages(
       if (next <= to) onMissing({ from: next, to })
       next = seq + 1
     }
-    const rows = page.entries
-      .filter(({ seq, kind, deleted }) => seq <= last && kind === 'text' && !deleted)
-      .map((entry) => rowOf(entry, names))
+    const entries = page.entries.filter(
+      ({ seq, kind, deleted }) => seq <= last && kind === 'text' && !deleted,
+    )
+    for (const { from } of entries) {
+      if (names.has(from) || people === undefined) continue
+      everyone ??= await displayNames(people)
+      names.set(from, everyone.get(from) ?? 'Erased person')
+    }
+    const rows = entries.map((entry) => rowOf(entry, names))
     const lines = isTable
       ? tableOf(rows)
       : rows.map((row) => `${printableJson(JSON.stringify(row))}\n`).join('')
     if (rows.length > 0) yield { text: lines, messages: rows.length }
     after = page.entries.at(-1)?.seq ?? last
+  }
+}
+
+/** By id, for everyone who is not erased. */
+async function displayNames(people: Api['people']): Promise<Map<string, string>> {
+  const names = new Map<string, string>()
+  for (let offset = 0; ; offset += limits.listRows) {
+    const { rows, total } = await people.list.query({ offset, limit: limits.listRows })
+    for (const { id, displayName } of rows) names.set(id, displayName)
+    if (offset + limits.listRows >= total) return names
   }
 }
 

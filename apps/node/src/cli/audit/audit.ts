@@ -1,7 +1,7 @@
 import type { Api } from '@holdfast/api/client/api'
 import type { AuditView } from '@holdfast/api/contract/audit'
 import { Command } from 'commander'
-import { integer, lastMoment, moment, rows as rowCount } from '../arguments.ts'
+import { demandRange, integer, lastMoment, moment, rows as rowCount } from '../arguments.ts'
 import { nodeCommand } from '../cluster/common.ts'
 import { writeNewFile } from '../files.ts'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
@@ -88,6 +88,7 @@ interface SearchFlags extends RemoteFlags {
 }
 
 async function search(flags: SearchFlags): Promise<void> {
+  demandRange(flags)
   await using remote = await openRemote(flags)
   const { profile: _, json, ...query } = flags
   const { rows, total } = await remote.api.audit.search.query(query)

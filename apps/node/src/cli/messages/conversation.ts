@@ -227,7 +227,7 @@ function lineOf(entry: ShownEntry, name: string): string {
   const waits = entry.seq === undefined ? ` ${dim('(waits)')}` : ''
   const head = `${dim(`${String(entry.seq ?? '').padStart(5)}  ${dateTime(entry.at)}`)}  ${bold(name)}${waits}`
   const urgent = entry.priority && entry.priority !== 'normal' ? `${red(`[${entry.priority}]`)} ` : ''
-  const body = entry.body.replaceAll('\n', nextLine) + (entry.files ?? []).map(fileLine).join('')
+  const body = entry.body.replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
   if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${entry.target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
   if (entry.kind === 'edit') return `${head}  ${dim(`changed message ${entry.target ?? ''} to:`)} ${body}`

@@ -1,6 +1,7 @@
+import { byteOrderMark } from '@holdfast/api/client/byte-order-mark'
 import { type ExportFormat, exportFormats, exportMessages } from '@holdfast/api/client/export-messages'
 import type { Command } from 'commander'
-import { lastMoment, moment, oneOf } from '../arguments.ts'
+import { demandRange, lastMoment, moment, oneOf } from '../arguments.ts'
 import { writeNewFile } from '../files.ts'
 import { count, note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -12,6 +13,7 @@ interface ExportFlags extends RemoteFlags {
   to?: number
   format?: ExportFormat
   out?: string
+  bom?: boolean
 }
 
 export function exportCommand(): Command {
@@ -22,11 +24,14 @@ export function exportCommand(): Command {
     .option('--to <moment>', 'not after; a date is the whole day', lastMoment)
     .option('--format <format>', `${exportFormats.join(', ')}; default: csv`, oneOf(exportFormats))
     .option('--out <file>', 'write to a new file instead of standard output')
+    .option('--bom', 'start CSV with a byte order mark, for spreadsheets; default with --out')
+    .option('--no-bom', 'omit the byte order mark; default on standard output')
     .action(run)
 }
 
 async function run({ channel, from, to, out, json, ...flags }: ExportFlags): Promise<void> {
-  const { format = json && out === undefined ? 'jsonl' : 'csv' } = flags
+  const { format = json && out === undefined ? 'jsonl' : 'csv', bom = out !== undefined } = flags
+  demandRange({ from, to })
   await using remote = await openRemote(flags)
   const wanted = {
     channel: channel.replace(/^#/, ''),
@@ -40,8 +45,10 @@ async function run({ channel, from, to, out, json, ...flags }: ExportFlags): Pro
   }
   const write = async (put: (text: string) => Promise<void> | void) => {
     let messages = 0
+    let start = bom && format === 'csv' ? byteOrderMark : ''
     for await (const part of exportMessages(remote.api, wanted, onMissing)) {
-      await put(part.text)
+      await put(start + part.text)
+      start = ''
       messages += part.messages
     }
     return messages

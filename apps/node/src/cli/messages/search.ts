@@ -49,7 +49,7 @@ export const lagText = (lag: number): string =>
 
 /** The hits stand between U+2068 and U+2069. */
 function marked(snippet: string): string {
-  const [before = '', ...hits] = snippet.replaceAll('\n', ' ').split('\u2068')
+  const [before = '', ...hits] = snippet.replaceAll(/\r?\n/g, ' ').split('\u2068')
   const rest = hits.map((part) => {
     const [hit = '', ...after] = part.split('\u2069')
     return bold(hit) + after.join('')

@@ -1,3 +1,4 @@
+import { impossibleDate } from '@holdfast/api/contract/date-text'
 import { type TimeView, timeInput } from '@holdfast/api/contract/time'
 import { Command } from 'commander'
 import { UsageError } from '../errors.ts'
@@ -43,7 +44,9 @@ async function confirm(flags: RemoteFlags): Promise<void> {
 }
 
 async function set(when: string | undefined, flags: RemoteFlags): Promise<void> {
-  const { data } = timeInput.safeParse({ at: when === undefined ? Date.now() : Date.parse(when) })
+  const fault = impossibleDate(when?.trim() ?? '')
+  if (fault !== null) throw new UsageError(fault)
+  const { data } = timeInput.safeParse({ at: when === undefined ? Date.now() : Date.parse(when.trim()) })
   if (data === undefined) throw new UsageError(`"${when}" is no time such as 2026-12-18T17:05.`)
   await using remote = await openRemote(flags)
   tell(await remote.api.time.set.mutate(data), flags)

@@ -3,6 +3,7 @@ import type Database from 'better-sqlite3'
 import type { SessionPayload } from '../../state/apply/auth.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
 import { currentBranch } from '../../state/branches.ts'
+import { noteResentSql } from '../../state/changes.ts'
 import type { Effect, MarkRow, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
@@ -359,6 +360,9 @@ export class FollowedState implements RowReader {
     const head = first + list.length - 1
     if (head <= channel.head) {
       this.#wanted.areFresh(messageKey(channelNo, first), messageKey(channelNo, head))
+      const id = `${messageKey(channelNo, first)}-${messageKey(channelNo, head)}`
+      this.#run(noteResentSql, id)
+      changed.more.push({ e: 'changed', kind: 'messages', id })
       return
     }
     // What came before the first entry that is here stays at home.

@@ -1,13 +1,16 @@
 /** Searches, exports and verifies the audit log in a thread of its own: each may read all of it. */
+
 import { existsSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 import type { AuditQuery, AuditVerdict } from '@holdfast/api/contract/audit'
+import { searchText } from '@holdfast/api/contract/name-text'
 import { openDatabase } from '@holdfast/db'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
 import { answerCalls } from '../../platform/thread-calls.ts'
 import type { LeafRange } from '../../state/audit/merkle.ts'
 import { systemActor } from '../../state/commands.ts'
 import { AuditTree } from './audit-tree.ts'
+import { eventMatcher } from './text-match.ts'
 import { type VerifyOptions, verifyAudit } from './verify.ts'
 
 export type AuditCalls = {
@@ -24,6 +27,10 @@ const db = openDatabase((workerData as { databaseFile: string }).databaseFile, {
 const tree = new AuditTree(db)
 const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT ?')
 
+/** The text filter of the current search. */
+let matches = eventMatcher('')
+db.function('matches_text', (event) => Number(matches(String(event))))
+
 /** Conditions of a search and what they are bound to. */
 function conditions(query: AuditQuery): { where: string; values: (string | number)[] } {
   const parts: { sql: string; values: (string | number)[] }[] = []
@@ -31,12 +38,16 @@ function conditions(query: AuditQuery): { where: string; values: (string | numbe
   if (action?.endsWith('.'))
     parts.push({ sql: 'action >= ? AND action < ?', values: [action, `${action.slice(0, -1)}/`] })
   else if (action) parts.push({ sql: 'action = ?', values: [action] })
-  if (actor) parts.push({ sql: "(actor = ? OR event ->> 'actorName' = ?)", values: [actor, actor] })
+  if (actor)
+    parts.push({
+      sql: "(actor = ? OR event ->> 'actorName' IN (?, ?))",
+      values: [actor, actor, searchText(actor)],
+    })
   if (peopleOnly) parts.push({ sql: 'actor <> ?', values: [systemActor.id] })
   if (target) parts.push({ sql: 'target = ?', values: [target] })
-  if (text) parts.push({ sql: 'instr(lower(event), lower(?)) > 0', values: [text] })
   if (from !== undefined) parts.push({ sql: 'at >= ?', values: [from] })
   if (to !== undefined) parts.push({ sql: 'at <= ?', values: [to] })
+  if (text) parts.push({ sql: 'matches_text(event)', values: [] })
   const where = parts.length === 0 ? '' : `WHERE ${parts.map((part) => part.sql).join(' AND ')}`
   return { where, values: parts.flatMap((part) => part.values) }
 }
@@ -45,6 +56,7 @@ answerCalls<AuditCalls>({
   answers: {
     search: (query) => {
       const { where, values } = conditions(query)
+      matches = eventMatcher(query.text ?? '')
       const page = db.prepare(
         `SELECT seq, event, hash FROM audit_event ${where} ORDER BY seq DESC LIMIT ? OFFSET ?`,
       )

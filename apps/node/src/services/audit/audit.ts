@@ -8,6 +8,7 @@ import type {
   CheckpointStatus,
 } from '@holdfast/api/contract/audit'
 import type { Caller, Page } from '@holdfast/api/contract/calls'
+import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -54,6 +55,7 @@ export class AuditService {
   }
 
   async search(query: AuditQuery, _caller: Caller): Promise<Page<AuditView>> {
+    if (isReversed(query)) throw new HoldfastError('bad-request', reversedRangeText)
     const { rows, total } = await this.reader.ask('search', query)
     return { rows: rows.map(auditView), total }
   }

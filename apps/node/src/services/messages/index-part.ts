@@ -10,6 +10,7 @@ export function indexPart({ reader, disk }: Pick<StateView, 'reader' | 'disk'>):
     start: () => reader.start(),
     committed: {
       entries: (all) => reader.entriesStored(all.reduce((sum, { count }) => sum + count, 0)),
+      messages: (all) => reader.entriesStored(all.length),
       expired: (all) => reader.entriesStored(all.length),
     },
     stop: () => reader.stop(),

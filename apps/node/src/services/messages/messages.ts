@@ -1,4 +1,5 @@
 import type { Caller } from '@holdfast/api/contract/calls'
+import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
@@ -164,6 +165,7 @@ export class MessagesService {
   }
 
   async export({ channel: reference, from, to }: MessagesExport, caller: Caller): Promise<ExportView> {
+    if (isReversed({ from, to })) throw new HoldfastError('bad-request', reversedRangeText)
     const { conversations, proposer, views, db } = this.options
     const me = this.personNo(caller)
     const channel = conversations.joined(this.channelId(reference), me)

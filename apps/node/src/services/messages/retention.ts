@@ -5,8 +5,10 @@ import { certainTime, keptFrom } from '../../state/agreed-time.ts'
 import { retentionRows, timeAtSql } from '../../state/apply/messages.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
+import { scrubSince, unscrubbedPeople } from '../../state/erased.ts'
 import { filesKeptFrom } from '../../state/file-rules.ts'
 import { messageKey } from '../../state/keys.ts'
+import { allNodesKnow } from '../../state/present-rules.ts'
 import { UntrackedSessions } from '../auth/untracked-sessions.ts'
 
 const sweepEveryMs = 60_000
@@ -47,7 +49,25 @@ export class Retention {
   }
 
   start(): void {
-    this.timer = setInterval(() => void this.sweep(), sweepEveryMs)
+    this.timer = setInterval(() => void this.scrubErased().then(() => this.sweep()), sweepEveryMs)
+    void this.scrubErased()
+  }
+
+  /** Removes the remaining names of people whom an older version erased. */
+  async scrubErased(): Promise<void> {
+    try {
+      if (
+        this.leads() &&
+        allNodesKnow(this.directory, scrubSince) &&
+        unscrubbedPeople(this.directory).length > 0
+      )
+        await this.proposer.propose('person.scrubErased', systemActor, {})
+    } catch (error) {
+      this.logger.warn(
+        { err: error },
+        'removing the names of erased people failed and is retried at the next sweep',
+      )
+    }
   }
 
   stop(): void {

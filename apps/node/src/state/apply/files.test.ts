@@ -190,7 +190,7 @@ test('a text that only names the files of its message names those that are left'
   remove(plan.id)
   expect(text()).toBe('log.txt')
   remove(idOf('f', 2))
-  expect(text()).toBe('log.txt')
+  expect(text()).toBe('')
 })
 
 test('the files of an erased person are gone, also where others sent them on, and their messages stay', () => {
@@ -211,9 +211,11 @@ test('the files of an erased person are gone, also where others sent them on, an
   // Regression: edge nodes get these messages again.
   for (const key of [first, second].map((seq) => 2 ** 32 + seq))
     expect(effects).toContainEqual({ e: 'changed', kind: 'messages', id: `${key}-${key}` })
-  expect(JSON.parse(carried(machine, first) as string)).toEqual([{ ...view, expired: true }])
+  expect(JSON.parse(carried(machine, first) as string)).toEqual([
+    { ...view, name: 'Erased file', expired: true },
+  ])
   expect(JSON.parse(carried(machine, second) as string)).toEqual([
-    { ...view, expired: true },
+    { ...view, name: 'Erased file', expired: true },
     { ...view, id: own.id },
   ])
 })

@@ -2,6 +2,7 @@
  * Files that messages carry. A file is known from the moment it lies whole on a disk, stays as long as a message carries it, and goes
  * in the transaction that takes the last one away; its bytes are removed after the commit, on every node.
  */
+
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
@@ -14,10 +15,13 @@ import {
   type Participant,
 } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
+import { scrubSince } from '../erased.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
+import { allNodesKnow } from '../present-rules.ts'
 import { append } from './entries.ts'
+import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
 
 /** Messages that lose their files by one command, so that no batch stops the writer for long. */
 const expiredMessages = 500
@@ -257,13 +261,19 @@ function withoutPreview(view: FileView, id: string): FileView {
 /**
  * The files of an erased person are gone, also where others sent them on. Their messages stay, and say that there was something: an edit of
  * each would be as many entries again.
+ * @returns the names that the files had
  */
-export function eraseFilesOf(applying: Applying, personNo: number): void {
+export function eraseFilesOf(applying: Applying, personNo: number): string[] {
   const ofPerson = 'SELECT id FROM file WHERE personNo = ?'
   const ids = applying.all<{ id: string }>(ofPerson, personNo).map(({ id }) => id)
+  const names = applying.all<{ name: string }>(
+    'SELECT DISTINCT name FROM file WHERE personNo = ? ORDER BY name',
+    personNo,
+  )
   const gone = new Set(ids)
-  for (const { key, files } of applying.all<{ key: number; files: string }>(
-    `SELECT key, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId IN (${ofPerson}))`,
+  const isScrubbed = allNodesKnow(applying.directory, scrubSince)
+  for (const { key, body, files } of applying.all<MessageWithFiles>(
+    `SELECT key, body, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId IN (${ofPerson}))`,
     personNo,
   )) {
     const views = (JSON.parse(files) as FileView[]).map((view) =>
@@ -271,9 +281,11 @@ export function eraseFilesOf(applying: Applying, personNo: number): void {
     )
     applying.run('UPDATE message SET files = ? WHERE key = ?', JSON.stringify(views), key)
     applying.changed('messages', `${key}-${key}`)
+    if (isScrubbed) scrubFileNames(applying, { key, body, files: JSON.stringify(views) }, gone)
   }
   applying.run(`DELETE FROM file_use WHERE fileId IN (${ofPerson})`, personNo)
   forgetUnused(applying, ids)
+  return names.map(({ name }) => name)
 }
 
 /** A message carries nothing but what it still shows. */
@@ -325,13 +337,14 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     const before = JSON.parse(files) as FileView[]
     const left = before.filter((each) => each.id !== id).map((each) => withoutPreview(each, id))
     const views = left.length === 0 ? null : JSON.stringify(left)
-    // A text that only names the files names those that are left.
-    const text = left.length > 0 && body === fileNames(before) ? fileNames(left) : body
+    // A text that only names the files names those that are left. With the last file, the message is deleted.
+    const followsFiles = left.length > 0 || allNodesKnow(applying.directory, scrubSince)
+    const text = followsFiles && body === fileNames(before) ? fileNames(left) : body
     const { seq } = append(applying, {
       channel,
       person,
       clientId: `${entry}.${key}`,
-      kind: 'edit',
+      kind: text === '' ? 'delete' : 'edit',
       priority: 0,
       target: seqOf(key),
       stored: '',
@@ -341,6 +354,8 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     })
     applying.run('UPDATE message SET body = ?, files = ?, revision = ? WHERE key = ?', text, views, seq, key)
     releaseUnshown(applying, key, left)
+    if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
+      applying.changed('channel', channel.id)
   }
   drop(applying, file)
   applying.audit(actor, {

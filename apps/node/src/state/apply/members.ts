@@ -2,12 +2,14 @@
  * Who is in a channel, and from where on they read it. Managers open a channel's past, as far as they see it themselves.
  * A role that manages every channel puts people in, too, but they read from then on, and the channel is told.
  */
+
 import { allowed, roleTitles } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { isManager } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { scrubSince } from '../erased.ts'
+import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { append } from './entries.ts'
 
 /** Names in the notice of one change; of a larger one it gives the number. */
@@ -62,7 +64,10 @@ function settle(
   const channel = directory.channels.get(before.id)
   if (channel === undefined || by === undefined || came.length === 0) return
   if (channel.kind === 'open' || isManager(before, by)) return
-  const clientId = `added-${applying.auditSeq}-${channel.no}`
+  // The numbers of the named people let an erasure tell namesakes apart.
+  const shown = came.filter(({ no }) => no !== by.no).slice(0, namesTold)
+  const personNos = allNodesKnow(directory, scrubSince) ? shown.map(({ no }) => no) : []
+  const clientId = ['added', applying.auditSeq, channel.no, ...personNos].join('-')
   const body = notice(by, came)
   const text = { kind: 'text', priority: 0, target: null, stored: body, body, files: null } as const
   append(applying, { channel, person: by, clientId, ...text })
@@ -94,6 +99,26 @@ function notice(by: PersonRecord, came: readonly PersonRecord[]): string {
   const more = others.length > namesTold ? ` and ${others.length - namesTold} more` : ''
   const self = others.length < came.length ? 'joined, and ' : ''
   return `By the role ${role}: ${self}added ${shown}${more}. Who is new reads from here on.`
+}
+
+/** SQL condition for the client ids of these notices. */
+export const addedNoticeSql = "clientId > 'added-' AND clientId < 'added.'"
+
+/** Splits a stored notice around its list of names; null: it is another message. Before 0.3.0, `personNos` is empty. */
+export function parseAddedNotice({ clientId, body }: { clientId: string; body: string }): {
+  auditSeq: number
+  personNos: number[]
+  before: string
+  names: string
+  after: string
+} | null {
+  const [, before, names = '', after = ''] =
+    /^(By the role [^:]+: (?:joined, and )?added )(.+?)((?: and \d+ more)?\. Who is new reads from here on\..*)$/s.exec(
+      body,
+    ) ?? []
+  if (before === undefined || !/^added(-\d+){2,}$/.test(clientId)) return null
+  const [auditSeq = 0, , ...personNos] = clientId.split('-').slice(1).map(Number)
+  return { auditSeq, personNos, before, names, after }
 }
 
 /** @throws HoldfastError `forbidden` */

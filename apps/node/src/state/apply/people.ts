@@ -1,4 +1,5 @@
 /** People and groups as the state machine changes them. */
+
 import { createHash } from 'node:crypto'
 import {
   mayGrant,
@@ -9,8 +10,10 @@ import {
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
+import { scrubSince } from '../erased.ts'
 import { tell } from '../notices.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
+import { scrubNames } from './erased-names.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
@@ -180,11 +183,14 @@ const unlock: Handler<{ id: string }> = (applying, { id }, actor) => {
 
 /** What was said to the person who had a name must never seem to be said to another. */
 const eraseAndKeepName: Handler<{ id: string; look?: string }> = (applying, p, actor) => {
-  const { name, no } = personOf(applying, p.id)
+  const person = personOf(applying, p.id)
+  const { name, no } = person
   for (const hash of new Set([nameHash(name), p.look ?? nameHash(name)]))
     applying.run('INSERT OR IGNORE INTO former_name (hash) VALUES (?)', hash)
   erase(applying, p, actor)
-  eraseFilesOf(applying, no)
+  const fileNames = eraseFilesOf(applying, no)
+  // Otherwise `person.scrubErased` follows when the last node is updated.
+  if (allNodesKnow(applying.directory, scrubSince)) scrubNames(applying, [person], fileNames)
 }
 
 const nameHash = (name: string): string => createHash('sha256').update(name).digest('hex')

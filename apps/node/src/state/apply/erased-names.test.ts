@@ -1,0 +1,101 @@
+import { expect, test } from 'vitest'
+import { systemActor } from '../commands.ts'
+import { unscrubbedPeople } from '../erased.ts'
+import { ErasureFacility, kaja } from '../erasure-fixture.ts'
+import { idOf, rowsOf } from '../machine-fixture.ts'
+
+const added = (names: string) => `By the role Operator: added ${names}. Who is new reads from here on.`
+const traces = (facility: ErasureFacility) =>
+  Object.values(rowsOf(facility.db, ['audit_event']))
+    .flat()
+    .filter((row) => /kaja|lindqvist/i.test(row))
+
+/** Leaves Kaja's names wherever Holdfast writes them. */
+function use(facility: ErasureFacility): void {
+  const other = facility.person(8, 'Kaj')
+  facility.addByRole([kaja, other])
+  facility.must('person.update', { id: kaja.id, displayName: 'Berg, Kaja' })
+  facility.addByRole([kaja], 3)
+  facility.upload(1, 'cv-lindqvist.pdf', kaja)
+  facility.upload(2, 'plan.pdf', other)
+  facility.send(kaja, 'cv-lindqvist.pdf', [1])
+  facility.send(other, 'cv-lindqvist.pdf, plan.pdf', [1, 2])
+  facility.send(kaja, 'my own words', [1, 2])
+  const password = { id: other.id, passwordHash: 'x', mustChange: true, keepSession: null }
+  facility.must('person.setPassword', password, kaja)
+  facility.must('device.revoke', { id: idOf('d', 1), reason: 'lost' }, kaja)
+  const reason = 'Only its text is kept; send its files again: cv-lindqvist.pdf'
+  const lost = {
+    from: other.id,
+    channel: idOf('c', 1),
+    id: 'lost',
+    body: 'cv-lindqvist.pdf',
+    priority: 0,
+    at: 1,
+  }
+  facility.must('message.setAside', { node: 'node2', messages: [{ ...lost, reason }] }, systemActor)
+}
+
+const scrubbedTexts = [added('Erased person, Kaj'), 'Erased file', 'Erased file, plan.pdf', 'my own words']
+
+test.each(['0.3.0', '0.2.0'])('erasing leaves no name in data written by %s', (version) => {
+  using facility = new ErasureFacility(version)
+  use(facility)
+  facility.runs('0.3.0')
+  facility.erase(kaja)
+  expect(traces(facility)).toEqual([])
+  expect(facility.texts()).toEqual(scrubbedTexts)
+  expect(facility.texts(3)).toEqual([added('Erased person')])
+  expect(unscrubbedPeople(facility.machine.directory)).toEqual([])
+})
+
+test('while a node runs 0.2.0, erasing gives its result; the names go after the update', () => {
+  using facility = new ErasureFacility('0.2.0')
+  use(facility)
+  facility.erase(kaja)
+  expect(facility.texts().slice(0, 2)).toEqual([added('Kaja Lindqvist, Kaj'), 'cv-lindqvist.pdf'])
+  expect(facility.db.prepare("SELECT clientId FROM message WHERE clientId LIKE 'added-%-%-%'").all()).toEqual(
+    [],
+  )
+  facility.runs('0.3.0')
+  facility.must('person.scrubErased', {}, systemActor)
+  expect(traces(facility)).toEqual([])
+  expect(facility.texts()).toEqual(scrubbedTexts)
+  expect(unscrubbedPeople(facility.machine.directory)).toEqual([])
+})
+
+test('a namesake keeps the name', () => {
+  using facility = new ErasureFacility()
+  const namesake = facility.person(8, 'Kaja Lindqvist')
+  facility.addByRole([namesake])
+  facility.addByRole([kaja, namesake], 3)
+  facility.erase(kaja)
+  expect(facility.texts()).toEqual([added('Kaja Lindqvist')])
+  expect(facility.texts(3)).toEqual([added('Erased person, Kaja Lindqvist')])
+})
+
+test('in a notice of 0.2.0, a person who took the name later keeps it, and long lists keep their count', () => {
+  using facility = new ErasureFacility('0.2.0')
+  facility.must('person.update', { id: kaja.id, displayName: 'Kaja Berg' })
+  const others = ['Kaja Lindqvist', 'A', 'B', 'C', 'D'].map((name, n) => facility.person(8 + n, name))
+  facility.addByRole([kaja, ...others])
+  facility.runs('0.3.0')
+  facility.erase(kaja)
+  expect(facility.texts()).toEqual([added('Erased person, Kaja Lindqvist, A, B, C and 1 more')])
+})
+
+test.each([
+  ['0.3.0', 'plan.pdf', '', 2],
+  ['0.3.0', 'see this', 'see this', 1],
+  ['0.2.0', 'plan.pdf', 'plan.pdf', 1],
+])('with %s, deleting the last file of the message "%s" leaves "%s"', (version, text, left, kind) => {
+  using facility = new ErasureFacility(version)
+  facility.addByRole([kaja])
+  facility.upload(1, 'plan.pdf', kaja)
+  const seq = facility.send(kaja, text, [1])
+  facility.must('message.pin', { channel: idOf('c', 1), seq, pinned: true })
+  facility.must('file.remove', { id: idOf('f', 1), entry: 'r' }, kaja)
+  expect(facility.texts()[1]).toBe(left)
+  expect(facility.db.prepare('SELECT kind FROM message WHERE target = ?').pluck().get(seq)).toBe(kind)
+  expect(facility.db.prepare('SELECT * FROM pin').all()).toHaveLength(left === '' ? 0 : 1)
+})

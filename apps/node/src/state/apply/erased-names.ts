@@ -1,0 +1,167 @@
+/**
+ * Removes the names of erased people from text that Holdfast wrote: notices, file names and "approved by" fields. Text that people
+ * wrote stays, and so does the audit log, which supplies the former names.
+ */
+import type { Applying, Handler, Handlers } from '../applying.ts'
+import type { PersonRecord } from '../directory.ts'
+import { erasedFileName, erasedPersonName, scrubbedSetting, unscrubbedPeople } from '../erased.ts'
+import { rolloutSetting } from '../rollout.ts'
+import { storeSetting } from '../store-setting.ts'
+import { backupSettingKeys } from './backup.ts'
+import { scrubExpiredFiles } from './erased-files.ts'
+import { addedNoticeSql, parseAddedNotice } from './members.ts'
+
+/** A display name, and the audit events between which the person had it. */
+interface HeldName {
+  name: string
+  fromSeq: number
+  untilSeq: number
+}
+
+interface FormerNames {
+  no: number
+  logins: string[]
+  displayNames: HeldName[]
+}
+
+/**
+ * @param people as they were before they were erased, if that is known
+ * @param fileNames of their files that were just deleted
+ */
+export function scrubNames(
+  applying: Applying,
+  people: readonly PersonRecord[],
+  fileNames: readonly string[] = [],
+): void {
+  const erased = people.map((person) => formerNames(applying, person))
+  const nos = people.map(({ no }) => no)
+  scrubChannelNotices(applying, erased)
+  scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
+  for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
+  const before = applying.directory.setting<number[]>(scrubbedSetting, [])
+  storeSetting(applying, scrubbedSetting, [...before, ...nos])
+}
+
+function formerNames(applying: Applying, person: PersonRecord): FormerNames {
+  const events = applying.all<{
+    seq: number
+    name: string | null
+    before: string | null
+    after: string | null
+  }>(
+    `SELECT seq, event ->> '$.detail.name' AS name, event ->> '$.detail.before' AS before,
+       coalesce(event ->> '$.detail.after', event ->> '$.detail.displayName') AS after
+     FROM audit_event WHERE target = ? AND +action IN ('person.added', 'person.updated') AND json_valid(event) ORDER BY seq`,
+    person.id,
+  )
+  // No event adds the first owner, so that name comes from the first change, or from the account.
+  const names = [
+    { seq: 0, after: events[0] === undefined ? person.displayName : events[0].before },
+    ...events,
+  ]
+  const displayNames = names.flatMap(({ seq, after }, i) =>
+    after === null ? [] : [{ name: after, fromSeq: seq, untilSeq: names[i + 1]?.seq ?? Infinity }],
+  )
+  const asActor = applying.get<{ name: string | null }>(
+    "SELECT event ->> 'actorName' AS name FROM audit_event WHERE actor = ? AND json_valid(event) ORDER BY seq LIMIT 1",
+    person.id,
+  )
+  // 0.1.0 let a new account take the login name of an erased one.
+  const logins = [...new Set([person.name, events[0]?.name, asActor?.name])].filter(
+    (name): name is string => typeof name === 'string' && !applying.directory.peopleByName.has(name),
+  )
+  return { no: person.no, logins, displayNames }
+}
+
+function scrubChannelNotices(applying: Applying, erased: readonly FormerNames[]): void {
+  // The condition on the sender lets SQLite use the index on sender and client id.
+  for (const { key, ...row } of applying.all<{ key: number; clientId: string; body: string }>(
+    `SELECT key, clientId, body FROM message WHERE sender IN (SELECT no FROM person) AND ${addedNoticeSql} ORDER BY key`,
+  )) {
+    const body = scrubbedNotice(applying, row, erased)
+    if (body === row.body) continue
+    applying.run('UPDATE message SET body = ? WHERE key = ?', body, key)
+    applying.changed('messages', `${key}-${key}`)
+  }
+}
+
+function scrubbedNotice(
+  { directory }: Applying,
+  row: { clientId: string; body: string },
+  erased: readonly FormerNames[],
+): string {
+  const notice = parseAddedNotice(row)
+  if (notice === null) return row.body
+  const { auditSeq, personNos, before, names, after } = notice
+  if (personNos.length > 0) {
+    if (!erased.some(({ no }) => personNos.includes(no))) return row.body
+    const current = personNos.map((no) => directory.peopleByNo.get(no)?.displayName ?? erasedPersonName)
+    return before + current.join(', ') + after
+  }
+  // Notices of 0.2.0 have only the names.
+  const held = erased
+    .flatMap(({ displayNames }) => displayNames)
+    .filter(({ fromSeq, untilSeq }) => fromSeq <= auditSeq && auditSeq < untilSeq)
+    .map(({ name }) => name)
+  return before + replaceItems(names, held, erasedPersonName) + after
+}
+
+/** Replaces whole items of a comma-separated list. An item may itself contain commas, as "Berg, Ida" does. */
+function replaceItems(list: string, items: readonly string[], placeholder: string): string {
+  let padded = `, ${list}, `
+  for (const item of items.toSorted((a, b) => b.length - a.length)) {
+    // Adjacent items share a separator, so one pass replaces only every second one.
+    for (let pass = 0; pass < 2; pass++) padded = padded.replaceAll(`, ${item}, `, `, ${placeholder}, `)
+  }
+  return padded.slice(2, -2)
+}
+
+/** Other people's undelivered messages: a notice that a recovery rolled back, or a forwarded file. */
+function scrubUndelivered(
+  applying: Applying,
+  erased: readonly FormerNames[],
+  files: readonly string[],
+): void {
+  const withoutFiles = (list: string) => replaceItems(list, files, erasedFileName)
+  for (const row of applying.all<{ personId: string; clientId: string; body: string; reason: string | null }>(
+    `SELECT personId, clientId, body, reason FROM set_aside
+     WHERE ${addedNoticeSql} OR instr(reason, 'send its files again') > 0 ORDER BY personId, clientId`,
+  )) {
+    const { personId, clientId } = row
+    const body =
+      parseAddedNotice(row) === null ? withoutFiles(row.body) : scrubbedNotice(applying, row, erased)
+    const reason = row.reason?.replace(/(?<=send its files again: ).*/s, withoutFiles) ?? null
+    if (body === row.body && reason === row.reason) continue
+    const sql = 'UPDATE set_aside SET body = ?, reason = ? WHERE personId = ? AND clientId = ?'
+    applying.run(sql, body, reason, personId, clientId)
+    applying.changed('set_aside', `${personId} ${clientId}`)
+  }
+}
+
+/** Fields that store the login name of the person who acted. */
+function scrubLogin(applying: Applying, login: string): void {
+  const names = [erasedPersonName, login]
+  applying.run("UPDATE notice SET detail = json_set(detail, '$.by', ?) WHERE detail ->> 'by' = ?", ...names)
+  applying.run('UPDATE invitation SET createdBy = ? WHERE createdBy = ?', ...names)
+  for (const [kind, column] of [
+    ['device', 'decidedBy'],
+    ['edge', 'createdBy'],
+  ] as const) {
+    const sql = `UPDATE ${kind} SET ${column} = ? WHERE ${column} = ? RETURNING id`
+    for (const { id } of applying.all<{ id: string }>(sql, ...names)) applying.changed(kind, id)
+  }
+  for (const key of [backupSettingKeys.outside, rolloutSetting]) {
+    const value = applying.directory.setting<{ by?: string } | null>(key, null)
+    if (value?.by === login) storeSetting(applying, key, { ...value, by: erasedPersonName })
+  }
+}
+
+/** Completes the erasure of people who were erased while a node ran an older version. */
+const scrubErased: Handler<Record<string, never>> = (applying) => {
+  const people = unscrubbedPeople(applying.directory)
+  if (people.length > 0) scrubNames(applying, people)
+}
+
+export const erasedNameHandlers = {
+  'person.scrubErased': { apply: scrubErased, by: 'node', since: '0.3.0' },
+} satisfies Handlers
