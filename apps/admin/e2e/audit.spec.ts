@@ -90,3 +90,19 @@ test('the auditor has this page and no other of the node’s', async ({ page, co
   await page.goto(`${node.url}/messages`)
   await expect(page.getByText('Your role does not include this page')).toBeVisible()
 })
+
+test('a date that does not exist is refused, not ignored', async ({ page, context, node }) => {
+  await signIn(context, node)
+  await page.goto(`${node.url}/audit`)
+  await page.getByRole('combobox', { name: 'Time' }).selectOption('custom')
+  const from = page.getByLabel('From', { exact: true })
+  await from.fill('2026-03-30T10:00')
+  // The month is the first field; February has no 30th.
+  await from.press('ArrowDown')
+  await from.blur()
+  const alert = page.getByText('The start of the range is incomplete or does not exist.')
+  await expect(alert).toBeVisible()
+  await from.fill('2020-02-28T10:00')
+  await expect(alert).toBeHidden()
+  await expect(page.getByRole('row').nth(1)).toBeVisible()
+})

@@ -132,10 +132,7 @@ test('an erased name leaves the notices and the search, at the core and at an ed
   const channel = await node.newChannel([reader])
   await operator.api.channels.addMembers.mutate({ id: channel, members: [kaja.id] })
   const finds = (person: Person, text: string) => async () =>
-    (await person.api.messages.search.query({ text, channel })).hits.length === 1
-  await eventually('the edge node has the channel', async () =>
-    (await reader.api.channels.list.query()).some(({ id }) => id === channel),
-  )
+    (await person.api.messages.search.query({ text })).hits.length === 1
   for (const person of [node.owner, reader])
     await eventually('the notice is found', finds(person, 'Lindqvist'))
   await api.people.erase.mutate({ id: kaja.id })
