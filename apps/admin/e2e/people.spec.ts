@@ -86,12 +86,12 @@ test('a list of people is imported, with what was refused by line', async ({ pag
     .fill(
       `name,displayName,role,password\n${name},"Import, One",member,\nbad/name,x,member,\n${name}-2,y,king,`,
     )
-  await expect(page.getByText('1 person, and 2 lines that cannot be used.')).toBeVisible()
+  await expect(page.getByText('1 person will be added, 2 lines refused')).toBeVisible()
   const saved = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Import', exact: true }).click()
   const sheet = await readFile(await (await saved).path(), 'utf8')
   await expect(page.getByText('1 person added, 2 lines refused')).toBeVisible()
-  await expect(page.getByRole('grid', { name: 'Lines refused' }).getByRole('row')).toHaveCount(3)
+  await expect(page.getByRole('grid', { name: 'Lines not imported' }).getByRole('row')).toHaveCount(3)
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Done' }).click()
 

@@ -1,207 +1,194 @@
 'use client'
 
-import { type ImportResult, importPeople } from '@holdfast/api/client/import-people'
-import { passwordSheet, readPeopleFile } from '@holdfast/api/client/people-file'
-import { decodeText, type TextEncoding } from '@holdfast/api/client/text-file'
-import { roles } from '@holdfast/api/contract/policy'
+import { checkPeople, importPeople } from '@holdfast/api/client/import-people'
 import {
-  Alert,
-  Button,
-  Content,
-  FileUpload,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  Progress,
-} from '@patternfly/react-core'
+  type PeopleFile,
+  passwordSheet,
+  type ReadOptions,
+  readPeopleFile,
+} from '@holdfast/api/client/people-file'
+import { checkFileSize, openPeopleSource, type PeopleSource } from '@holdfast/api/client/people-import/source'
+import { UnreadableFileError } from '@holdfast/api/client/people-import/table'
+import { limits } from '@holdfast/api/contract/limits'
+import { roles } from '@holdfast/api/contract/policy'
+import { sizeText } from '@holdfast/api/contract/size-text'
+import { Alert, Button, Content, FileUpload, FormGroup, Progress } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
-import { useMemo, useState } from 'react'
-import * as z from 'zod'
-import { DataTable } from '../../components/data-table.tsx'
-import { OnceDialog } from '../../components/dialog.tsx'
-import { CustomField } from '../../components/forms/custom-field.tsx'
-import { FormDialog } from '../../components/forms/form-dialog.tsx'
-import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
+import { useMutation } from '@tanstack/react-query'
+import { useEffect, useId, useMemo, useState } from 'react'
+import { ActionDialog } from '../../components/action-dialog.tsx'
+import { useSettled } from '../../components/use-settled.ts'
 import { api } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
-import { count } from '../../lib/format.ts'
+import { ImportMapping } from './import-mapping.tsx'
+import { csvType, ImportOutcome, type Outcome } from './import-outcome.tsx'
+import { type Check, ImportPreview, ImportSummary } from './import-preview.tsx'
 import { refreshPeople } from './refresh.ts'
 
-const csvType = 'text/csv;charset=utf-8'
 const template = [
   'name,displayName,role,password',
   'ana.keller,Ana Keller,member,',
   'ben,"Ben Osei, shift leader",helpdesk,',
   '',
 ].join('\r\n')
-const shownNames = 5
 
-interface Outcome extends ImportResult {
-  /** The file that was saved before names people who were refused; they may be here with passwords of their own. */
-  isSheetWrong: boolean
+/** A chosen file; it has neither `source` nor `fault` while it is being read. */
+interface Upload {
+  file: File
+  source?: PeopleSource
+  fault?: string
 }
 
-/** Many people at once from a spreadsheet; each line is taken or refused by itself. */
+/** Many people at once from a spreadsheet, after a preview of the result. */
 export function PersonImport({ onClose }: { onClose: () => void }) {
-  const [source, setSource] = useState<{ name: string; encoding: TextEncoding }>({
-    name: '',
-    encoding: 'utf-8',
-  })
-  const [done, setDone] = useState<number | null>(null)
-  const [result, setResult] = useState<Outcome | null>(null)
-  const form = useSchemaForm({
-    schema: z.object({ csv: z.string().min(1) }),
-    values: { csv: '' },
-    send: async () => {
+  const id = useId()
+  const [upload, setUpload] = useState<Upload | null>(null)
+  const [pasted, setPasted] = useState('')
+  const [options, setOptions] = useState<ReadOptions>({})
+  const [done, setDone] = useState(0)
+  const source = upload === null ? pasted || undefined : upload.source
+  const file = useMemo(
+    () => (source === undefined ? null : readPeopleFile(source, options)),
+    [source, options],
+  )
+  const check = useCheck(file)
+  const run = useMutation({
+    // The result has passwords.
+    gcTime: 0,
+    mutationFn: async ({ people, refused: invalid, skipped }: PeopleFile): Promise<Outcome> => {
       setDone(0)
-      try {
-        // First: a password that only this page knows would be lost with it.
-        if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(file.people), csvType)
-        const { added, refused } = await importPeople(api, file.people, setDone)
-        setResult({
-          added,
-          refused: [...file.refused, ...refused].toSorted((a, b) => a.line - b.line),
-          isSheetWrong: hasMade && refused.length > 0,
-        })
-        void refreshPeople()
-      } finally {
-        setDone(null)
+      const hasMade = people.some(({ isMade }) => isMade)
+      // First: a password that only this page knows would be lost with it.
+      if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(people), csvType)
+      const { added, refused } = await importPeople(api, people, setDone)
+      void refreshPeople()
+      return {
+        added,
+        refused: [...invalid, ...refused].toSorted((a, b) => a.line - b.line),
+        skipped,
+        isSheetWrong: hasMade && refused.length > 0,
       }
-      return undefined
     },
   })
-  const csv = form.watch('csv')
-  const file = useMemo(() => readPeopleFile(csv), [csv])
-  const hasMade = file.people.some(({ isMade }) => isMade)
-  if (result !== null) return <Result {...result} onClose={onClose} />
+  const replace = (next: Upload | null) => {
+    setUpload(next)
+    setPasted('')
+    setOptions({})
+    run.reset()
+  }
+  const choose = async (chosen: File) => {
+    replace({ file: chosen })
+    const opened = await open(chosen)
+    setUpload((current) => (current?.file === chosen ? opened : current))
+  }
+
+  if (run.data !== undefined) return <ImportOutcome {...run.data} onClose={onClose} />
+  const isReady = file !== null && check !== null && (check.result?.added ?? file.people).length > 0
   return (
-    <FormDialog form={form} title="Import people" confirm="Import" variant="medium" onClose={onClose}>
-      <Content component="p">
-        A CSV file whose first line names the columns: <code>name</code> and, if you like,{' '}
-        <code>displayName</code>, <code>role</code> ({roles.join(', ')}) and <code>password</code>. Everybody
-        chooses a new password at the first sign-in.
-      </Content>
-      <div>
-        <Button
-          variant="link"
-          isInline
-          icon={<DownloadIcon />}
-          onClick={() => downloadText('holdfast-people.csv', template, csvType)}
-        >
-          Download a template
-        </Button>
-      </div>
-      <CustomField
-        field={form.field('csv')}
-        label="File"
-        help={csv === '' ? undefined : summary(file.people.length, file.refused.length, hasMade)}
-      >
-        {({ control: { id, validated }, value, onChange }) => (
-          <FileUpload
-            id={id}
-            type="text"
-            value={value}
-            validated={validated}
-            filename={source.name}
-            filenamePlaceholder="Choose a file, drop it here, or paste below"
-            browseButtonText="Choose…"
-            aria-label="CSV"
-            allowEditingUploadedText
-            onFileInputChange={async (_event, chosen) => {
-              const { text, encoding } = decodeText(new Uint8Array(await chosen.arrayBuffer()))
-              setSource({ name: chosen.name, encoding })
-              onChange(text)
-            }}
-            onTextChange={(_event, text) => onChange(text)}
-            onClearClick={() => {
-              onChange('')
-              setSource({ name: '', encoding: 'utf-8' })
-            }}
-            dropzoneProps={{ accept: { 'text/csv': ['.csv', '.txt'] } }}
-          />
-        )}
-      </CustomField>
-      {source.encoding === 'windows-1252' && (
-        <Alert variant="warning" isInline title="Are these names right?">
-          {foreignNames(file.people.map(({ person }) => person.displayName ?? person.name))} If not, save the
-          file as “CSV UTF-8” and choose it again.
+    <ActionDialog
+      title="Import people"
+      confirm="Import"
+      variant="medium"
+      isReady={isReady}
+      isPending={run.isPending}
+      error={run.error}
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (isReady && !run.isPending) run.mutate(file)
+      }}
+      onClose={onClose}
+    >
+      {upload === null && <Introduction />}
+      <FormGroup label="File" fieldId={id}>
+        <FileUpload
+          id={id}
+          type={upload === null ? 'text' : undefined}
+          value={pasted}
+          filename={upload?.file.name ?? ''}
+          filenamePlaceholder="Choose a file, drop it here, or paste below"
+          browseButtonText="Choose…"
+          aria-label="CSV"
+          allowEditingUploadedText
+          hideDefaultPreview={upload !== null}
+          isDisabled={run.isPending}
+          onFileInputChange={(_event, chosen) => void choose(chosen)}
+          onTextChange={(_event, text) => {
+            setPasted(text)
+            setOptions({})
+          }}
+          onClearClick={() => replace(null)}
+        />
+      </FormGroup>
+      {upload?.fault !== undefined && (
+        <Alert variant="danger" isInline title="This file cannot be imported" role="alert">
+          {upload.fault}
         </Alert>
       )}
-      {file.ignored.length > 0 && (
-        <Alert variant="info" isInline title={`Not used: ${file.ignored.join(', ')}`} />
-      )}
-      {done !== null && (
+      {file !== null && run.isPending && (
         <Progress
           aria-label="Import"
           title="Importing"
-          value={(100 * done) / Math.max(1, file.people.length)}
+          value={(100 * done) / file.people.length}
           label={`${done} of ${file.people.length}`}
         />
       )}
-    </FormDialog>
+      {file !== null && source !== undefined && !run.isPending && (
+        <>
+          <ImportSummary file={file} source={source} check={check} />
+          <ImportMapping file={file} source={source} options={options} onChange={setOptions} />
+          {!file.isRejected && <ImportPreview file={file} check={check} />}
+        </>
+      )}
+    </ActionDialog>
   )
 }
 
-function summary(people: number, refused: number, hasMade: boolean): string {
-  const wrong = refused === 0 ? '' : `, and ${count(refused, 'line')} that cannot be used`
-  const sheet = hasMade
-    ? ' Passwords are made for those who have none. They are saved to a file first; if the import is cut off, import that file.'
-    : ''
-  return `${count(people, 'person', 'people')}${wrong}.${sheet}`
-}
-
-/** Those whose letters depend on the encoding. */
-function foreignNames(names: readonly string[]): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII is the same in every encoding
-  const found = names.filter((name) => /[^\x00-\x7f]/.test(name)).slice(0, shownNames)
-  return `${found.join(', ')}.`
-}
-
-function Result({ added, refused, isSheetWrong, onClose }: Outcome & { onClose: () => void }) {
-  const made = added.filter(({ isMade }) => isMade)
+function Introduction() {
   return (
-    <OnceDialog variant="medium" isOpen aria-labelledby="imported-title">
-      <ModalHeader title="Import people" labelId="imported-title" />
-      <ModalBody>
-        <Alert
-          variant={refused.length === 0 ? 'success' : 'warning'}
-          isInline
-          title={`${count(added.length, 'person', 'people')} added, ${count(refused.length, 'line')} refused`}
-        >
-          {made.length > 0 && (
-            <>
-              <p>
-                {isSheetWrong &&
-                  'The file that was saved before the import also names people who were refused: delete it and download this one. '}
-                Hand out the passwords that were made, then delete the file. They are not shown again.
-              </p>
-              <Button
-                variant="link"
-                isInline
-                icon={<DownloadIcon />}
-                onClick={() => downloadText('holdfast-passwords.csv', passwordSheet(made), csvType)}
-              >
-                Download the passwords
-              </Button>
-            </>
-          )}
-        </Alert>
-        {refused.length > 0 && (
-          <DataTable
-            label="Lines refused"
-            columns={[
-              { key: 'line', title: 'Line', cell: (row) => row.line, modifier: 'fitContent' },
-              { key: 'why', title: 'Why', cell: (row) => row.why, modifier: 'breakWord' },
-            ]}
-            rows={refused}
-            rowKey={(row) => `${row.line} ${row.why}`}
-            empty={{ title: 'No line was refused', body: '' }}
-          />
-        )}
-      </ModalBody>
-      <ModalFooter>
-        <Button onClick={onClose}>Done</Button>
-      </ModalFooter>
-    </OnceDialog>
+    <div>
+      <Content component="p">
+        An Excel workbook (.xlsx) or CSV file of up to {sizeText(limits.importFileBytes)}, with a login name
+        and optionally a display name, role ({roles.join(', ')}) and password. You see a preview before anyone
+        is added.
+      </Content>
+      <Button
+        variant="link"
+        isInline
+        icon={<DownloadIcon />}
+        onClick={() => downloadText('holdfast-people.csv', template, csvType)}
+      >
+        Download a template
+      </Button>
+    </div>
   )
+}
+
+async function open(file: File): Promise<Upload> {
+  try {
+    checkFileSize(file.size)
+    return { file, source: await openPeopleSource(new Uint8Array(await file.arrayBuffer())) }
+  } catch (error) {
+    const isKnown = error instanceof UnreadableFileError
+    return {
+      file,
+      fault: isKnown ? error.message : 'The file could not be read. Clear it and choose it again.',
+    }
+  }
+}
+
+/** The node's dry run of `file`; null while it is pending. */
+function useCheck(file: PeopleFile | null): Check | null {
+  const settled = useSettled(file)
+  const [last, setLast] = useState<(Check & { file: PeopleFile }) | null>(null)
+  useEffect(() => {
+    if (settled === null) return
+    const outdated = new AbortController()
+    const keep = (check: Check) => outdated.signal.aborted || setLast({ ...check, file: settled })
+    checkPeople(api, settled.people, outdated.signal).then(
+      (result) => keep({ result }),
+      (error: unknown) => keep({ error }),
+    )
+    return () => outdated.abort()
+  }, [settled])
+  return last?.file === file ? last : null
 }

@@ -46,4 +46,18 @@ test('people who are new are added, those who left are suspended, and nobody els
   expect(await standing()).toContainEqual(['anna', 'Anna Berg', 'suspended'])
   await expect(sync('name,displayName\n')).rejects.toMatchObject({ stderr: expect.stringContaining('empty') })
   expect(await standing()).toContainEqual(['ben', 'Ben, the younger', 'active'])
+
+  // Names are compared as the node stores them, and a refused name blocks nobody else.
+  await sync('Name;Display Name\r\nCMoe;Cara Moe\r\nBen;Ben\r\n')
+  await expect(sync('name\tdisplayName\nCMoe\tCara Moe\nbad/name\tX\ndag\tDag\n')).rejects.toMatchObject({
+    stderr: expect.stringContaining('not added or suspended: bad/name.'),
+  })
+  await expect(sync('name,displayName\ndag,"Dag\ncmoe,Cara Moe\n')).rejects.toMatchObject({
+    stderr: expect.stringContaining('line 3'),
+  })
+  expect((await standing()).slice(1, 4)).toEqual([
+    ['ben', 'Ben, the younger', 'suspended'],
+    ['cmoe', 'Cara Moe', 'active'],
+    ['dag', 'Dag', 'active'],
+  ])
 })

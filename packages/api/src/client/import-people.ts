@@ -52,3 +52,39 @@ async function persistently<T>(send: () => Promise<T>): Promise<T> {
     }
   }
 }
+
+/**
+ * The result that `importPeople` would have. Nothing is changed.
+ * @throws HoldfastError, UnreachableError
+ */
+export async function checkPeople(
+  api: Pick<Api, 'people'>,
+  people: readonly PersonRow[],
+  signal?: AbortSignal,
+): Promise<ImportResult> {
+  const result: ImportResult = { added: [], refused: [] }
+  const firstOfLook = new Map<string, PersonRow>()
+  for (let from = 0; from < people.length; from += limits.checkPeople) {
+    signal?.throwIfAborted()
+    const part = people.slice(from, from + limits.checkPeople)
+    const { results } = await api.people.checkMany.mutate({
+      people: part.map(({ person, isMade }) => (isMade ? { ...person, password: undefined } : person)),
+    })
+    part.forEach((row, index) => {
+      const { line, person } = row
+      const { why, look } = results[index]!
+      const earlier = firstOfLook.get(look)
+      if (why !== null) result.refused.push({ line, why })
+      else if (earlier !== undefined)
+        result.refused.push({
+          line,
+          why: `The name ${person.name} looks like ${earlier.person.name} in line ${earlier.line}; choose another.`,
+        })
+      else {
+        firstOfLook.set(look, row)
+        result.added.push(row)
+      }
+    })
+  }
+  return result
+}

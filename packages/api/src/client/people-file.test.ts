@@ -50,7 +50,7 @@ test('a missing password is made and told; a bad line is refused with its number
 })
 
 test('a file without a name column is refused, and columns without a meaning are named', () => {
-  expect(readPeopleFile('who\nanna\n').refused).toEqual([
+  expect(readPeopleFile('who\nanna\n').refused).toMatchObject([
     { line: 1, why: expect.stringContaining('name,displayName') },
   ])
   expect(readPeopleFile('Name,Phone,Display Name\nanna,12,Anna Berg\n')).toMatchObject({

@@ -1,131 +1,219 @@
-/** Lists of people as spreadsheets save them (CSV, RFC 4180), and the sheet with their passwords. */
-import Papa from 'papaparse'
-import { type PersonImport, personImport } from '../contract/people.ts'
-import { formulaSigns } from './formula.ts'
-import { generatePassword } from './made-password.ts'
+/**
+ * Reads a list of people:
+ *
+ * 1. Split the CSV text, or the chosen worksheet, into rows.
+ * 2. Find the header, and skip the rows that are not people.
+ * 3. Map columns to fields, by the user's choice or else by title.
+ * 4. Validate each row.
+ *
+ * An invalid value refuses its row. A doubt about the structure rejects the file, because it may affect any row.
+ */
+import { decodeHex, isActive } from './people-import/accounts.ts'
+import { type ColumnChoice, type Field, mapColumns } from './people-import/columns.ts'
+import { readCsv } from './people-import/csv.ts'
+import { layOut, misplacedPerson, swallowsRows } from './people-import/layout.ts'
+import { type PersonRow, personOf, type RowFormat, sheetIdOf } from './people-import/person-row.ts'
+import type { PeopleSource } from './people-import/source.ts'
+import {
+  cellOf,
+  excerpt,
+  filledCells,
+  type Problem,
+  type Row,
+  type RowReport,
+  type Table,
+} from './people-import/table.ts'
+import { findHeader, headerSearchRows, kindOf } from './people-import/titles.ts'
 
-const columns = ['name', 'displayName', 'role', 'password', 'id'] as const
-type Column = (typeof columns)[number]
+export { passwordSheet } from './people-import/password-sheet.ts'
+export type { PersonRow }
 
-export interface PersonRow {
-  /** In the file, from 1. */
-  line: number
-  person: PersonImport & { password: string }
-  /** False: the password stood in the file. */
-  isMade: boolean
+export interface ReadOptions {
+  columns?: ColumnChoice | undefined
+  /** 0: the file has no header. */
+  headerLine?: number | undefined
+  /** Name of the worksheet. */
+  sheet?: string | undefined
 }
 
 export interface PeopleFile {
+  /** Empty when the file is rejected. */
   people: PersonRow[]
-  refused: { line: number; why: string }[]
-  /** Titles of columns that mean nothing here. */
+  /** Invalid rows, or the problems of a rejected file. */
+  refused: Problem[]
+  /** The file is malformed or ambiguous. */
+  isRejected: boolean
+  /** Rows that are not active people. */
+  skipped: RowReport[]
+  /** The header, or the likeliest row when none was recognised. Line 0: there is none. */
+  header: Row
+  /** The rows that could be chosen as the header. */
+  firstRows: Row[]
+  /** The column of each field, from 0. */
+  columns: Partial<Record<Field, number>>
+  /** Titles of unused columns. */
   ignored: string[]
+  /** The worksheet that was read. */
+  sheet?: string
   /** The file is a password sheet of an earlier import. */
   isSheet?: true
 }
 
-/**
- * Reads a list whose first line names the columns: `name` and, if there are any, `displayName`, `role`, `password`. Separators are
- * commas, semicolons or tabs. Who has no password gets one.
- */
-export function readPeopleFile(text: string): PeopleFile {
-  const { body, separator, skipped } = separatorOf(text)
-  const rows = parse(body, separator)
-  const titles = rows.shift()?.fields ?? []
-  const places = new Map(titles.map((title, index) => [keyOf(title), index]))
-  if (!places.has('name')) {
-    const why = `the first line must name the columns: ${columns.slice(0, 4).join(',')}`
-    return { people: [], refused: [{ line: 1, why }], ignored: [] }
+/** A rejected file reports at most this many problems. */
+const maxProblems = 20
+
+/** People without a password get a generated one. @param source a CSV text, or the result of `openPeopleSource` */
+export function readPeopleFile(source: string | PeopleSource, options: ReadOptions = {}): PeopleFile {
+  const chosen = Object.values(options.columns ?? {}).filter((title) => !/^#\d+$/.test(title))
+  if (typeof source === 'string' || 'text' in source)
+    return readTable(readCsv(typeof source === 'string' ? source : source.text, chosen), options, chosen)
+
+  const filled = source.sheets.filter(({ rows }) => rows.length > 0)
+  const lists = filled.filter(({ rows }) => findHeader(rows, chosen) !== undefined)
+  const candidates =
+    options.sheet === undefined
+      ? lists.length > 0
+        ? lists
+        : filled
+      : source.sheets.filter(({ name }) => name.toLowerCase() === options.sheet?.toLowerCase())
+  const [sheet] = candidates
+  if (sheet !== undefined && candidates.length === 1)
+    return { ...readTable(sheet, options, chosen), sheet: sheet.name }
+  if (filled.length === 0) return readTable({ rows: [] }, options, chosen)
+  const names = (sheet === undefined ? filled : candidates).map(({ name }) => excerpt(name)).join(', ')
+  const fault =
+    sheet === undefined ? `no sheet ${excerpt(options.sheet ?? '')}` : 'several sheets that could be the list'
+  return reject(emptyFile([]), [
+    { line: 1, why: `the workbook has ${fault}; choose one of ${names}`, option: 'sheet' },
+  ])
+}
+
+const emptyFile = (rows: readonly Row[]): PeopleFile => ({
+  people: [],
+  refused: [],
+  isRejected: false,
+  skipped: [],
+  header: { line: 0, cells: [] },
+  firstRows: rows.slice(0, headerSearchRows),
+  columns: {},
+  ignored: [],
+})
+
+const byLine = (a: RowReport, b: RowReport): number => a.line - b.line
+
+const reject = (file: PeopleFile, problems: Problem[]): PeopleFile => ({
+  ...file,
+  people: [],
+  skipped: [],
+  isRejected: true,
+  refused: problems.sort(byLine).slice(0, maxProblems),
+})
+
+function readTable(table: Table, options: ReadOptions, chosen: readonly string[]): PeopleFile {
+  const file = emptyFile(table.rows)
+  if (table.problem !== undefined) return reject(file, [table.problem])
+  const [first] = file.firstRows
+  if (first === undefined) return reject(file, [{ line: 1, why: 'the file is empty' }])
+  const { headerLine, columns: choice = {} } = options
+  const widest = file.firstRows.reduce((best, row) => (filledCells(row) > filledCells(best) ? row : best))
+  const header =
+    headerLine === undefined
+      ? findHeader(table.rows, chosen)
+      : headerLine === 0
+        ? { line: 0, cells: widest.cells.map(() => '') }
+        : table.rows.find(({ line }) => line === headerLine)
+  file.header = header ?? widest
+  if (header === undefined) {
+    const why =
+      headerLine === undefined
+        ? 'no header with known column titles, such as name,displayName,role,password, was found'
+        : `line ${headerLine} is empty, so it cannot be the header`
+    return reject(file, [{ line: headerLine ?? widest.line, why, option: 'headerLine' }])
   }
-  const file: PeopleFile = { people: [], refused: [], ignored: [] }
-  const known = new Set(columns.map(keyOf))
-  file.ignored = titles.filter((title) => title.trim() !== '' && !known.has(keyOf(title)))
-  for (const row of rows) {
-    if (row.fields.every((field) => field.trim() === '')) continue
-    const line = row.line + skipped
-    const value = (column: Column) => row.fields[places.get(keyOf(column)) ?? -1]?.trim() || undefined
-    const given = value('password')
-    // Any other id, such as a staff number, is ignored.
-    const id = value('id')?.startsWith('p_') ? value('id') : undefined
-    if (id !== undefined) file.isSheet = true
-    // Only the sheet with the passwords has ids, and guards its names.
-    const displayName = id === undefined ? value('displayName') : value('displayName')?.replace(guard, '')
-    const parsed = personImport.safeParse({
-      id: id ?? newPersonId(),
-      name: value('name') ?? '',
-      displayName,
-      role: value('role')?.toLowerCase(),
-      password: given ?? generatePassword(),
-      mustChange: true,
-    })
-    if (parsed.success)
-      file.people.push({
-        line,
-        person: { ...parsed.data, password: parsed.data.password ?? '' },
-        isMade: given === undefined,
-      })
-    else
-      file.refused.push({
-        line,
-        why: parsed.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`).join('; '),
-      })
-  }
+
+  const { rows, notes, skipped, problems } = layOut(table, header)
+  const mapping = mapColumns(header, rows, choice)
+  const { columns } = mapping
+  const kinds = header.cells.map(kindOf)
+  const dropsDomain = choice.name !== undefined || kinds[columns.name ?? -1] === 'principalName'
+  const format: RowFormat = { ...mapping, kinds, dropsDomain }
+  if (rows.some((row) => sheetIdOf(row, kinds) !== undefined)) file.isSheet = true
+  file.columns = columns
+  file.skipped = skipped
+  file.ignored = unusedTitles(header, format, file.isSheet === true)
+
+  // Where other login names have spaces too, a row with nothing but a name is a person.
+  const areNotesPeople = rows.length === 0 || rows.some((row) => /\s/.test(cellOf(row, columns.name)))
+  const people = areNotesPeople ? [...rows, ...notes].sort((a, b) => a.line - b.line) : rows
+  const misplaced = headerLine === undefined ? misplacedPerson(table, header, mapping) : undefined
+  const all = [
+    ...mapping.problems.map((problem) => ({ ...problem, line: Math.max(problem.line, first.line) })),
+    ...problems,
+    ...(misplaced === undefined ? [] : [misplaced]),
+    ...people.flatMap((row) => cellProblem(row, header, table, format) ?? []),
+  ]
+  if (all.length > 0) return reject(file, all)
+  if (!areNotesPeople)
+    for (const { line, cells } of notes)
+      file.refused.push({ line, why: `${excerpt(cells.join(' '))} looks like a note, not a person` })
+  readPeople(people, format, file)
+  file.refused.sort(byLine)
+  file.skipped.sort(byLine)
   return file
 }
 
-/**
- * Everybody with their password, to be handed out. It is a list of people itself: an import that was cut off goes on when the sheet is
- * imported.
- */
-export function passwordSheet(people: readonly PersonRow[]): string {
-  const rows = people.map(({ person }) => [
-    person.name,
-    // A spreadsheet would run what begins like a formula; what looks guarded is guarded as well, or it would lose that in an import.
-    (person.displayName ?? person.name).replace(formula, "'$&"),
-    person.role,
-    person.password,
-    person.id,
-  ])
-  return `${Papa.unparse([[...columns], ...rows])}\r\n`
+function unusedTitles(header: Row, { columns, fullName, kinds }: RowFormat, isSheet: boolean): string[] {
+  const used = [...Object.values(columns), fullName, isSheet ? kinds.indexOf('id') : undefined]
+  const filters = ['objectClass', 'objectCategory', 'objectType', 'groupType', 'accountControl', 'builtIn']
+  return header.cells
+    .filter((_, column) => !used.includes(column) && !filters.includes(kinds[column] ?? ''))
+    .map((title) => title.trim())
+    .filter((title) => title !== '')
 }
 
-const formula = new RegExp(`^'*${formulaSigns}`)
-const guard = new RegExp(`^'(?='*${formulaSigns})`)
-
-/** `Display Name` is displayName. */
-const keyOf = (title: string): string => title.toLowerCase().replaceAll(/[\s_-]/g, '')
-
-/** Spreadsheets separate by what the country uses, and some say so in a first line `sep=;`. */
-function separatorOf(text: string): { body: string; separator: string; skipped: number } {
-  const said = /^sep=(.)\r?\n?/i.exec(text)
-  if (said) return { body: text.slice(said[0].length), separator: said[1]!, skipped: 1 }
-  const header = text.split(/[\r\n]/, 1)[0]!
-  const names = (separator: string) =>
-    header.split(separator).some((title) => keyOf(title.replaceAll('"', '')) === 'name')
-  return { body: text, separator: [',', ';', '\t'].find(names) ?? ',', skipped: 0 }
+function cellProblem(row: Row, header: Row, { separator }: Table, format: RowFormat): Problem | undefined {
+  const { line } = row
+  const { name, displayName, firstName, lastName, password } = format.columns
+  if (separator !== undefined && swallowsRows(row, header, separator, format))
+    return {
+      line,
+      why: 'a quote (") in this line joins the following rows into one cell; remove the quote, or the line breaks of that cell',
+    }
+  if (/[\t\n]/.test(cellOf(row, name)))
+    return { line, why: 'the login name has a tab or line break; check the separators and quotes' }
+  for (const column of [name, displayName, firstName, lastName, password]) {
+    const value = row.formatted?.get(column ?? -1)
+    if (column !== undefined && value !== undefined)
+      return { line, why: `column ${column + 1} has ${value}; format the cell as text and type it again` }
+  }
+  return undefined
 }
 
-function parse(text: string, delimiter: string): { line: number; fields: string[] }[] {
-  const rows: { line: number; fields: string[] }[] = []
-  let line = 1
-  let from = 0
-  Papa.parse<string[]>(text, {
-    delimiter,
-    step: ({ data, meta }) => {
-      rows.push({ line, fields: data })
-      line += text.slice(from, meta.cursor).match(/\r\n|\r|\n/g)?.length ?? 0
-      from = meta.cursor
-    },
-  })
-  return rows
-}
-
-const idTail = 11
-
-/** As the nodes make them: milliseconds and chance, in base 36. */
-function newPersonId(): string {
-  const tail = Array.from(crypto.getRandomValues(new Uint32Array(idTail)), (value) =>
-    (value % 36).toString(36),
-  )
-  return `p_${Date.now().toString(36).padStart(9, '0')}${tail.join('')}`
+function readPeople(rows: readonly Row[], format: RowFormat, file: PeopleFile): void {
+  const { name, status } = format.columns
+  const hasStatus = rows.some((row) => cellOf(row, status) !== '')
+  const lines = new Map<string, number>()
+  for (const row of rows) {
+    const { line } = row
+    const state = cellOf(row, status)
+    const isWanted = hasStatus ? isActive(state, format.kinds[status ?? -1]) : true
+    if (isWanted === undefined) {
+      file.refused.push({ line, why: `status: ${excerpt(state)} is neither yes nor no` })
+      continue
+    }
+    if (!isWanted) {
+      const label = decodeHex(cellOf(row, name ?? format.columns.lastName))
+      file.skipped.push({ line, why: `${excerpt(label)} is a disabled account` })
+      continue
+    }
+    const read = personOf(row, format)
+    const earlier = 'person' in read ? lines.get(read.person.name) : undefined
+    if (!('person' in read)) file.refused.push(read)
+    else if (earlier !== undefined)
+      file.refused.push({ line, why: `name: ${read.person.name} is in line ${earlier} already` })
+    else {
+      lines.set(read.person.name, line)
+      file.people.push(read)
+    }
+  }
 }

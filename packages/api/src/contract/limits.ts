@@ -36,6 +36,12 @@ export const limits = {
   listRows: 500,
   /** People in one part of an import: each password costs some 25 ms, and the answer has to be there in time. */
   importPeople: 25,
+  /** People in one call of an import's dry run. */
+  checkPeople: 100,
+  /** A CSV file or workbook with people to import. */
+  importFileBytes: 16 * 1024 * 1024,
+  /** Non-empty rows of such a file. */
+  importRows: 50_000,
   /** Files of one message. */
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */

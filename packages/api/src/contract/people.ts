@@ -60,12 +60,24 @@ export type PersonImport = z.infer<typeof personImport>
 
 export const addManyInput = z.object({ people: z.array(personImport).min(1).max(limits.importPeople) })
 
+export const checkManyInput = z.object({ people: z.array(personImport).min(1).max(limits.checkPeople) })
+
+export interface PersonCheck {
+  /** The reason why `addMany` would refuse the person; null when it would not. */
+  why: string | null
+  /** Equal for names that look alike, of which only the first can be added. */
+  look: string
+}
+
 export const importCsvInput = z.object({ csv: z.string().max(limits.httpBodyBytes) })
 
 export interface CsvImport {
   /** `password` is the generated one; null when the file had one. */
   added: { name: string; password: string | null }[]
+  /** A malformed or ambiguous file adds nobody, and has its problems here. */
   refused: { line: number; why: string }[]
+  /** Rows that are not active people, such as computers and disabled accounts. */
+  skipped: { line: number; why: string }[]
 }
 
 export interface PersonView {
@@ -121,6 +133,8 @@ export interface PeopleApi {
     value: { people: readonly PersonImport[] },
     caller: Caller,
   ): Promise<{ refused: { id: string; why: string }[] }>
+  /** A dry run of `addMany`, with one result per person. A mutation only to keep passwords out of the URL. */
+  checkMany(value: { people: readonly PersonImport[] }, caller: Caller): Promise<{ results: PersonCheck[] }>
   /** Adds up to `limits.listRows` people in one call. Unlike `addMany` it cannot be repeated when its answer is lost. */
   importCsv(value: { csv: string }, caller: Caller): Promise<CsvImport>
 }

@@ -57,7 +57,7 @@ const mayNameStaff = (csv: string): boolean =>
   /sep=/i.test(csv) ||
   csv
     .toLowerCase()
-    .split(/[,;\t\r\n"]+/)
+    .split(/[,;|\t\r\n"]+/)
     .some((field) => (allButMembers as readonly string[]).includes(field.trim()))
 
 export interface Rule {
@@ -131,6 +131,7 @@ export const policy = {
       when: ({ people }) => Array.isArray(people) && people.some((each) => isStaff(inputOf(each))),
     },
   },
+  'people.checkMany': { who: ['owner', 'security'], result: 'runs' },
   'people.importCsv': {
     who: ['owner', 'security'],
     result: {

@@ -1,6 +1,7 @@
 import { idInput } from '../contract/calls.ts'
 import {
   addManyInput,
+  checkManyInput,
   importCsvInput,
   peopleQuery,
   personAdd,
@@ -46,6 +47,9 @@ export const people = router({
   addMany: procedure
     .input(addManyInput)
     .mutation(({ ctx, input }) => ctx.services.people.addMany(input, ctx.caller)),
+  checkMany: procedure
+    .input(checkManyInput)
+    .mutation(({ ctx, input }) => ctx.services.people.checkMany(input, ctx.caller)),
   importCsv: procedure
     .input(importCsvInput)
     .mutation(({ ctx, input }) => ctx.services.people.importCsv(input, ctx.caller)),

@@ -1,7 +1,8 @@
 /** Lists of people as spreadsheets save them, imported by the command into a real node; and confirming a person. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { workbook } from '@holdfast/api/client/people-import/workbook-fixture'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runCommand } from '../../../test/command.ts'
 import { ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
@@ -86,6 +87,39 @@ test('the passwords are printed and written to a file, and another import from t
   writeFileSync(file('bare.csv'), 'name\nkai\n')
   expect((await importFile(file('bare.csv'), '--no-passwords-file')).out).toMatch(/^kai +\S+$/m)
   expect(existsSync(file('bare-passwords.csv'))).toBe(false)
+})
+
+test('a dry run changes nothing, and refuses the same lines as the import', async () => {
+  const [present, erased] = [await node.newPerson(), await node.newPerson()]
+  await node.owner.api.people.erase.mutate({ id: erased.id })
+  const rows = ['pavel,,', `${present.name},,`, `${erased.name},,`, 'раvel,,', 'weak,short,', 'gone,,no']
+  writeFileSync(file('dry.csv'), ['Username,Password,Status', ...rows].join('\n'))
+  const dry = await importFile(file('dry.csv'), '--dry-run', '--json')
+  const lines = [3, 4, 5, 6].map((line) => ({ line }))
+  const expected = { added: [{ name: 'pavel' }], refused: lines, skipped: [{ line: 7 }] }
+  expect([dry.code, JSON.parse(dry.out)]).toMatchObject([1, { ...expected, dryRun: true, passwords: null }])
+  expect(existsSync(file('dry-passwords.csv'))).toBe(false)
+  expect((await node.owner.api.people.list.query({ text: 'pavel' })).total).toBe(0)
+  expect(JSON.parse((await importFile(file('dry.csv'), '--json')).out)).toMatchObject(expected)
+})
+
+test('a workbook without login names adds nobody until their source is chosen', async () => {
+  const rows = [['Personal'], [], ['Name', 'Vorname', 'E-Mail'], ['Böhm', 'Xenia', 'x.boehm@site.example']]
+  writeFileSync(file('staff.xlsx'), workbook({ Personal: rows }))
+  expect(await importFile(file('staff.xlsx'))).toMatchObject({
+    code: 1,
+    out: 'Nobody was added.\n',
+    err: expect.stringMatching(/line 4: .*"Böhm".*--column name=#3/s),
+  })
+  expect(await importFile(file('staff.xlsx'), '--column', 'name=E-Mail')).toMatchObject({ code: 0 })
+  const { rows: found } = await node.owner.api.people.list.query({ text: 'boehm' })
+  expect(found).toMatchObject([{ name: 'x.boehm', displayName: 'Xenia Böhm' }])
+})
+
+test('a file above the size limit is refused', async () => {
+  writeFileSync(file('huge.csv'), 'name\n')
+  truncateSync(file('huge.csv'), 4 * 1024 ** 3)
+  expect(await importFile(file('huge.csv'))).toMatchObject({ code: 1, err: expect.stringContaining('16 MB') })
 })
 
 test('set-password --keep works for a service, and is refused for a person with the reason', async () => {

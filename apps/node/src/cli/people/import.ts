@@ -1,36 +1,44 @@
 import { existsSync } from 'node:fs'
-import { readFile, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { buffer } from 'node:stream/consumers'
 import type { PeopleFile, PersonRow } from '@holdfast/api/client/people-file'
-import { decodeText } from '@holdfast/api/client/text-file'
+import type { RowReport } from '@holdfast/api/client/people-import/table'
 import { limits } from '@holdfast/api/contract/limits'
+import { sizeText } from '@holdfast/api/contract/size-text'
 import { type Command, Option } from 'commander'
 import { atomicWriteFile } from '../../platform/files.ts'
-import { oneOf } from '../arguments.ts'
+import { integer, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { keepText } from '../files.ts'
 import { count, note, print, printJson, printRows, redraw } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { ask } from '../secrets.ts'
+import { columnChoice, noteFix, noteMapping, type ReadFlags, readPeople } from './import-file.ts'
 
-interface ImportFlags extends RemoteFlags {
+interface ImportFlags extends RemoteFlags, ReadFlags {
   passwords?: string
   passwordsFile: boolean
-  encoding?: 'windows-1252'
 }
 
-/** Of a file in an old encoding so many names are shown. */
-const shownNames = 5
 /** Where no line can be drawn again, so many tell how far a long import is. */
 const progressLines = 10
 
 export function importCommand(): Command {
   return provenCommand(remoteCommand('import'))
     .description(
-      'Add people from a CSV file: its first line names the columns name, displayName, role, password. An import that was cut off goes on with the file of passwords.',
+      'Add people from a CSV file or an Excel workbook with the columns name, displayName, role, password, or their usual titles in English, German or Active Directory. A malformed or ambiguous file adds nobody. To resume an interrupted import, import its file of passwords.',
     )
-    .argument('<file>', 'CSV file; - reads standard input')
+    .argument(
+      '<file>',
+      `CSV or .xlsx file of up to ${sizeText(limits.importFileBytes)}; - reads standard input`,
+    )
+    .option('--dry-run', 'show who would be added, skipped and refused, and change nothing')
+    .option(
+      '--column <field=title>',
+      'read a field (name, displayName, firstName, lastName, role, password, status) from the column with this title, from #N, or from none if empty; name=first.last builds login names; repeatable',
+      columnChoice,
+    )
+    .option('--header-line <n>', 'line with the column titles; 0 if there is none', integer(0, 1_000_000))
+    .option('--sheet <name>', 'worksheet to read, if the workbook has several')
     .option(
       '--passwords <file>',
       'write the generated passwords to this new file and do not print them; without it they are printed and written to FILE-passwords.csv',
@@ -47,7 +55,9 @@ export function importCommand(): Command {
 async function importPeopleFile(path: string, flags: ImportFlags): Promise<void> {
   const { importPeople } = await import('@holdfast/api/client/import-people')
   const file = await readPeople(path, flags)
-  if (file.ignored.length > 0) note(`holdfast: these columns are not used: ${file.ignored.join(', ')}`)
+  if (file.isRejected) return reportRejected(file, flags)
+  noteMapping(file, flags)
+  if (flags.dryRun) return dryRun(file, flags)
   await using remote = await openRemote(flags)
   // Before anybody is added: a password that only this process knows would be lost with it.
   const written = file.people.some(({ isMade }) => isMade) ? await writeSheet(path, file.people, flags) : null
@@ -71,7 +81,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
       ? []
       : [`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`]),
   ]
-  if (flags.json) printJson({ added: rows, refused, passwords: sheet })
+  if (flags.json) printJson({ added: rows, refused, skipped: file.skipped, passwords: sheet })
   else if (flags.passwords !== undefined || file.isSheet || added.length === 0)
     for (const line of summary) print(line)
   else {
@@ -85,39 +95,52 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
     })
     for (const line of summary) note(line)
   }
-  for (const { line, why } of refused) note(`holdfast: line ${line} was refused: ${why}`)
+  reportRows('was', file.skipped, refused)
+}
+
+function reportRows(verb: string, skipped: readonly RowReport[], refused: readonly RowReport[]): void {
+  for (const { line, why } of skipped) note(`holdfast: line ${line} ${verb} skipped: ${why}`)
+  for (const { line, why } of refused) note(`holdfast: line ${line} ${verb} refused: ${why}`)
   if (refused.length > 0) process.exitCode = 1
 }
 
-async function readPeople(path: string, { encoding: allowed }: ImportFlags): Promise<PeopleFile> {
-  let bytes: Buffer
-  try {
-    bytes = path === '-' ? await buffer(process.stdin) : await readFile(path)
-  } catch (cause) {
-    throw new CommandError(`The file ${path} cannot be read: ${(cause as Error).message}.`, { cause })
-  }
-  const { readPeopleFile } = await import('@holdfast/api/client/people-file')
-  const { text, encoding } = decodeText(bytes)
-  const file = readPeopleFile(text)
-  if (encoding === 'windows-1252' && allowed === undefined) await confirmNames(path, file)
-  return file
+function reportRejected(file: PeopleFile, flags: ImportFlags): void {
+  const refused = file.refused.map(({ line, why }) => ({ line, why }))
+  const added: { name: string; password: string | null }[] = []
+  if (flags.json) printJson({ added, refused, skipped: file.skipped, passwords: null })
+  else print('Nobody was added.')
+  for (const { line, why } of refused) note(`holdfast: line ${line}: ${why}`)
+  noteFix(file)
+  process.exitCode = 1
 }
 
-/** Only a person can tell whether `Ren‚` is René. */
-async function confirmNames(path: string, { people }: PeopleFile): Promise<void> {
-  const names = people
-    .map(({ person }) => person.displayName ?? person.name)
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII is the same in every encoding
-    .filter((name) => /[^\x00-\x7f]/.test(name))
-    .slice(0, shownNames)
-  const read = `${path} is not Unicode. Read as Windows-1252 its names are: ${names.join(', ')}.`
-  if (path === '-' || !process.stdin.isTTY)
-    throw new CommandError(
-      `${read} If they are right, give --encoding windows-1252; or save the file as "CSV UTF-8".`,
-    )
-  note(read)
-  if ((await ask('Are they right? Type yes: ')).trim().toLowerCase() !== 'yes')
-    throw new CommandError('Nobody was added. Save the file as "CSV UTF-8" and import it again.')
+async function dryRun(file: PeopleFile, flags: ImportFlags): Promise<void> {
+  const { checkPeople } = await import('@holdfast/api/client/import-people')
+  await using remote = await openRemote(flags)
+  const checked = await checkPeople(remote.api, file.people)
+  const refused = [...checked.refused, ...file.refused].sort((a, b) => a.line - b.line)
+  const added = checked.added.map(({ line, person: { name, displayName = name, role } }) => ({
+    line,
+    name,
+    displayName,
+    role,
+    password: null,
+  }))
+  if (flags.json) printJson({ added, refused, skipped: file.skipped, passwords: null, dryRun: true })
+  else
+    printRows(added, {
+      empty: 'Nobody would be added.',
+      columns: [
+        { title: 'line', value: (row) => row.line, right: true },
+        { title: 'name', value: (row) => row.name },
+        { title: 'display name', value: (row) => row.displayName },
+        { title: 'role', value: (row) => row.role },
+      ],
+    })
+  reportRows('would be', file.skipped, refused)
+  note(
+    `Dry run: ${count(added.length, 'person', 'people')} would be added, ${file.skipped.length} skipped, ${refused.length} refused. Nothing was changed.`,
+  )
 }
 
 /** @returns the path of the password sheet; null when there is none, and the passwords are only printed */

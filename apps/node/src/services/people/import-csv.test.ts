@@ -21,6 +21,7 @@ test('the answer has the generated passwords and the refused lines, also after a
       { line: 4, why: 'Busy.' },
       { line: 5, why: expect.stringContaining('name') },
     ],
+    skipped: [],
   })
 })
 
@@ -30,7 +31,20 @@ test('people beyond the limit of one call are refused', async () => {
   expect([added.length, refused.map(({ line }) => line)]).toEqual([limits.listRows, [limits.listRows + 2]])
 })
 
+test('a malformed file adds nobody, and skipped rows are listed', async () => {
+  expect(await importCsv('name,displayName\nanna,Anna\niberg,Berg, Ida\n', add)).toEqual({
+    added: [],
+    refused: [{ line: 3, why: expect.stringContaining('3 cells') }],
+    skipped: [],
+  })
+  expect(await importCsv('SamAccountName,Enabled\nanna,True\nben,False\n', add)).toMatchObject({
+    added: [{ name: 'anna' }],
+    skipped: [{ line: 3, why: '"ben" is a disabled account' }],
+  })
+})
+
 test.each([
+  ['name|role\nanna|owner', true],
   ['name,displayName,role\nanna,Security gate,member', false],
   ['name,role\nanna,owner', true],
   ['name;role\r\nanna;" Operator "\r\n', true],

@@ -9,7 +9,8 @@ export async function importCsv(
   add: (person: PersonImport) => Promise<{ refused: { why: string }[] }>,
 ): Promise<CsvImport> {
   const { readPeopleFile } = await import('@holdfast/api/client/people-file')
-  const { people, refused } = readPeopleFile(csv.replace(/^\uFEFF/, ''))
+  const { people, skipped, refused: invalid } = readPeopleFile(csv)
+  const refused = invalid.map(({ line, why }) => ({ line, why }))
   const added: CsvImport['added'] = []
   for (const { line } of people.slice(limits.listRows))
     refused.push({ line, why: `at most ${limits.listRows} people in one file; put the rest in another` })
@@ -24,5 +25,5 @@ export async function importCsv(
       refused.push({ line, why: error.message })
     }
   }
-  return { added, refused: refused.sort((a, b) => a.line - b.line) }
+  return { added, refused: refused.sort((a, b) => a.line - b.line), skipped }
 }

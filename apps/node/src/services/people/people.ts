@@ -6,6 +6,7 @@ import type {
   CsvImport,
   PeopleQuery,
   PersonAdd,
+  PersonCheck,
   PersonConfirm,
   PersonDetail,
   PersonImport,
@@ -19,6 +20,7 @@ import type Database from 'better-sqlite3'
 import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
+import { demandUnusedName } from '../../state/apply/people.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
@@ -32,6 +34,7 @@ import type { Presence } from '../presence/presence.ts'
 import { importCsv } from './import-csv.ts'
 
 export interface PeopleOptions {
+  db: Database.Database
   directory: Directory
   proposer: Proposer
   passwords: Passwords
@@ -86,12 +89,16 @@ export class PeopleService {
     return this.addAs(newId('p'), value, caller)
   }
 
-  private async addAs(id: string, value: PersonAdd, caller: Caller): Promise<PersonView> {
+  private async checkNew(value: PersonAdd, caller: Caller): Promise<void> {
     if (!mayGrant(caller.role, value.role))
       throw new HoldfastError('forbidden', `You may not grant the role ${value.role}.`)
     await refuseLookAlike(value.name, this.o.directory.people.values())
     if (value.password !== undefined)
       this.checkPassword(value.password, [value.name, value.displayName ?? value.name])
+  }
+
+  private async addAs(id: string, value: PersonAdd, caller: Caller): Promise<PersonView> {
+    await this.checkNew(value, caller)
     const passwordHash =
       value.password === undefined ? null : await this.o.passwords.hash(value.password, caller.name)
     const { name, role, kind, mustChange } = value
@@ -177,18 +184,44 @@ export class PeopleService {
   ): Promise<{ refused: { id: string; why: string }[] }> {
     const refused: { id: string; why: string }[] = []
     for (const { id, ...person } of people) {
-      const there = this.o.directory.people.get(id)
-      // The same part again: its answer was lost.
-      if (there?.name === person.name) continue
       try {
-        if (there !== undefined) throw new HoldfastError('conflict', `The id ${id} is ${there.name}.`)
-        await this.addAs(id, person, caller)
+        if (!this.isImported(id, person.name)) await this.addAs(id, person, caller)
       } catch (error) {
         if (!(error instanceof HoldfastError) || isTransient(error.code)) throw error
         refused.push({ id, why: error.message })
       }
     }
     return { refused }
+  }
+
+  async checkMany(
+    { people }: { people: readonly PersonImport[] },
+    caller: Caller,
+  ): Promise<{ results: PersonCheck[] }> {
+    const db = { get: (sql: string, ...values: string[]) => this.o.db.prepare(sql).get(...values) }
+    const results: PersonCheck[] = []
+    for (const person of people) {
+      const look = await lookHash(person.name)
+      try {
+        if (!this.isImported(person.id, person.name)) {
+          await this.checkNew(person, caller)
+          demandUnusedName(db, { name: person.name, look })
+        }
+        results.push({ why: null, look })
+      } catch (error) {
+        if (!(error instanceof HoldfastError)) throw error
+        results.push({ why: error.message, look })
+      }
+    }
+    return { results }
+  }
+
+  /** Whether an earlier call, whose answer was lost, has added this person. */
+  private isImported(id: string, name: string): boolean {
+    const there = this.o.directory.people.get(id)
+    if (there !== undefined && there.name !== name)
+      throw new HoldfastError('conflict', `The id ${id} is ${there.name}.`)
+    return there !== undefined
   }
 
   importCsv({ csv }: { csv: string }, caller: Caller): Promise<CsvImport> {
@@ -336,7 +369,7 @@ export function groupIds(directory: Directory, references: readonly string[]): s
   })
 }
 
-export const peoplePart = (o: Omit<PeopleOptions, 'devices'> & { db: Database.Database }): Part => ({
+export const peoplePart = (o: Omit<PeopleOptions, 'devices'>): Part => ({
   name: 'people',
   service: 'identity',
   // A grant is carried out where it is used, and may be about a person.

@@ -54,11 +54,19 @@ export function mayChange(applying: Applying, actor: Actor, person: PersonRecord
   }
 }
 
-export function insertPerson(applying: Applying, p: PersonAddPayload): void {
+/** Refuses the name of a present or erased person. */
+export function demandUnusedName(
+  db: { get(sql: string, ...values: string[]): unknown },
+  p: Pick<PersonAddPayload, 'name' | 'look'>,
+): void {
   const hashes = [nameHash(p.name), p.look ?? '']
-  const isFormer = applying.get('SELECT 1 FROM former_name WHERE hash IN (?, ?)', ...hashes) !== undefined
-  if (isFormer || applying.get('SELECT 1 FROM person WHERE name = ?', p.name) !== undefined)
+  const isFormer = db.get('SELECT 1 FROM former_name WHERE hash IN (?, ?)', ...hashes) !== undefined
+  if (isFormer || db.get('SELECT 1 FROM person WHERE name = ?', p.name) !== undefined)
     refuse('name-taken', `The name ${p.name} is taken; names are never used twice.`)
+}
+
+export function insertPerson(applying: Applying, p: PersonAddPayload): void {
+  demandUnusedName(applying, p)
   const { no } = applying.get<{ no: number }>('SELECT coalesce(max(no), 0) + 1 AS no FROM person') ?? {
     no: 1,
   }

@@ -1,0 +1,99 @@
+'use client'
+
+import type { PeopleFile, ReadOptions } from '@holdfast/api/client/people-file'
+import { type Field, fields, fieldTitles, firstDotLast } from '@holdfast/api/client/people-import/columns'
+import type { PeopleSource } from '@holdfast/api/client/people-import/source'
+import { cellOf } from '@holdfast/api/client/people-import/table'
+import { FormGroup, FormSelect, FormSelectOption, Grid } from '@patternfly/react-core'
+import { useId } from 'react'
+
+interface MappingProps {
+  file: PeopleFile
+  source: string | PeopleSource
+  options: ReadOptions
+  onChange: (options: ReadOptions) => void
+}
+
+type Choice = readonly [value: string, label: string]
+
+const labelLength = 40
+
+/** The worksheet, the header row and the column of each field: as recognised, until the user changes them. */
+export function ImportMapping({ file, source, options, onChange }: MappingProps) {
+  const { header, firstRows } = file
+  const sheets = typeof source !== 'string' && 'sheets' in source ? source.sheets : []
+  const sample = firstRows.find(({ line }) => line > header.line) ?? header
+  const columns = header.cells.map(
+    (title, at): Choice => [`#${at + 1}`, title.trim() || `Column ${at + 1}: ${cellOf(sample, at)}`],
+  )
+  const chosenFor = (field: Field) => {
+    const column = file.columns[field]
+    return options.columns?.[field] ?? (column === undefined ? '' : `#${column + 1}`)
+  }
+  // Choosing a column confirms the header that is shown.
+  const choose = (field: Field, value: string) =>
+    onChange({ ...options, headerLine: header.line, columns: { ...options.columns, [field]: value } })
+  return (
+    <Grid hasGutter span={6} md={3} role="group" aria-label="Column mapping">
+      {sheets.length > 1 && (
+        <Select
+          label="Worksheet"
+          value={file.sheet ?? ''}
+          choices={[['', 'Choose…'], ...sheets.map(({ name }): Choice => [name, name])]}
+          onChange={(sheet) => onChange({ sheet: sheet || undefined })}
+        />
+      )}
+      {columns.length > 0 && (
+        <>
+          <Select
+            label="Header"
+            value={String(header.line)}
+            choices={[
+              ['0', 'None'],
+              ...firstRows.map(
+                ({ line, cells }): Choice => [
+                  String(line),
+                  `Line ${line}: ${cells.filter(Boolean).join(', ')}`,
+                ],
+              ),
+            ]}
+            onChange={(line) => onChange({ sheet: options.sheet, headerLine: Number(line) })}
+          />
+          {fields.map((field) => (
+            <Select
+              key={field}
+              label={fieldTitles[field]}
+              value={chosenFor(field)}
+              choices={
+                field === 'name'
+                  ? [['', 'Choose…'], ...columns, [firstDotLast, 'First and last name (anna.berg)']]
+                  : [['', 'None'], ...columns]
+              }
+              onChange={(value) => choose(field, value)}
+            />
+          ))}
+        </>
+      )}
+    </Grid>
+  )
+}
+
+interface SelectProps {
+  label: string
+  value: string
+  choices: readonly Choice[]
+  onChange: (value: string) => void
+}
+
+function Select({ label, value, choices, onChange }: SelectProps) {
+  const id = useId()
+  return (
+    <FormGroup label={label} fieldId={id}>
+      <FormSelect id={id} value={value} onChange={(_event, chosen) => onChange(chosen)}>
+        {choices.map(([own, text]) => (
+          <FormSelectOption key={own} value={own} label={text.slice(0, labelLength)} />
+        ))}
+      </FormSelect>
+    </FormGroup>
+  )
+}

@@ -1,0 +1,78 @@
+'use client'
+
+import type { ImportResult } from '@holdfast/api/client/import-people'
+import { passwordSheet } from '@holdfast/api/client/people-file'
+import type { RowReport } from '@holdfast/api/client/people-import/table'
+import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
+import { DataTable } from '../../components/data-table.tsx'
+import { OnceDialog } from '../../components/dialog.tsx'
+import { usePaging } from '../../components/table-pagination.tsx'
+import { downloadText } from '../../lib/download.ts'
+import { count } from '../../lib/format.ts'
+
+export const csvType = 'text/csv;charset=utf-8'
+
+export interface Outcome extends ImportResult {
+  skipped: RowReport[]
+  /** The file that was saved before names people who were refused; they may be here with passwords of their own. */
+  isSheetWrong: boolean
+}
+
+export function ImportOutcome({
+  added,
+  refused,
+  skipped,
+  isSheetWrong,
+  onClose,
+}: Outcome & { onClose: () => void }) {
+  const made = added.filter(({ isMade }) => isMade)
+  const paging = usePaging(20)
+  const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: `Skipped: ${why}` }))]
+  return (
+    <OnceDialog variant="medium" isOpen aria-labelledby="imported-title">
+      <ModalHeader title="Import people" labelId="imported-title" />
+      <ModalBody>
+        <Alert
+          variant={refused.length === 0 ? 'success' : 'warning'}
+          isInline
+          title={`${count(added.length, 'person', 'people')} added, ${count(refused.length, 'line')} refused${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`}
+        >
+          {made.length > 0 && (
+            <>
+              <p>
+                {isSheetWrong &&
+                  'The file that was saved before the import also names people who were refused: delete it and download this one. '}
+                Hand out the passwords that were made, then delete the file. They are not shown again.
+              </p>
+              <Button
+                variant="link"
+                isInline
+                icon={<DownloadIcon />}
+                onClick={() => downloadText('holdfast-passwords.csv', passwordSheet(made), csvType)}
+              >
+                Download the passwords
+              </Button>
+            </>
+          )}
+        </Alert>
+        {rows.length > 0 && (
+          <DataTable
+            label="Lines not imported"
+            columns={[
+              { key: 'line', title: 'Line', cell: (row) => row.line, modifier: 'fitContent' },
+              { key: 'why', title: 'Reason', cell: (row) => row.why, modifier: 'breakWord' },
+            ]}
+            rows={rows.slice(paging.offset, paging.offset + paging.limit)}
+            paging={rows.length > 20 ? { ...paging, total: rows.length } : undefined}
+            rowKey={(row) => `${row.line} ${row.why}`}
+            empty={{ title: 'All lines were imported', body: '' }}
+          />
+        )}
+      </ModalBody>
+      <ModalFooter>
+        <Button onClick={onClose}>Done</Button>
+      </ModalFooter>
+    </OnceDialog>
+  )
+}

@@ -1,0 +1,134 @@
+'use client'
+
+import type { ImportResult } from '@holdfast/api/client/import-people'
+import type { PeopleFile, PersonRow } from '@holdfast/api/client/people-file'
+import { encodedSamples } from '@holdfast/api/client/people-import/person-row'
+import type { PeopleSource } from '@holdfast/api/client/people-import/source'
+import { roleTitles } from '@holdfast/api/contract/policy'
+import { Alert } from '@patternfly/react-core'
+import { DataTable } from '../../components/data-table.tsx'
+import { usePaging } from '../../components/table-pagination.tsx'
+import { failureOf } from '../../lib/errors.ts'
+import { count } from '../../lib/format.ts'
+
+/** The node's dry run, or its failure. */
+export interface Check {
+  result?: ImportResult
+  error?: unknown
+}
+
+interface PreviewProps {
+  file: PeopleFile
+  check: Check | null
+}
+
+interface PreviewRow {
+  line: number
+  person?: PersonRow['person'] | undefined
+  result: string
+}
+
+const shownNames = 5
+const pageRows = 20
+
+/** The totals of the preview, or the problems that reject the file. */
+export function ImportSummary({ file, source, check }: PreviewProps & { source: string | PeopleSource }) {
+  if (file.isRejected) {
+    const isChoice = file.refused.every(({ option }) => option !== undefined)
+    return (
+      <Alert
+        variant={isChoice ? 'warning' : 'danger'}
+        isInline
+        isLiveRegion
+        title={isChoice ? 'Choose below how to read this file' : 'This file cannot be imported'}
+      >
+        {file.refused.map(({ line, why }) => (
+          <p key={`${line} ${why}`}>
+            Line {line}: {why}.
+          </p>
+        ))}
+      </Alert>
+    )
+  }
+  const added = check?.result?.added ?? file.people
+  const refused = file.refused.length + (check?.result?.refused.length ?? 0)
+  const totals = [
+    `${count(added.length, 'person', 'people')} will be added`,
+    ...(refused > 0 ? [`${count(refused, 'line')} refused`] : []),
+    ...(file.skipped.length > 0 ? [`${count(file.skipped.length, 'line')} skipped`] : []),
+  ]
+  const isLegacy = typeof source !== 'string' && 'encoding' in source && source.encoding === 'windows-1252'
+  const samples = isLegacy ? encodedSamples(file.people).slice(0, shownNames) : []
+  return (
+    <>
+      <Alert
+        variant={refused > 0 || check?.error !== undefined ? 'warning' : 'info'}
+        isInline
+        isLiveRegion
+        title={check === null ? 'Checking the names…' : totals.join(', ')}
+      >
+        {check?.error !== undefined && (
+          <p>The node has not checked the names. {failureOf(check.error).text}</p>
+        )}
+        <p>
+          Login names cannot be changed later.
+          {added.some(({ isMade }) => isMade) &&
+            ' Generated passwords are saved to a file first; import that file to resume an interrupted import.'}
+        </p>
+      </Alert>
+      {samples.length > 0 && (
+        <Alert variant="warning" isInline title="Are these names right?">
+          {samples.join(', ')}. If not, save the file as “CSV UTF-8” and choose it again.
+        </Alert>
+      )}
+    </>
+  )
+}
+
+/** Each line with its result. Refused lines come first, because they need action. */
+export function ImportPreview({ file, check }: PreviewProps) {
+  const paging = usePaging(pageRows)
+  const people = new Map(file.people.map(({ line, person }) => [line, person]))
+  const rows: PreviewRow[] = [
+    ...[...file.refused, ...(check?.result?.refused ?? [])]
+      .toSorted((a, b) => a.line - b.line)
+      .map(({ line, why }) => ({ line, person: people.get(line), result: `Refused: ${why}` })),
+    ...(check?.result?.added ?? file.people).map(({ line, person }) => ({
+      line,
+      person,
+      result: `Add as ${roleTitles[person.role].toLowerCase()}`,
+    })),
+    ...file.skipped.map(({ line, why }) => ({ line, result: `Skipped: ${why}` })),
+  ]
+  // Another mapping may leave fewer pages.
+  const offset = paging.offset < rows.length ? paging.offset : 0
+  return (
+    <div>
+      <DataTable
+        label="Preview"
+        columns={[
+          { key: 'line', title: 'Line', cell: (row) => row.line, modifier: 'fitContent' },
+          {
+            key: 'name',
+            title: 'Login name',
+            cell: (row) => row.person?.name,
+            modifier: 'breakWord',
+            width: 25,
+          },
+          {
+            key: 'displayName',
+            title: 'Display name',
+            cell: ({ person }) => person?.displayName ?? person?.name,
+            modifier: 'breakWord',
+            width: 25,
+          },
+          { key: 'result', title: 'Result', cell: (row) => row.result, modifier: 'breakWord' },
+        ]}
+        rows={rows.slice(offset, offset + paging.limit)}
+        paging={rows.length > pageRows ? { ...paging, offset, total: rows.length } : undefined}
+        rowKey={(row) => String(row.line)}
+        empty={{ title: 'The file has no people', body: 'It has no rows below the header.' }}
+      />
+    </div>
+  )
+}

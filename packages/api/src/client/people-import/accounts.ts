@@ -1,0 +1,69 @@
+/** Rows that are not active people, in staff lists and in exports of Active Directory (csvde, Get-ADUser, the console). */
+import { cellOf, type Row } from './table.ts'
+import { type Kind, keyOf } from './titles.ts'
+
+/** The meaning of each column. */
+export type Kinds = readonly (Kind | undefined)[]
+
+/** Bits of userAccountControl. */
+const accountDisabled = 0x2
+const trustOrComputer = 0x800 | 0x1000 | 0x2000
+
+const yes = /^(true|yes|y|1|x|wahr|ja|j)$/
+const no = /^(false|no|n|0|falsch|nein)$/
+const active = /^(enabled|active|aktiv|aktiviert)$/
+const inactive =
+  /^(disabled|inactive|notactive|deactivated|suspended|blocked|terminated|left|leaver|former|retired|deleted|inaktiv|nichtaktiv|deaktiviert|gesperrt|ausgeschieden|ausgetreten|ehemalig|geloescht)$/
+
+const objectTypes: readonly (readonly [RegExp, string])[] = [
+  [/^computer$/, 'a computer'],
+  [/^(organi[sz]ationalunit|organisationseinheit)$/, 'an organisational unit'],
+  [/^(group|gruppe)$|^(security|distribution)group|^(sicherheits|verteiler)gruppe/, 'a group'],
+  [/^(contact|kontakt)$/, 'a contact'],
+]
+
+export const isDirectoryExport = (kinds: Kinds): boolean =>
+  (['distinguishedName', 'objectClass', 'samAccountName', 'accountControl'] as const).some((kind) =>
+    kinds.includes(kind),
+  )
+
+/** The kind of object that a row describes, unless it is an enabled user: "a computer". */
+export function otherObject(row: Row, kinds: Kinds): string | undefined {
+  const value = (kind: Kind) => cellOf(row, kinds.indexOf(kind))
+  // LDAP tools list all inherited classes, and a computer is a user too.
+  const classes = value('objectClass').split(/[;,|]/).map(keyOf)
+  const category = /^(?:CN=)?([^,]*)/i.exec(value('objectCategory'))?.[1] ?? ''
+  const types = [...classes, keyOf(category), keyOf(value('objectType'))].filter((type) => type !== '')
+  const known = objectTypes.find(([pattern]) => types.some((type) => pattern.test(type)))
+  if (known !== undefined) return known[1]
+  const control = Number(value('accountControl'))
+  if (control & trustOrComputer || value('samAccountName').endsWith('$')) return 'a computer'
+  if (/^OU=/i.test(value('distinguishedName'))) return 'an organisational unit'
+  if (value('groupType') !== '') return 'a group'
+  if (value('objectClass') !== '' && !classes.some((name) => /^(user|\w*person|posixaccount)$/.test(name)))
+    return 'a directory object that is not a user'
+  if (control & accountDisabled) return 'a disabled account'
+  if (yes.test(keyOf(value('builtIn')))) return 'a built-in account'
+  return undefined
+}
+
+/**
+ * Reads a cell of the status column. Free text in a column "Status" counts as active; a yes/no column must say one of both.
+ * @returns undefined when the cell is unclear
+ */
+export function isActive(cell: string, kind: Kind | undefined): boolean | undefined {
+  const key = keyOf(cell)
+  if (inactive.test(key)) return false
+  if (active.test(key)) return true
+  if (kind === 'disabled') return yes.test(key) ? false : no.test(key) || cell === '' ? true : undefined
+  if (kind === 'status') return !no.test(key) || key === '0' || key === 'n'
+  return yes.test(key) ? true : no.test(key) ? false : undefined
+}
+
+/** csvde writes a value with non-ASCII letters as `X'hex'`, in UTF-8. Invalid bytes become U+FFFD, which no name may have. */
+export function decodeHex(cell: string): string {
+  const hex = /^X'([0-9a-f]{2,2000})'$/i.exec(cell)?.[1]
+  if (hex === undefined) return cell
+  const bytes = Uint8Array.from(hex.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))
+  return new TextDecoder().decode(bytes).trim()
+}

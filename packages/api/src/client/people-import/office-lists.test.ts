@@ -1,0 +1,150 @@
+/** Lists as offices and directories export them. */
+import { expect, test } from 'vitest'
+import { limits } from '../../contract/limits.ts'
+import { passwordSheet, type ReadOptions, readPeopleFile } from '../people-file.ts'
+
+const namesOf = (text: string, options?: ReadOptions) => {
+  const { people, refused } = readPeopleFile(text, options)
+  expect(refused).toEqual([])
+  return people.map(({ person }) => `${person.name}=${person.displayName ?? ''}`).join(' | ')
+}
+
+test.each([
+  ['name,displayName\r\na,A\r\nb,B\nc,C\rd,D', 'a=A | b=B | c=C | d=D'],
+  ['Staff list,,\n,,\nname,displayName,role\ntia,Tia Alm,member', 'tia=Tia Alm'],
+  ['\n\nUser\nname;displayName\ntia;Tia Alm', 'tia=Tia Alm'],
+  ['Name:;Crew list\nDate:;2026\n\nLogin;Full name\ntia;Tia Alm', 'tia=Tia Alm'],
+  ['#TYPE Selected.ADUser\r\n"Name","DisplayName"\r\n"psa","Per Sand"', 'psa=Per Sand'],
+  ['Benutzername;Anzeigename\nJMüller;Jürgen Müller', 'jmüller=Jürgen Müller'],
+  ['Username,Name,Role\nulund,Ulla Lund,member', 'ulund=Ulla Lund'],
+  ['Name;Vorname;Anmeldename\nMüller;Anke;amueller', 'amueller=Anke Müller'],
+  ['Name,First name,Login\nAnna Berg,Anna,aberg', 'aberg=Anna Berg'],
+  ['Name, Vorname;Login\nBerg, Ida;iberg', 'iberg=Berg, Ida'],
+  ['First name,Last name,User ID\nAnna,Berg,aberg', 'aberg=Anna Berg'],
+  ['Name,UserPrincipalName\nAnna Berg,aberg@site.example', 'aberg=Anna Berg'],
+  ['ID,Name,Display Name\n1041,ida,Ida Moe\np_7,ivar,Ivar Moe', 'ida=Ida Moe | ivar=Ivar Moe'],
+  ['name, displayName\nanna, "Anna Berg"', 'anna=Anna Berg'],
+  ['name,displayName\na,A\nname,displayName\nb,B\nTotal,2', 'a=A | b=B'],
+  ['name,displayName,note\na,A,"first line\nsecond, with, commas"', 'a=A'],
+  ['Login,Status\na,Active\nb,ausgeschieden\nc,On leave', 'a= | c='],
+  ['Login;Gesperrt\na;\nb;ja', 'a='],
+  // Holdfast's own format.
+  ['name\nNight watch', 'night-watch=Night watch'],
+  ['Name,Display Name\nNight watch,The watch\nABerg,', 'night-watch=The watch | aberg='],
+  ['name,displayName,uid,phone,phone\nanna,Anna,u17,1,2', 'anna=Anna'],
+  ['name,displayName\nanna,Anna,,\nben', 'anna=Anna | ben='],
+])('%j is read as %s', (text, expected) => {
+  expect(namesOf(text)).toBe(expected)
+})
+
+test.each([
+  ['name,displayName,note\na,A,\nb,B,"Big" crane\nc,C,', 3, 'quote'],
+  ['name,displayName\na,"A\nb,B', 2, 'quote'],
+  ['name,displayName,note\na,A,"\nb,B,"\nc,C,', 2, 'joins the following rows'],
+  ['name,displayName,note\na, "Berg, Ida"', 2, 'quote'],
+  ['name\n"a\nb"', 2, 'quote'],
+  ['name,displayName\na,A\nb\tB', 3, 'tab'],
+  ['name,displayName\na,A\niberg,Berg, Ida', 3, '3 cells'],
+  ['name,displayName,note\niberg,Berg, Ida,', 2, '4 cells'],
+  ['Name,Display Name,Name\ndua,Dua Lie,Cranes', 1, 'same meaning'],
+  ['Username,Login\na,b', 1, 'same meaning'],
+  ['name,username\nanna,aberg', 1, 'could be the login name'],
+  ['Name;Vorname\nMüller;Jürgen', 2, 'personal names'],
+  ['Name,Department\nAnna Berg,Cranes', 2, 'personal names'],
+  ['Name, Vorname;Abteilung\nBerg, Ida;Kran', 1, 'no column has login names'],
+  ['First name,Last name,E-mail\nAnna,Berg,a@site.example', 1, 'no column has login names'],
+  ['Login;Rolle\na;Operator\nb;Kranführer', 3, 'not one of the roles'],
+  ['name,displayName\na,A\ndisplayName,name\nB,b', 3, 'second header'],
+  ['anna,Anna\nname,displayName\nzed,Zed', 1, 'above the header'],
+  ['anna,Anna Berg\nben,Ben Osei', 1, 'no header'],
+  ['', 1, 'empty'],
+])('%j adds nobody, because of line %i: %s', (text, line, cause) => {
+  expect(readPeopleFile(text)).toMatchObject({
+    isRejected: true,
+    people: [],
+    refused: [{ line, why: expect.stringContaining(cause) }],
+  })
+})
+
+test('a list above the row limit adds nobody', () => {
+  expect(readPeopleFile(`name\n${'a\n'.repeat(limits.importRows)}`).refused).toEqual([
+    { line: limits.importRows + 1, why: expect.stringContaining('more than 50000 rows') },
+  ])
+})
+
+test.each([
+  ['name,displayName\na,A\nA,Other', 'is in line 2 already'],
+  ['name,displayName\na,A\nPrinted by the office', 'looks like a note'],
+  ['name,enabled\na,yes\nb,perhaps', 'neither yes nor no'],
+  ['SamAccountName,Name\na,A\nb,J?rgen', '-Encoding UTF8'],
+  ["sAMAccountName,displayName\na,A\nb,X'4aff'", 'could not be read'],
+])('%j adds the first person and refuses the next line: %s', (text, cause) => {
+  expect(readPeopleFile(text)).toMatchObject({
+    people: [{ line: 2 }],
+    refused: [{ line: 3, why: expect.stringContaining(cause) }],
+  })
+})
+
+const german = "Name;Vorname;E-Mail\nO'Neil;Jürgen;j.oneil@site.example"
+
+test.each<[string, ReadOptions, string]>([
+  [german, { columns: { name: 'e-mail' } }, "j.oneil=Jürgen O'Neil"],
+  [german, { columns: { name: 'first.last' } }, "jürgen.oneil=Jürgen O'Neil"],
+  ['Name,Team\nAnna Berg,Cranes', { columns: { name: 'Name' } }, 'anna-berg=Anna Berg'],
+  ['Name,Name\ndua,Cranes', { columns: { name: '#1' } }, 'dua='],
+  [
+    'Liste\nNavn;Bruker\nPer Sand;SITE\\psa',
+    { columns: { name: 'Bruker', displayName: 'Navn' } },
+    'psa=Per Sand',
+  ],
+  ['a,A\nb,B', { headerLine: 0, columns: { name: '#1', displayName: '#2' } }, 'a=A | b=B'],
+  ['name,role,status\na,Welder,left', { columns: { role: '', status: '' } }, 'a='],
+])('%j with %j is read as %s', (text, options, expected) => {
+  expect(namesOf(text, options)).toBe(expected)
+})
+
+test('a chosen column must exist, and a column number does not turn the first person into a header', () => {
+  expect(readPeopleFile('name\na', { columns: { role: 'Job' } }).refused[0]?.why).toBe(
+    'there is no column "Job"',
+  )
+  expect(readPeopleFile('a\nb', { columns: { name: '#1' } }).refused[0]?.option).toBe('headerLine')
+})
+
+test('of a csvde export only enabled users are read, and the other objects are listed', () => {
+  const text = `DN,objectClass,name,displayName,userAccountControl,sAMAccountName,isCriticalSystemObject
+"CN=Karin Lund,DC=site",user,Karin Lund,,66048,klund,
+"CN=Jo,DC=site",user,x,X'4ac3b8726e20c38573',512,X'6ac3a573',
+"CN=Old,DC=site",user,Old Timer,,514,otimer,
+"OU=Staff,DC=site",organizationalUnit,Staff,,,,
+"CN=PC,DC=site",top;person;user;computer,PC,,4096,PC$,
+"CN=Crew,DC=site",group,Crew,,,Crew,
+"CN=Pilot,DC=site",contact,Pilot,,,,
+"CN=System,DC=site",container,System,,,,
+"CN=Administrator,DC=site",user,Administrator,,512,Administrator,TRUE`
+  expect(namesOf(text)).toBe('klund=Karin Lund | jås=Jørn Ås')
+  expect(readPeopleFile(text).skipped.map(({ why }) => why)).toEqual([
+    '"otimer" is a disabled account',
+    '"Staff" is an organisational unit',
+    '"PC$" is a computer',
+    '"Crew" is a group',
+    '"Pilot" is a contact',
+    '"System" is a directory object that is not a user',
+    '"Administrator" is a built-in account',
+  ])
+})
+
+test('the default columns of Get-ADUser are read', () => {
+  const text = `#TYPE Microsoft.ActiveDirectory.Management.ADUser
+"DistinguishedName","Enabled","GivenName","Name","ObjectClass","SamAccountName","Surname","UserPrincipalName"
+"CN=Per Sand,DC=site","True","Per","Per Sand","user","psand","Sand","per.sand@site.example"
+"CN=Gate desk,DC=site","True",,"Gate desk","user","gate",,
+"CN=Guest,DC=site","False",,"Guest","user","Guest",,`
+  expect(namesOf(text)).toBe('psand=Per Sand | gate=Gate desk')
+  expect(readPeopleFile(text).skipped).toEqual([{ line: 5, why: '"Guest" is a disabled account' }])
+})
+
+test('the password sheet begins with a byte order mark', () => {
+  expect(passwordSheet(readPeopleFile('name\nmüller').people)).toMatch(
+    /^\uFEFFname,displayName,.*\r\nmüller,/,
+  )
+})
