@@ -19,6 +19,17 @@ interface ImportFlags extends RemoteFlags, ReadFlags {
   passwordsFile: boolean
 }
 
+/** The output of --json. */
+interface Result {
+  /** A dry run adds `line`, `displayName` and `role`. */
+  added: { name: string; password: string | null; line?: number; displayName?: string; role?: string }[]
+  refused: RowReport[]
+  skipped: RowReport[]
+  /** The path of the password sheet. */
+  passwords: string | null
+  dryRun?: boolean
+}
+
 /** Where no line can be drawn again, so many tell how far a long import is. */
 const progressLines = 10
 
@@ -81,7 +92,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
       ? []
       : [`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`]),
   ]
-  if (flags.json) printJson({ added: rows, refused, skipped: file.skipped, passwords: sheet })
+  if (flags.json) printResult({ added: rows, refused, skipped: file.skipped, passwords: sheet })
   else if (flags.passwords !== undefined || file.isSheet || added.length === 0)
     for (const line of summary) print(line)
   else {
@@ -98,6 +109,10 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   reportRows('was', file.skipped, refused)
 }
 
+function printResult(result: Result): void {
+  printJson(result)
+}
+
 function reportRows(verb: string, skipped: readonly RowReport[], refused: readonly RowReport[]): void {
   for (const { line, why } of skipped) note(`holdfast: line ${line} ${verb} skipped: ${why}`)
   for (const { line, why } of refused) note(`holdfast: line ${line} ${verb} refused: ${why}`)
@@ -106,8 +121,7 @@ function reportRows(verb: string, skipped: readonly RowReport[], refused: readon
 
 function reportRejected(file: PeopleFile, flags: ImportFlags): void {
   const refused = file.refused.map(({ line, why }) => ({ line, why }))
-  const added: { name: string; password: string | null }[] = []
-  if (flags.json) printJson({ added, refused, skipped: file.skipped, passwords: null })
+  if (flags.json) printResult({ added: [], refused, skipped: file.skipped, passwords: null })
   else print('Nobody was added.')
   for (const { line, why } of refused) note(`holdfast: line ${line}: ${why}`)
   noteFix(file)
@@ -126,7 +140,7 @@ async function dryRun(file: PeopleFile, flags: ImportFlags): Promise<void> {
     role,
     password: null,
   }))
-  if (flags.json) printJson({ added, refused, skipped: file.skipped, passwords: null, dryRun: true })
+  if (flags.json) printResult({ added, refused, skipped: file.skipped, passwords: null, dryRun: true })
   else
     printRows(added, {
       empty: 'Nobody would be added.',

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { GroupCreate, GroupUpdate, GroupView, MembersInput } from '@holdfast/api/contract/groups'
@@ -201,6 +202,8 @@ export class PeopleService {
     const db = { get: (sql: string, ...values: string[]) => this.o.db.prepare(sql).get(...values) }
     const results: PersonCheck[] = []
     for (const person of people) {
+      // The look-alike check scans all names, so other requests get a turn in between.
+      await setImmediate()
       const look = await lookHash(person.name)
       try {
         if (!this.isImported(person.id, person.name)) {

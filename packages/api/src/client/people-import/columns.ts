@@ -170,7 +170,11 @@ class Mapper {
     const { firstName, lastName, displayName } = this.columns
     const values = this.values(name)
     if (values.length === 0) return false
-    if ((firstName === undefined) !== (lastName === undefined)) return true
+    // Beside "First name" alone it is the last name, unless the display names show otherwise.
+    const isShown = (row: Row) =>
+      cellOf(row, name) !== '' && cellOf(row, displayName).includes(cellOf(row, name))
+    if ((firstName === undefined) !== (lastName === undefined))
+      return displayName === undefined || this.values(displayName).length === 0 || this.rows.some(isShown)
     if (!values.some(hasSpace)) return false
     if (firstName !== undefined || isDirectoryExport(this.kinds)) return true
     // In Holdfast's own format, "Night watch" is the login name night-watch.

@@ -28,7 +28,9 @@ test.each([
   ['name,displayName,note\na,A,"first line\nsecond, with, commas"', 'a=A'],
   ['Login,Status\na,Active\nb,ausgeschieden\nc,On leave', 'a= | c='],
   ['Login;Gesperrt\na;\nb;ja', 'a='],
+  ['Username (required),Full name (optional)\nana,Ana Keller', 'ana=Ana Keller'],
   // Holdfast's own format.
+  ['name,displayName,firstName\nABerg,Anna Berg,Anna', 'aberg=Anna Berg'],
   ['name\nNight watch', 'night-watch=Night watch'],
   ['Name,Display Name\nNight watch,The watch\nABerg,', 'night-watch=The watch | aberg='],
   ['name,displayName,uid,phone,phone\nanna,Anna,u17,1,2', 'anna=Anna'],
@@ -50,6 +52,7 @@ test.each([
   ['Username,Login\na,b', 1, 'same meaning'],
   ['name,username\nanna,aberg', 1, 'could be the login name'],
   ['Name;Vorname\nMüller;Jürgen', 2, 'personal names'],
+  ['Name;Vorname;Anzeigename\nMüller;Anke;Anke Müller', 2, 'personal names'],
   ['Name,Department\nAnna Berg,Cranes', 2, 'personal names'],
   ['Name, Vorname;Abteilung\nBerg, Ida;Kran', 1, 'no column has login names'],
   ['First name,Last name,E-mail\nAnna,Berg,a@site.example', 1, 'no column has login names'],

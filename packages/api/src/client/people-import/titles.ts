@@ -53,7 +53,8 @@ const kinds = new Map(
   ),
 )
 
-export const kindOf = (title: string): Kind | undefined => kinds.get(keyOf(title))
+export const kindOf = (title: string): Kind | undefined =>
+  kinds.get(keyOf(title).replace(/(required|optional|pflichtfeld)$/, ''))
 
 const nameKinds: readonly Kind[] = [
   'name',
