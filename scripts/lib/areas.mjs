@@ -81,7 +81,7 @@ export const areas = [
   {
     name: 'UI frame',
     sources: /^apps\/admin\/(?!e2e\/|features\/(?!session\/))/,
-    tests: /(shell|keyboard|login|overview)\.spec/,
+    tests: /(shell|keyboard|login|overview|manual)\.spec/,
   },
   { name: 'demo', sources: /\/src\/demo\//, tests: /demo|screenshots/ },
   { name: 'benchmarks', sources: /^bench\//, tests: /^bench\// },

@@ -6,12 +6,16 @@ import { dirname, join } from 'node:path'
 /** Folders that hold results, not sources. */
 const resultFolders = new Set(['node_modules', '.next', 'out', 'dist', 'generated', 'e2e'])
 /** Files that change no result: tests and their helpers, and what a build writes beside its sources. */
-const ignoredFile = /(\.test|-fixture)\.tsx?$|\.tsbuildinfo$|^next-env\.d\.ts$|\.md$/
+const ignoredFile = /(\.test|-fixture)\.tsx?$|\.tsbuildinfo$|^next-env\.d\.ts$/
 
 /** SHA-256 over the names and contents of files; folders count with all the sources below them. */
-export function fingerprint(root, paths) {
+export function fingerprint(root, paths, { withDocuments = false } = {}) {
   const sum = createHash('sha256')
-  for (const file of paths.flatMap((path) => filesBelow(root, path)).sort()) {
+  const counts = (file) => withDocuments || !file.endsWith('.md') || paths.includes(file)
+  for (const file of paths
+    .flatMap((path) => filesBelow(root, path))
+    .filter(counts)
+    .sort()) {
     const content = readFileSync(join(root, file))
     sum.update(`${file}\0${content.length}\0`).update(content)
   }

@@ -1,6 +1,6 @@
 // Brings a checkout into the state in which it runs: packages, etcd, the daemon's bundle, admin UI. Each part is made only
 // when its sources changed, so that asking again costs milliseconds.
-import { existsSync, readFileSync, utimesSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, rmSync, utimesSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { installEtcd } from './etcd.mjs'
@@ -142,12 +142,37 @@ export async function buildAdmin() {
         advice: 'correct what the message names, then run this again',
       }),
   })
+  await buildManual()
 }
 
-async function whenChanged({ name, sources, results, title, work }) {
+/** The node serves the manual as part of the UI. It is built in a folder of its own, because a UI build empties `out`. */
+async function buildManual() {
+  const [built, served] = ['apps/admin/manual/dist', 'apps/admin/out/manual']
+  const node = (...args) =>
+    must(pinnedNode, args, {
+      cwd: root,
+      env: toolEnv(),
+      advice: 'correct what the message names, then run this again',
+    })
+  await whenChanged({
+    name: 'manual',
+    sources: ['apps/admin/manual', 'docs', 'CHANGELOG.md', 'package-lock.json'],
+    withDocuments: true,
+    results: [`${built}/index.html`],
+    title: 'Building the manual',
+    work: async () => {
+      rmSync(join(root, served), { recursive: true, force: true })
+      await node('apps/admin/manual/build.ts')
+      await node('scripts/lib/compress-ui.mjs', built)
+    },
+  })
+  if (!existsSync(join(root, served))) cpSync(join(root, built), join(root, served), { recursive: true })
+}
+
+async function whenChanged({ name, sources, withDocuments = false, results, title, work }) {
   const stamp = new Stamp(root, name)
   const lookedAt = new Date()
-  const sum = fingerprint(root, sources)
+  const sum = fingerprint(root, sources, { withDocuments })
   if (stamp.matches(sum) && results.every((path) => existsSync(join(root, path)))) {
     // Git gives files that it writes again a new time, and bin/holdfast runs sources that are newer than the bundle.
     for (const path of results) utimesSync(join(root, path), lookedAt, lookedAt)

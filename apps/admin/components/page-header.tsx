@@ -1,7 +1,10 @@
 'use client'
 
 import { Flex, FlexItem, PageSection, Title } from '@patternfly/react-core'
+import { usePathname } from 'next/navigation'
 import type { ReactNode } from 'react'
+import { pageHelp } from '../lib/help.ts'
+import { HelpLink } from './help-link.tsx'
 
 interface PageHeaderProps {
   title: string
@@ -10,10 +13,14 @@ interface PageHeaderProps {
   /** Labels or ages beside the title. */
   status?: ReactNode
   actions?: ReactNode
+  /** A section of the manual; by default the one for the page's path. */
+  help?: string
 }
 
 /** Title, purpose and main actions of a page: the same place on every page. */
-export function PageHeader({ title, description, status, actions }: PageHeaderProps) {
+export function PageHeader({ title, description, status, actions, help }: PageHeaderProps) {
+  const pathname = usePathname()
+  const section = help ?? pageHelp[pathname]
   return (
     <PageSection hasBodyWrapper={false} className="hf-page-header">
       <Flex
@@ -27,6 +34,7 @@ export function PageHeader({ title, description, status, actions }: PageHeaderPr
               {title}
             </Title>
             {status}
+            {section !== undefined && <HelpLink section={section}>Help</HelpLink>}
           </Flex>
           {description !== undefined && <p className="hf-subtle">{description}</p>}
         </FlexItem>

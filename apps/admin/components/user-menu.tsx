@@ -10,6 +10,7 @@ import {
 } from '@patternfly/react-core'
 import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
 import { useState } from 'react'
+import { paths } from '../lib/paths.ts'
 import { setTheme, themes } from '../lib/theme.ts'
 
 interface UserMenuProps {
@@ -47,6 +48,9 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
       <DropdownGroup label={detail}>
         <DropdownList>
           <DropdownItem onClick={onAccount}>My account</DropdownItem>
+          <DropdownItem to={paths.manual()} isExternalLink>
+            Manual
+          </DropdownItem>
         </DropdownList>
       </DropdownGroup>
       <Divider />

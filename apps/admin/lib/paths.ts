@@ -46,6 +46,8 @@ export const paths = {
   health: () => '/healthz',
   /** What the node says of itself to everybody. */
   wellKnown: () => '/.well-known/holdfast',
+  /** The manual of the running version; `section` is a page with an optional anchor. */
+  manual: (section = '') => `/manual/${section}`,
   /** What programmers get from the node. */
   sdk: () => '/sdk/',
   /** The content of a file that messages carry. */

@@ -5,9 +5,11 @@ import { Alert, AlertGroup, Card, CardBody, Flex, FlexItem, Icon, Title } from '
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { HelpLink } from '../../components/help-link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { count, formatDuration } from '../../lib/format.ts'
+import { alertHelp, alertTable } from '../../lib/help.ts'
 
 interface OverviewHealthProps {
   alerts: NodeAlert[]
@@ -78,7 +80,8 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
               >
                 <span className="hf-subtle">
                   Since <RelativeTime at={alert.since} /> · {alert.code}
-                </span>
+                </span>{' '}
+                <HelpLink section={alertHelp[alert.code] ?? alertTable}>How to fix this</HelpLink>
               </Alert>
             ))}
             {Math.abs(offset) > tolerableOffsetMs && (

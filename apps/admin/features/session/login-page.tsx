@@ -88,7 +88,8 @@ export function LoginPage() {
           CA fingerprint <CopyableText text={state.data.caFingerprint} label="CA fingerprint" shown={29} /> ·
           version {state.data.version}
           <br />
-          <a href={paths.trust()}>Does the browser warn about this page?</a>
+          <a href={paths.trust()}>Does the browser warn about this page?</a> ·{' '}
+          <a href={paths.manual()}>Manual</a>
         </span>
       }
     >

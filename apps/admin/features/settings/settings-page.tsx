@@ -4,6 +4,7 @@ import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/re
 import { useRouter, useSearchParams } from 'next/navigation'
 import type { ReactNode } from 'react'
 import { PageHeader } from '../../components/page-header.tsx'
+import { settingsHelp } from '../../lib/help.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../lib/paths.ts'
 import { BackupsTab } from '../backups/backups-tab.tsx'
 import { GrantsTab } from '../grants/grants-tab.tsx'
@@ -41,6 +42,7 @@ export function SettingsPage() {
     <>
       <PageHeader
         title="Settings"
+        help={settingsHelp[active]}
         description="The facility’s rules, this node, its certificates and your account."
       />
       <PageSection hasBodyWrapper={false} type="tabs">

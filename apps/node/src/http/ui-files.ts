@@ -49,8 +49,10 @@ const contentTypes: Record<string, string> = {
   '.woff': 'font/woff',
   '.woff2': 'font/woff2',
 }
-/** Names under this path carry a hash of their content. */
-const hashedPrefix = '/_next/static/'
+/** Names under these paths carry a hash of their content. */
+const hashedPrefixes = ['/_next/static/', '/manual/assets/']
+/** The manual's pages are large and seldom read, so they stay on disk. */
+const manualPrefix = '/manual/'
 const cacheForever = 'public, max-age=31536000, immutable'
 const cacheWithCheck = 'no-cache'
 
@@ -85,15 +87,17 @@ async function loadFile(path: string, url: string, present: ReadonlySet<string>)
   const info = await stat(path)
   if (info.size > httpBounds.uiFileBytes) throw new Error(`${path} is over ${httpBounds.uiFileBytes} bytes.`)
   const isPage = url.endsWith('.html')
-  const isHashed = url.startsWith(hashedPrefix)
+  const isHashed = hashedPrefixes.some((prefix) => url.startsWith(prefix))
+  const isInMemory = isPage && !url.startsWith(manualPrefix)
   const content = isHashed ? null : await readFile(path)
   const compressed: UiFile['compressed'] = {}
   for (const [encoding, end] of encodings) {
     const copy = path + end
-    if (present.has(copy)) compressed[encoding] = { path: copy, body: isPage ? await readFile(copy) : null }
+    if (present.has(copy))
+      compressed[encoding] = { path: copy, body: isInMemory ? await readFile(copy) : null }
   }
   return {
-    plain: { path, body: isPage ? content : null },
+    plain: { path, body: isInMemory ? content : null },
     compressed,
     contentType: contentTypes[extname(path)] ?? 'application/octet-stream',
     cacheControl: isHashed ? cacheForever : cacheWithCheck,

@@ -1,0 +1,54 @@
+/** The sections of the manual that pages and alerts link to. */
+import { paths, type SettingsTab } from './paths.ts'
+
+export const pageHelp: Readonly<Record<string, string>> = {
+  [paths.overview()]: 'operating/monitoring',
+  [paths.cluster()]: 'operating/cluster',
+  [paths.topology()]: 'operating/edge',
+  [paths.messages()]: 'using/messages',
+  [paths.presence()]: 'concepts/devices',
+  [paths.people()]: 'operating/people-and-devices',
+  [paths.devices()]: 'operating/people-and-devices',
+  [paths.channels()]: 'concepts/channels',
+  [paths.storedFiles()]: 'concepts/channels',
+  [paths.audit()]: 'concepts/audit',
+}
+
+export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
+  facility: 'operating/security',
+  node: 'operating/discovery',
+  clock: 'operating/troubleshooting#wrong-time',
+  certificates: 'operating/names',
+  backups: 'operating/backup',
+  updates: 'operating/update',
+  tokens: 'operating/integrations',
+  grants: 'concepts/roles#grants-for-scripts',
+  account: 'using/account',
+}
+
+/** The table of all alerts, with the cause and remedy of each. */
+export const alertTable = 'operating/monitoring#alerts'
+
+/** Alerts whose remedy has a section of its own. */
+export const alertHelp: Readonly<Record<string, string>> = {
+  address: 'operating/cluster#change-a-nodes-address',
+  backup: 'operating/backup',
+  'backup-stick': 'operating/backup',
+  chain: 'operating/cluster#check-the-status',
+  clock: 'operating/troubleshooting#wrong-time',
+  copy: 'operating/disaster-recovery#two-copies-of-a-node',
+  disk: 'operating/troubleshooting#disk-full',
+  'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
+  'foreign-names': 'operating/names#what-the-ca-may-sign',
+  'former-keys': 'operating/cluster#remove-a-node',
+  generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
+  line: 'operating/edge#what-works-during-an-outage',
+  'peer-key': 'operating/cluster#replace-a-node',
+  quorum: 'operating/disaster-recovery#loss-of-quorum',
+  'raft-log': 'operating/cluster#check-the-status',
+  scanner: 'operating/malware',
+  'set-aside': 'operating/disaster-recovery#undelivered-messages',
+  'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',
+  unfit: 'operating/cluster#check-the-status',
+  unreturned: 'operating/disaster-recovery#undelivered-messages',
+}
