@@ -11,6 +11,8 @@ export class Metrics {
   failedBatches = 0
   /** Times from a send frame to its acknowledgement, since the start. */
   readonly acks = new Histogram()
+  /** Device input that was dropped or refused, by its Prometheus labels. */
+  readonly droppedAlarms = new Map<string, number>()
   private readonly buckets = new Uint32Array(bucketBounds.length + 1)
   private samples = 0
 
@@ -22,6 +24,11 @@ export class Metrics {
     let i = ms <= 0.1 ? 0 : Math.ceil(Math.log(ms / 0.1) / Math.log(1.2))
     if (i > bucketBounds.length) i = bucketBounds.length
     this.buckets[i] = (this.buckets[i] ?? 0) + 1
+  }
+
+  alarmsDropped(protocol: string, reason: string, count: number): void {
+    const labels = `protocol="${protocol}",reason="${reason}"`
+    this.droppedAlarms.set(labels, (this.droppedAlarms.get(labels) ?? 0) + count)
   }
 
   /** Percentiles of the acknowledgement times since the last call; null without any. */

@@ -141,7 +141,7 @@ test('a mail is accepted once it is stored; strangers and large ones are told so
     '--h-X-Priority',
     '1 (Highest)',
   )
-  expect(await posted(1)).toEqual([['On battery: Since 12:00 in hall 4', 'high']])
+  expect(await posted(1)).toEqual([['On battery: Since 12:00\nin hall 4', 'high']])
   await expect(mail('--local-interface', elsewhere)).rejects.toMatchObject({
     stdout: expect.stringContaining('No device with this address'),
   })
@@ -160,7 +160,7 @@ test('a mail is accepted once it is stored; strangers and large ones are told so
     `Subject: Gate 4\nContent-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: text/html\n\n<p>is <b>open</b></p>\n--b\nContent-Type: image/jpeg\nContent-Transfer-Encoding: base64\n\n${picture}--b--\n`,
   )
   await post(file)
-  expect(await posted(1)).toEqual([['Gate 4: is open', 'normal']])
+  expect(await posted(1)).toEqual([['[gate@port.internal] Gate 4: is open', 'normal']])
   truncateSync(file, 26 * 1024 * 1024)
   await expect(post(file)).rejects.toMatchObject({ stderr: expect.stringContaining('552') })
 })
@@ -197,7 +197,7 @@ test('what devices publish by MQTT is confirmed once it is stored, in each versi
 
   await expect(publish('stranger', '-A', elsewhere, '-m', 'let me in')).rejects.toThrow('connection was lost')
   await publish('long', '-m', 'x'.repeat(120_000))
-  expect((await posted(1))[0]?.[0]).toHaveLength(2000)
+  expect((await posted(1))[0]?.[0]).toMatch(/^pumps\/3: x{32000,}\n\[Truncated: .*\]$/)
   for (const version of ['311', '5']) {
     const endless = spawn('mosquitto_pub', [...broker, '-V', version, '-t', 'endless', '-s'])
     endless.stdin.on('error', () => {}).end('x'.repeat(10_000_000))
@@ -301,11 +301,10 @@ test('a flood of one device is counted, and keeps no other out', async () => {
   await publish(calm, 'calm')
   expect(await fromCalm()).toEqual(['a: calm'])
   // Its newest connection counts, whatever it has left open.
-  await eventually('the device may send again', () => publish(loud, 'over').catch(() => false))
-  await eventually('the next alarm says what is missing', async () => {
-    const texts = await fromLoud()
-    return texts.some((text) => / \(\d+ before it were too many and are left out\)$/.test(text))
-  })
+  await publish(loud, 'over')
+  const texts = await fromLoud()
+  expect(texts.at(-1)).toMatch(/^a: over/)
+  expect(texts).toContainEqual(expect.stringMatching(/\n\[Rate limit: \d+ earlier alarms dropped\.\]/))
   for (const socket of idle) socket.destroy()
   udp.close()
 })

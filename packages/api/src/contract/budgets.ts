@@ -76,7 +76,7 @@ export const rates = {
     burst: 200,
     perSecond: 2,
     unit: 'alarms that come without a token',
-    why: 'People read them. The next one that is posted says how many were left out.',
+    why: 'People read them. The latest alarm of each device is still posted, with the number of dropped ones.',
   },
   requests: {
     of: 'address',

@@ -31,7 +31,10 @@ export async function hearDevices(
     socket.on('error', () => socket.destroy())
     take(socket, socket.remoteAddress ?? '')
   })
-  tls.on('tlsClientError', (error) => logger.debug({ err: error }, 'a device could not begin TLS'))
+  // The TLS socket may be closed by now; only the TCP socket below it remembers the address.
+  tls.on('tlsClientError', (error, socket: Socket & { _parent?: Socket }) =>
+    intake.drop(socket._parent?.remoteAddress ?? '', 'malformed', `TLS handshake failed: ${error.message}`),
+  )
   const server = createServer({ keepAlive: true }, (socket) => {
     const address = socket.remoteAddress ?? ''
     if (!intake.knows(address)) return void socket.destroy()
@@ -41,6 +44,7 @@ export async function hearDevices(
     if (own.size > maxConnections.ofAddress && oldest) {
       own.delete(oldest)
       oldest.destroy()
+      intake.drop(address, 'too-many-connections', 'the oldest connection of this address was closed')
     }
     socket.on('close', () => {
       own.delete(socket)
@@ -60,6 +64,9 @@ export async function hearDevices(
     })
   })
   server.maxConnections = maxConnections.all
+  server.on('drop', (client) =>
+    intake.drop(client?.remoteAddress ?? '', 'too-many-connections', 'the port has too many connections'),
+  )
   server.listen(port, host)
   await once(server, 'listening')
   server.on('error', (error) => logger.error({ err: error }, 'a device could not connect'))

@@ -1,95 +1,225 @@
 import { rates } from '@holdfast/api/contract/budgets'
-import type { MessagePost } from '@holdfast/api/contract/messages'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import { createLogger } from '../../platform/logger.ts'
-import { TestClock } from '../../trust/clock-fixture.ts'
-import { Budgets } from '../budgets/budgets.ts'
-import { Intake, type IntakeOptions } from './intake.ts'
+import { maxWaiting } from './alarm-queue.ts'
+import type { IntakeOptions } from './intake.ts'
+import { address, TestFacility, tokenLifeMs } from './intake-fixture.ts'
 
-const address = '10.0.1.7'
-const device = { id: 'p_1', no: 1, status: 'active', can: ['post', 'device'], networks: [address] }
-const lifeMs = 3_600_000
+const numbered = (count: number) => Array.from({ length: count }, (_, n) => `state ${n}`)
 
-/** What one node hears of a device that is in two channels. */
-function hear(clock: TestClock) {
-  const posted: MessagePost[] = []
-  const token = { id: 't_1', personId: device.id, createdAt: 1, expiresAt: clock.now() + lifeMs }
-  const sessions = new Map([[token.id, token]])
-  const used: string[] = []
-  const logger = createLogger({ level: 'silent' })
-  const intake = new Intake({
-    ...{ clock, logger, budgets: new Budgets({ clock, logger, factorOf: () => 1 }) },
-    directory: {
-      people: new Map([[device.id, device]]),
-      sessions,
-      channelsOf: () => [
-        { id: 'c_1', name: 'pumps' },
-        { id: 'c_2', name: 'gates' },
-      ],
-    },
-    use: { used: ({ id }: { id: string }) => used.push(id) },
-    messages: {
-      post: async (message: MessagePost) => {
-        posted.push(message)
-        return { channel: message.channel, seq: 1, id: '', at: 0 }
-      },
-    },
-  } as unknown as IntakeOptions)
-  const say = (text: string, ...to: string[]) => intake.take({ text, priority: 'normal', to }, address)
-  const revoke = () => {
-    sessions.clear()
-    intake.committed.session?.([token.id])
-  }
-  return { say, posted, used, revoke, ids: () => posted.map(({ id }) => id) }
-}
-
-test('what a device tells two nodes, or one again after a restart, has the same ids: it is stored once in each channel', async () => {
-  const clock = new TestClock()
-  const [first, second] = [hear(clock), hear(clock)]
-  for (const { say } of [first, second]) expect(await say('Pump 3 is hot')).toBe(true)
-  expect(new Set(first.ids()).size).toBe(2)
-  expect(second.ids()).toEqual(first.ids())
-  expect(await first.say('Pump 3 is hot')).toBe(true)
-  expect(first.posted).toHaveLength(2)
-  clock.advance(60_000)
-  await first.say('Pump 3 is hot')
-  expect(new Set(first.ids()).size).toBe(4)
+test('only a repeat of the latest text and priority is dropped, for one minute', async () => {
+  const facility = new TestFacility()
+  const { send, dropped } = facility.start()
+  for (const text of ['A', 'A', 'B', 'A']) expect(await send(text)).toBe(true)
+  await send('A', { priority: 'urgent' })
+  expect(facility.texts()).toEqual(['A', 'B', 'A', 'A'])
+  expect(await Promise.all(['B', 'B', 'A', 'B'].map((text) => send(text)))).toEqual([true, true, true, true])
+  expect(facility.texts().slice(4)).toEqual(['B', 'A', 'B'])
+  expect(dropped('repeat')).toBe(2)
+  facility.clock.advance(60_000)
+  await send('B')
+  expect(facility.texts()).toHaveLength(8)
 })
 
-test('the first alarm after a flood says how many are missing', async () => {
-  const clock = new TestClock()
-  const { say, posted } = hear(clock)
-  const { burst, perSecond } = rates.alarms
-  for (let n = 0; n < burst; n++) expect(await say(`flood ${n}`)).toBe(true)
-  // The budget may be overdrawn by one.
-  await say('the last one')
-  for (let n = 0; n < 7; n++) expect(await say(`lost ${n}`)).toBe(false)
-  clock.advance(2000 / perSecond)
-  expect(await say('calm')).toBe(true)
-  expect(posted.at(-1)?.text).toBe('calm (7 before it were too many and are left out)')
+test('a state returns across restarts, protocols and MQTT clients', async () => {
+  const facility = new TestFacility()
+  for (const text of ['A', 'B', 'A', 'A']) await facility.start().send(text)
+  expect(facility.texts()).toEqual(['A', 'B', 'A'])
+  const { send } = facility.start()
+  await send('C', { protocol: 'snmp', device: '10.0.0.1' })
+  await send('A')
+  for (const device of ['OPEN', 'CLOSED', 'OPEN']) await send(device, { protocol: 'mqtt', device })
+  expect(facility.texts().slice(3)).toEqual(['C', 'A', 'OPEN', 'CLOSED', 'OPEN'])
+})
+
+test('a state returns at a cluster node that has not applied the state in between', async () => {
+  for (const hasFirst of [false, true]) {
+    const facility = new TestFacility()
+    const [first, second] = [facility.start({ no: 1 }), facility.start({ no: 2 })]
+    await (hasFirst ? second : first).send('A')
+    await first.send('B')
+    expect(await second.send('A')).toBe(true)
+    expect(await first.send('A')).toBe(true)
+    expect(facility.texts()).toEqual(['A', 'B', 'A'])
+  }
+})
+
+test('a burst that is sent to 2 cluster nodes is stored once, also when one of them is late', async () => {
+  const burst = ['A', 'B', 'A', 'C', 'B', 'A']
+  for (const isLate of [false, true]) {
+    const facility = new TestFacility()
+    const [first, second] = [facility.start({ no: 1 }), facility.start({ no: 2 })]
+    const early = Promise.all(burst.map((text) => first.send(text)))
+    if (isLate) await early
+    await Promise.all([early, ...burst.map((text) => second.send(text))])
+    expect(facility.texts()).toEqual(burst)
+    await Promise.all(['B', 'A'].map((text) => second.send(text)))
+    expect(facility.texts()).toEqual([...burst, 'B', 'A'])
+  }
+})
+
+test('devices of one program are neither merged nor anonymous', async () => {
+  const network = new TestFacility({ networks: ['10.0.1.0/24'] })
+  const { send } = network.start()
+  for (const from of ['10.0.1.7', '::ffff:10.0.1.8', '10.0.1.7']) await send('link down', { from })
+  await send('sw-1 link up', { device: 'sw-1' })
+  await send('link up', { device: 'sw-2' })
+  expect(network.texts()).toEqual([
+    '[10.0.1.7] link down',
+    '[10.0.1.8] link down',
+    '[10.0.1.7] sw-1 link up',
+    '[10.0.1.7 sw-2] link up',
+  ])
+  const relay = new TestFacility({ networks: [`${address}/32`] })
+  const node = relay.start()
+  for (const device of ['a@site', 'b@site', 'a@site']) await node.send('hot', { protocol: 'smtp', device })
+  expect(relay.texts()).toEqual(['hot', '[b@site] hot'])
+})
+
+test('an alarm is confirmed only when every one of its channels has it', async () => {
+  const facility = new TestFacility({ channels: ['pumps', 'gates'] })
+  const { send, dropped } = facility.start()
+  facility.check = ({ channel }) => {
+    if (channel === 'gates') throw new HoldfastError('disk-full', 'The disk is full.')
+  }
+  expect(await send('hot')).toBe(false)
+  expect(await send('hot')).toBe(false)
+  let failures = 3
+  facility.check = () => {
+    if (failures-- > 0) throw new HoldfastError('no-quorum', 'There is no quorum.')
+  }
+  expect(await send('hot')).toBe(true)
+  expect([facility.texts('pumps'), facility.texts('gates')]).toEqual([['hot'], ['hot']])
+  expect(await send(' \0\n')).toBe(false)
+  const archive = () =>
+    Object.assign(facility.channels.findLast((each) => !each.archivedAt) ?? {}, { archivedAt: 1 })
+  archive()
+  expect(await send('cool')).toBe(true)
+  archive()
+  expect(await send('cold')).toBe(false)
+  expect([dropped('not-stored'), dropped('empty')]).toEqual([3, 1])
+})
+
+test('line breaks are kept, and a text is truncated only above the limit of a message', async () => {
+  const facility = new TestFacility()
+  const { send, dropped } = facility.start()
+  const full = 'ü'.repeat(limits.bodyBytes / 2)
+  for (const text of ['a\r\nb\rc\td\u001b\0e\n', full, `${full}😀`]) await send(text)
+  const [short, whole, cut = ''] = facility.texts()
+  expect([short, whole]).toEqual(['a\nb\nc\td e', full])
+  expect(cut).toMatch(/^ü{16000,}\n\[Truncated: a message holds 32 KB\.\]$/)
+  expect(Buffer.byteLength(cut)).toBeLessThanOrEqual(limits.bodyBytes)
+  expect(dropped('truncated')).toBe(1)
+})
+
+test('a flood ends on the latest state of each device, keeps an urgent alarm, and counts the rest', async () => {
+  const facility = new TestFacility()
+  const { send, dropped } = facility.start()
+  const count = maxWaiting + 500
+  const sent = numbered(count).flatMap((text, n) => [
+    ...(n === 500 ? [send('fire', { priority: 'urgent' }), send('sw-2 down', { device: 'sw-2' })] : []),
+    send(text),
+  ])
+  const refused = (await Promise.all(sent)).filter((isStored) => !isStored).length
+  const texts = facility.texts()
+  expect(texts).toHaveLength(count + 2 - refused)
+  expect(texts.slice(-3).map((text) => text.split('\n')[0])).toEqual([
+    'fire',
+    'sw-2 down',
+    `state ${count - 1}`,
+  ])
+  expect(texts.at(-1)).toBe(`state ${count - 1}\n[Rate limit: ${refused} earlier alarms dropped.]`)
+  expect(dropped('rate-limit')).toBe(refused)
+})
+
+test('the rate limit delays alarms that await a confirmation, and does not count repeats', async () => {
+  const facility = new TestFacility()
+  const { send } = facility.start()
+  for (let n = 0; n < rates.alarms.burst + 10; n++) await send('same')
+  const texts = numbered(rates.alarms.burst + 10)
+  const stored = await Promise.all(texts.map((text) => send(text, { awaitsConfirmation: true })))
+  expect(stored).not.toContain(false)
+  expect(facility.texts().slice(0, 100)).toEqual(['same', ...texts.slice(0, 99)])
+  expect(facility.texts().slice(-2)).toEqual([
+    `${texts.at(-2)}\n[Rate limit: newer alarms are waiting.]`,
+    texts.at(-1),
+  ])
+})
+
+test('a refused attachment gets a note, and a temporary failure is not confirmed', async () => {
+  const facility = new TestFacility()
+  const begin: NonNullable<IntakeOptions['uploads']>['begin'] = async ({ name, size }) => {
+    if (name === 'a.exe') throw new HoldfastError('forbidden', 'Not this type.')
+    if (name === 'unscanned') throw new HoldfastError('busy', 'The scanner does not answer.')
+    return { id: name, size, offset: size, expiresAt: 0 }
+  }
+  const { send, dropped } = facility.start({ uploads: { begin } })
+  const mail = (names: string[], content = 'x', text = 'Motion') =>
+    send(text, { files: names.map((name) => ({ name, type: 'a/b', content: Buffer.from(content) })) })
+  const last = () => [facility.log.at(-1)?.text, facility.log.at(-1)?.files]
+  for (const content of ['1', '1', '2']) await mail(['a.jpg'], content)
+  expect(facility.log).toHaveLength(2)
+  expect(await mail(['unscanned'])).toBe(false)
+  await mail(['a.exe', 'a.jpg'])
+  expect(last()).toEqual(['Motion\n[Attachment a.exe was not stored. Not this type.]', ['a.jpg']])
+  await mail(numbered(21), 'x', 'x'.repeat(40_000))
+  expect(last()).toEqual([
+    expect.stringMatching(/KB\.\]\n\[2 of 21 attachments were not stored\. A message holds 20 files\.\]$/),
+    [...numbered(19), 'full-text.txt'],
+  ])
+  facility.check = ({ files }) => {
+    if (files) throw new HoldfastError('too-many', 'Over quota.')
+  }
+  expect(await mail(['b.jpg'])).toBe(true)
+  expect(last()).toEqual(['Motion\n[The attachments were not stored. Over quota.]', undefined])
+  expect(dropped('attachment')).toBe(3)
+})
+
+test('the log names a sender at once and then sums up its drops', async () => {
+  const { intake, logged, dropped } = new TestFacility().start()
+  const mqtt = intake.forProtocol('mqtt')
+  for (let n = 0; n < 5; n++) expect(mqtt.knows('::ffff:10.9.9.9')).toBe(false)
+  const line = { address: '10.9.9.9', protocol: 'mqtt', reason: 'unknown-sender' }
+  expect(logged).toMatchObject([{ ...line, count: 1 }])
+  for (let n = 0; n < 1200; n++) mqtt.knows(`10.8.${n >> 8}.${n & 255}`)
+  await intake.stop()
+  expect(logged).toContainEqual(expect.objectContaining({ ...line, count: 4 }))
+  expect(logged.length).toBeLessThan(1010)
+  expect(logged.reduce((sum, { count }) => sum + Number(count), 0)).toBe(1205)
+  expect([dropped('unknown-sender', 'mqtt'), dropped('malformed', 'mqtt')]).toEqual([1205, 0])
+})
+
+test('stopping stores the alarms that wait', async () => {
+  const facility = new TestFacility()
+  const { send, intake } = facility.start()
+  for (const text of numbered(5)) void send(text)
+  await intake.stop()
+  expect(facility.texts()).toEqual(numbered(5))
 })
 
 test('an alarm goes into the channels that the device names, and into all where it names none', async () => {
-  const { say, posted } = hear(new TestClock())
+  const facility = new TestFacility({ channels: ['pumps', 'gates'] })
+  const { send } = facility.start()
   const channels = async (...to: string[]) => {
-    posted.length = 0
-    await say('hot', ...to)
-    return posted.map(({ channel }) => channel)
+    const before = facility.log.length
+    await send(`hot ${before}`, { to })
+    return facility.log.slice(before).map(({ channel }) => channel)
   }
-  expect(await channels('Pumps')).toEqual(['c_1'])
-  expect(await channels('gates', 'elsewhere')).toEqual(['c_2'])
-  expect(await channels('elsewhere')).toEqual(['c_1', 'c_2'])
-  expect(await channels('pumps', 'gates')).toEqual(['c_1', 'c_2'])
+  expect(await channels('Pumps')).toEqual(['pumps'])
+  expect(await channels('gates', 'elsewhere')).toEqual(['gates'])
+  expect(await channels('elsewhere')).toEqual(['pumps', 'gates'])
+  expect(await channels('pumps', 'gates')).toEqual(['pumps', 'gates'])
 })
 
 test('regression: a device is heard for as long as the token of its program is good', async () => {
-  const clock = new TestClock()
-  const [revoked, ended] = [hear(clock), hear(clock)]
-  expect(await revoked.say('first')).toBe(true)
+  const facility = new TestFacility()
+  const [revoked, ended] = [facility.start(), facility.start()]
+  expect(await revoked.send('first')).toBe(true)
   expect(revoked.used).toEqual(['t_1'])
   revoked.revoke()
-  expect(await revoked.say('second')).toBe(false)
-  expect(await ended.say('first')).toBe(true)
-  clock.advance(lifeMs)
-  expect(await ended.say('second')).toBe(false)
+  expect(await revoked.send('second')).toBe(false)
+  expect(await ended.send('first')).toBe(true)
+  facility.clock.advance(tokenLifeMs)
+  expect(await ended.send('second')).toBe(false)
 })

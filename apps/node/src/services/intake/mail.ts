@@ -1,73 +1,120 @@
 import { once } from 'node:events'
-import PostalMime from 'postal-mime'
-import { SMTPServer, type SMTPServerDataStream } from 'smtp-server'
+import type { SMTPServerDataStream, SMTPServerSession } from 'smtp-server'
 import { deviceTls, maxConnections } from './device-server.ts'
-import type { Alarm, Protocol } from './intake.ts'
+import type { Protocol, ProtocolIntake } from './intake.ts'
+import { alarmOfMail } from './mail-content.ts'
+import { DeviceSmtpServer } from './smtp-dialect.ts'
 
-const mailBytes = 25 * 1024 * 1024
-/** So much of a mail is read: its text stands before what is attached, such as a camera's picture. */
-const textBytes = 256 * 1024
+const mailLimits = {
+  bytes: 25 * 1024 * 1024,
+  /** Of all mails that are being received or stored. */
+  bufferedBytes: 100 * 1024 * 1024,
+  /** A mail up to this size is accepted even when that buffer is full. */
+  smallBytes: 64 * 1024,
+  recipients: 100,
+} as const
+
+/** Refusals that are counted where they are decided. The library words all others. */
+const refusals = {
+  unknown: [554, 'No device with this address is known.'],
+  connections: [421, 'This address has too many connections.'],
+  tooLarge: [552, `The mail is larger than ${mailLimits.bytes / 1024 ** 2} MB.`],
+  unreadable: [554, 'The mail cannot be parsed.'],
+  busy: [452, 'Too many large mails are being received. Try again.'],
+  notStored: [451, 'It could not be stored. Try again.'],
+} as const
+type Refusal = keyof typeof refusals
+
+function errorOf(refusal: Refusal): Error {
+  const [responseCode, text] = refusals[refusal]
+  return Object.assign(new Error(text), { responseCode })
+}
 
 /** Mail of devices, to any address: `alarms@…` is for the channel alarms. It is accepted when the facility has stored it; otherwise the device tries again. */
 export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) => {
-  const server = new SMTPServer({
-    ...deviceTls(trust()),
-    // What an address proves is all that is asked for.
-    disabledCommands: ['AUTH'],
-    disableReverseLookup: true,
-    maxClients: maxConnections.all,
-    size: mailBytes,
-    onConnect: ({ remoteAddress }, done) => {
-      if (!intake.knows(remoteAddress)) return done(refusal(554, 'No device with this address is known.'))
-      const own = [...server.connections].filter((each) => each.remoteAddress === remoteAddress)
-      if (own.length > maxConnections.ofAddress)
-        return done(refusal(421, 'This address has too many connections.'))
-      server.updateSecureContext(deviceTls(trust()))
-      done()
+  const receiver = new MailReceiver(intake)
+  const server: DeviceSmtpServer = new DeviceSmtpServer(
+    {
+      ...deviceTls(trust()),
+      disableReverseLookup: true,
+      maxClients: maxConnections.all,
+      maxRecipients: mailLimits.recipients,
+      size: mailLimits.bytes,
+      onConnect: ({ remoteAddress }, done) => {
+        if (!intake.knows(remoteAddress)) return done(errorOf('unknown'))
+        const own = [...server.connections].filter((each) => each.remoteAddress === remoteAddress)
+        if (own.length > maxConnections.ofAddress) {
+          intake.drop(remoteAddress, 'too-many-connections', 'a new connection was refused')
+          return done(errorOf('connections'))
+        }
+        server.updateSecureContext(deviceTls(trust()))
+        done()
+      },
+      onData: (stream, session, done) =>
+        void receiver.receive(stream, session).then((refusal) => done(refusal && errorOf(refusal))),
     },
-    onData: (stream, { remoteAddress, envelope }, done) => {
-      const to = envelope.rcptTo.map(({ address }) => address.replace(/@.*$/, ''))
-      readMail(stream)
-        .then((alarm) => intake.take({ ...alarm, to }, remoteAddress))
-        .then((stored) => done(stored ? null : refusal(451, 'It could not be stored. Try again.')))
-        .catch((error: Error) => done(error))
+    (address, code, text) => {
+      if (Object.values(refusals).some(([, own]) => own === text)) return
+      intake.drop(address, code === 552 ? 'too-large' : 'refused-envelope', `${code} ${text}`)
     },
+  )
+  // Such as a failed TLS handshake.
+  server.on('error', (error: Error & { remoteAddress?: string }) => {
+    if (error.remoteAddress === undefined) logger.debug({ err: error }, 'a mail was not taken')
+    else intake.drop(error.remoteAddress, 'malformed', error.message)
   })
-  server.on('error', (error) => logger.debug({ err: error }, 'a mail was not taken'))
   server.listen(port, host)
   await once(server.server, 'listening')
   return () => server.close()
 }
 
-const refusal = (responseCode: number, message: string) => Object.assign(new Error(message), { responseCode })
+class MailReceiver {
+  readonly #intake: ProtocolIntake
+  #bufferedBytes = 0
 
-async function readMail(stream: SMTPServerDataStream): Promise<Alarm> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of stream as AsyncIterable<Buffer>) {
-    if (bytes < textBytes) chunks.push(chunk)
-    bytes += chunk.length
+  constructor(intake: ProtocolIntake) {
+    this.#intake = intake
   }
-  if (stream.sizeExceeded) throw refusal(552, 'The mail is too large.')
-  const { subject = '', html = '', headers, ...mail } = await PostalMime.parse(Buffer.concat(chunks))
-  const text = mail.text ?? (await wordsOf(html))
-  const isUrgent = headers.some(
-    ({ key, value }) =>
-      (key === 'x-priority' && /^[12]/.test(value)) || (key === 'importance' && /^high$/i.test(value)),
-  )
-  return {
-    text: [subject, text.trim()].filter((part) => part !== '').join(': '),
-    priority: isUrgent ? 'high' : 'normal',
-  }
-}
 
-/** The parser writes HTML in words only for a mail that has a plain part as well. */
-async function wordsOf(html: string): Promise<string> {
-  const mail = [
-    ...['Content-Type: multipart/mixed; boundary=x', '', '--x', '', '', '--x'],
-    ...['Content-Type: text/html; charset=utf-8', 'Content-Transfer-Encoding: base64', ''],
-    ...[Buffer.from(html).toString('base64'), '--x--'],
-  ]
-  const { text = '' } = await PostalMime.parse(mail.join('\n'))
-  return text
+  /** @returns null once the mail is stored */
+  async receive(
+    stream: SMTPServerDataStream,
+    { remoteAddress, envelope }: SMTPServerSession,
+  ): Promise<Refusal | null> {
+    const chunks: Buffer[] = []
+    let bytes = 0
+    let isBusy = false
+    try {
+      for await (const chunk of stream as AsyncIterable<Buffer>) {
+        isBusy ||=
+          bytes + chunk.length > mailLimits.smallBytes && this.#bufferedBytes > mailLimits.bufferedBytes
+        if (isBusy || stream.sizeExceeded) continue
+        chunks.push(chunk)
+        bytes += chunk.length
+        this.#bufferedBytes += chunk.length
+      }
+      if (stream.sizeExceeded || isBusy) {
+        const refusal = stream.sizeExceeded ? 'tooLarge' : 'busy'
+        this.#intake.drop(
+          remoteAddress,
+          stream.sizeExceeded ? 'too-large' : 'not-stored',
+          refusals[refusal][1],
+        )
+        return refusal
+      }
+      const alarm = await alarmOfMail(
+        Buffer.concat(chunks.splice(0)),
+        envelope.mailFrom ? envelope.mailFrom.address : '',
+      )
+      const to = envelope.rcptTo.map(({ address }) => address.replace(/@.*$/, ''))
+      return (await this.#intake.take({ ...alarm, to, awaitsConfirmation: true }, remoteAddress))
+        ? null
+        : 'notStored'
+    } catch (error) {
+      this.#intake.drop(remoteAddress, 'malformed', String(error))
+      return 'unreadable'
+    } finally {
+      this.#bufferedBytes -= bytes
+    }
+  }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { toLine } from './line.ts'
+import { cleanText } from './alarm-text.ts'
 import { priorityOf, readSyslog } from './syslog-format.ts'
 
 test.each([
@@ -21,8 +21,8 @@ test('whatever comes is one line of text, or nothing, and has a severity', () =>
       ),
       (line) => {
         const { text: said, severity } = readSyslog(line)
-        const text = toLine(said)
-        expect(text).not.toMatch(/\p{Cc}/u)
+        const text = cleanText(said)
+        expect(text).not.toMatch(/[^\P{Cc}\n\t]/u)
         expect(text.isWellFormed()).toBe(true)
         expect(severity).toBeLessThanOrEqual(7)
       },

@@ -50,6 +50,10 @@ export function prometheusText(input: PrometheusInput): string {
     ...Object.entries(exceeded).map(
       ([budget, count]) => `holdfast_budget_exceeded_total{budget="${budget}"} ${count}\n`,
     ),
+    head('holdfast_alarms_dropped_total', 'counter', 'Input on device ports that was dropped or refused.'),
+    ...[...metrics.droppedAlarms].map(
+      ([labels, count]) => `holdfast_alarms_dropped_total{${labels}} ${count}\n`,
+    ),
     ...byMember('holdfast_member_answer_seconds', "Time in which a member's etcd answers.", pace, 'answerMs'),
     ...byMember(
       'holdfast_member_flush_seconds',

@@ -1,0 +1,38 @@
+import { limits } from '@holdfast/api/contract/limits'
+
+const truncationMark = `\n[Truncated: a message holds ${limits.bodyBytes / 1024} KB.]`
+
+/** Keeps line breaks and tabs, and replaces other control characters. */
+export const cleanText = (text: string): string =>
+  text
+    .replaceAll(/\r\n?/g, '\n')
+    .replaceAll(/[^\P{Cc}\n\t]+/gu, ' ')
+    .trim()
+    .toWellFormed()
+
+/** The first `bytes` of the UTF-8 encoding, without a split character. The result is a copy, so it does not pin a long text in memory. */
+export function firstBytes(text: string, bytes: number): string {
+  const room = Buffer.allocUnsafe(Math.min(bytes, text.length * 3))
+  return room.toString('utf8', 0, room.write(text))
+}
+
+export interface MessageParts {
+  /** Names of the sender, shown before the text. */
+  sender: readonly string[]
+  text: string
+  /** The node's own remarks, each on a line after the text. */
+  notes: readonly string[]
+}
+
+/** Only the device's text is truncated to fit a message, never the sender or a note. */
+export function messageText({ sender, text, notes }: MessageParts): { text: string; isTruncated: boolean } {
+  const before = sender.length === 0 ? '' : `[${sender.join(' ')}] `
+  const after = notes.map((note) => `\n[${note}]`).join('')
+  const room = limits.bodyBytes - Buffer.byteLength(before + after)
+  const isTruncated = Buffer.byteLength(text) > room
+  const shown = isTruncated ? firstBytes(text, room - truncationMark.length) + truncationMark : text
+  return { text: before + shown + after, isTruncated }
+}
+
+/** A name that a device chose, on one line of at most 120 bytes. */
+export const shortName = (name: string): string => firstBytes(cleanText(name).replaceAll(/\s+/g, ' '), 120)

@@ -1,0 +1,78 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect } from 'node:net'
+import { text as readText } from 'node:stream/consumers'
+import { expect, test } from 'vitest'
+import { alarmOfMail } from './mail-content.ts'
+import { DeviceSmtpServer } from './smtp-dialect.ts'
+
+const read = (mail: string) => alarmOfMail(Buffer.from(mail, 'latin1'), 'ups2')
+const multipart = (kind: string, ...parts: string[]) =>
+  `Subject: NAS\nContent-Type: multipart/${kind}; boundary=b\n\n${parts.map((part) => `--b\n${part}\n`).join('')}--b--\n`
+const image = (base64: string) =>
+  `Content-Type: image/jpeg; name="gate.jpg"\nContent-Transfer-Encoding: base64\n\n${base64}`
+
+test.each([
+  [
+    'a blank plain part',
+    multipart('alternative', '\n \n', 'Content-Type: text/html\n\n<p>Volume 1 is degraded</p>'),
+    'NAS: Volume 1 is degraded',
+  ],
+  [
+    'text behind an attachment',
+    multipart('mixed', image(`${'a'.repeat(76)}\n`.repeat(6000)), '\nfirst\nsecond'),
+    'NAS: first\nsecond',
+  ],
+  ['only an attachment', `From: cam@site\n${image('/9j/2Q==')}`, 'Mail from cam@site: gate.jpg'],
+  ['no content', 'Date: today\n\n', 'Mail from ups2: (empty)'],
+  ['no headers', 'Alarm: pump 3\nis hot\n', 'Alarm: pump 3\nis hot'],
+  ['no empty line', 'Subject: Pump\nTemperature: 85\n', 'Pump: Temperature: 85'],
+  ['undeclared Latin-1', 'Subject: K\xfchlraum\n\n9 \xb0C', 'Kühlraum: 9 °C'],
+  ['Latin-1 declared as UTF-8', 'Content-Type: text/plain; charset="UTF-8"\n\nT\xfcr', 'Tür'],
+  ['UTF-8 declared as ASCII', 'Content-Type: text/plain; charset=us-ascii\n\nT\xc3\xbcr', 'Tür'],
+])('the text of a mail with %s', async (_, mail, text) => {
+  expect((await read(mail)).text).toBe(text)
+})
+
+test('attachments keep their bytes, and a mail whose parts are not found is attached whole', async () => {
+  expect((await read(image('/9j/2Q=='))).files).toEqual([
+    { name: 'gate.jpg', type: 'image/jpeg', content: new Uint8Array([0xff, 0xd8, 0xff, 0xd9]) },
+  ])
+  const { files } = await read(multipart('mixed', '\ntext').replace('boundary=b', 'boundary=other'))
+  expect(files).toMatchObject([{ name: 'original.eml' }])
+})
+
+test.each([
+  ['Priority: urgent', 'high'],
+  ['X-MSMail-Priority: High', 'high'],
+  ['X-Priority: 2 (High)', 'high'],
+  ['Importance: High', 'high'],
+  ['Priority: non-urgent', 'normal'],
+])('%s is %s', async (header, priority) => {
+  expect((await read(`${header}\n\ntext`)).priority).toBe(priority)
+})
+
+test.each([
+  [['HELO', 'MAIL FROM:<ups2>', 'RCPT TO:<alarms>'], 'ups2 alarms'],
+  [['HELO Main UPS', 'MAIL FROM:ups@site SIZE=10', 'RCPT TO: alarms@site'], 'ups@site alarms@site'],
+  [['mail from: Main UPS <ups@UPS_2> BODY=BINARYMIME', 'rcpt to:<>'], 'ups@UPS_2 @'],
+  [['EHLO', 'AUTH LOGIN', '', '', 'MAIL FROM <>', 'RCPT TO <a b>'], ' a b'],
+  [['AUTH LOGIN dQ==', 'cA==', 'AUTH PLAIN', 'x', 'AUTH NTLM x', 'MAIL FROM:a', 'RCPT TO:b'], 'a b'],
+])('the envelope %j is accepted, even before the greeting', async (commands, expected) => {
+  const seen: string[] = []
+  const server = new DeviceSmtpServer(
+    {
+      ...{ disabledCommands: ['STARTTLS'], disableReverseLookup: true },
+      onRcptTo: ({ address }, { envelope: { mailFrom } }, done) => {
+        seen.push(`${mailFrom ? mailFrom.address : null} ${address}`)
+        done()
+      },
+    },
+    (address, code) => seen.push(`${address} ${code}`),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1')
+  socket.write([...commands, 'NONSENSE', 'QUIT', ''].join('\r\n'))
+  await readText(socket)
+  await new Promise<void>((resolve) => server.close(resolve))
+  expect(seen).toEqual([expected, '127.0.0.1 500'])
+})

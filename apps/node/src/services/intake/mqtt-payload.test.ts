@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { alarmOfMessage } from './mqtt-payload.ts'
+
+test.each<[string, Buffer, string]>([
+  ['UTF-8', Buffer.from('\ufeffTür offen'), 'Tür offen'],
+  ['Windows-1252', Buffer.from('T\xfcr 9 \xb0C \x80', 'latin1'), 'Tür 9 °C €'],
+  ['UTF-16', Buffer.from('\ufeffTür', 'utf16le'), 'Tür'],
+  ['a C string', Buffer.from('ON\0'), 'ON'],
+  ['a padded C string', Buffer.from('OPEN\0\0\0\0'), 'OPEN'],
+  ['a number', Buffer.from('0'), '0'],
+  ['a zero byte', Buffer.from([0]), '0x00'],
+  ['a float', Buffer.from('42280000', 'hex'), '0x42280000'],
+  ['an image', Buffer.from('ffd8ffe0', 'hex'), '0xffd8ffe0'],
+  ['nothing', Buffer.alloc(0), '(empty)'],
+])('a payload of %s is readable', (_, payload, text) => {
+  expect(alarmOfMessage('pumps/3', payload)).toMatchObject({ text: `pumps/3: ${text}`, to: ['pumps'] })
+})
+
+test.each([
+  ['{"text":"hot","priority":"urgent","id":"p-17"}', { text: 't: hot', priority: 'urgent', id: 'p-17' }],
+  [
+    '{"text":"hot","value":85.0,"unit":"°C","count":18446744073709551615,"more":{"on":true}}',
+    { text: 't: hot (value=85.0, unit=°C, count=18446744073709551615, more={"on":true})' },
+  ],
+  ['{"text":"hot","priority":3}', { text: 't: hot (priority=3)', priority: 'normal' }],
+  ['{"value":85,"priority":"HIGH"}', { text: 't: {"value":85,"priority":"HIGH"}', priority: 'high' }],
+  ['{"text":', { text: 't: {"text":', priority: 'normal' }],
+])('JSON loses no field: %s', (json, alarm) => {
+  expect(alarmOfMessage('t', Buffer.from(json))).toMatchObject(alarm)
+})

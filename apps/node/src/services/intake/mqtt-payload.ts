@@ -1,0 +1,59 @@
+import { isUtf8 } from 'node:buffer'
+import { priorities } from '@holdfast/api/contract/names'
+import type { Alarm } from './alarm.ts'
+
+/** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
+export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
+  const decoded = decodePayload(payload)
+  const { text, priority, id } = fromJson(decoded) ?? { text: decoded, priority: 'normal' }
+  return { text: `${topic}: ${text.trim() || '(empty)'}`, priority, id, topic, to: topic.split('/', 1) }
+}
+
+/** UTF-8, UTF-16 with a byte order mark, or Windows-1252. Binary data is shown in hexadecimal. */
+function decodePayload(payload: Buffer): string {
+  const encoding = encodingOf(payload)
+  const decoded = new TextDecoder(encoding).decode(payload)
+  let end = decoded.length
+  while (decoded[end - 1] === '\0') end -= 1
+  // C strings end with NUL and may be padded, but so may a binary number of 2 or 4 bytes.
+  const text = end >= 4 || (end > 0 && end === decoded.length - 1) ? decoded.slice(0, end) : decoded
+  const controls = text.length - text.replaceAll(/[^\P{Cc}\t\r\n]/gu, '').length
+  const nonAscii = encoding === 'windows-1252' ? payload.filter((byte) => byte > 127).length : 0
+  const isBinary = controls > text.length / 10 || nonAscii > payload.length / 2
+  return isBinary ? `0x${payload.toString('hex')}` : text
+}
+
+function encodingOf(payload: Buffer): string {
+  if (isUtf8(payload)) return 'utf-8'
+  const mark = payload.length > 2 && payload.length % 2 === 0 ? payload.readUInt16BE() : 0
+  if (mark === 0xfffe) return 'utf-16le'
+  return mark === 0xfeff ? 'utf-16be' : 'windows-1252'
+}
+
+/** An object's `text`, `priority` and `id` have the names of a webhook's fields. Its other fields follow the text. */
+function fromJson(json: string): Pick<Alarm, 'text' | 'priority' | 'id'> | null {
+  if (!json.trimStart().startsWith('{')) return null
+  try {
+    const { text, id, ...fields } = JSON.parse(json, keepDigits) as Record<string, unknown>
+    const priority = priorities.find((each) => each === show(fields.priority ?? '').toLowerCase())
+    if (typeof text !== 'string' || text.trim() === '') return { text: json, priority: priority ?? 'normal' }
+    const others = Object.entries(fields)
+      .filter(([name]) => name !== 'priority' || priority === undefined)
+      .map(([name, value]) => `${name}=${show(value)}`)
+    return {
+      text: others.length === 0 ? text : `${text} (${others.join(', ')})`,
+      priority: priority ?? 'normal',
+      id: id === undefined ? undefined : show(id),
+    }
+  } catch {
+    return null
+  }
+}
+
+const show = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
+
+/** A 64-bit counter does not fit a JavaScript number. */
+const keepDigits = (_name: string, value: unknown, context?: { source?: string }): unknown =>
+  typeof value === 'number' && context?.source !== undefined
+    ? (JSON as JSON & { rawJSON(text: string): unknown }).rawJSON(context.source)
+    : value

@@ -1,0 +1,91 @@
+/**
+ * SMTP as devices speak it. `smtp-server` enforces RFC 5321 and has no option for most deviations, so this file overrides methods of its
+ * connection class. mail.test.ts covers each of them, which guards an update of the pinned version.
+ */
+import type { Socket } from 'node:net'
+import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
+import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js'
+
+/** The challenges of each SASL mechanism. The answers are ignored. */
+const challenges: Record<string, string[]> = {
+  PLAIN: [''],
+  LOGIN: ['Username:', 'Password:'],
+  'CRAM-MD5': ['<0.0@holdfast>'],
+}
+
+type OnRefusal = (address: string, code: number, text: string) => void
+
+export class DeviceSmtpServer extends SMTPServer {
+  readonly #onRefusal: OnRefusal
+
+  /** @param onRefusal told of every reply with a code of 400 or more */
+  constructor(options: SMTPServerOptions, onRefusal: OnRefusal) {
+    super({ ...options, authOptional: true, authMethods: Object.keys(challenges) })
+    this.#onRefusal = onRefusal
+  }
+
+  override connect(socket: Socket): void {
+    const connection = new DeviceConnection(this, socket, this.#onRefusal)
+    this.connections.add(connection)
+    connection.on('error', (error: Error) => this.emit('error', error))
+    connection.init()
+  }
+}
+
+class DeviceConnection extends SMTPConnection {
+  readonly #onRefusal: OnRefusal
+  /** Runs a command that arrived before the greeting. */
+  #early: (() => void) | null = null
+
+  constructor(server: SMTPServer, socket: Socket, onRefusal: OnRefusal) {
+    super(server, socket)
+    this.#onRefusal = onRefusal
+  }
+
+  override send(code: number, data?: string | string[] | null, context?: string | false): void {
+    if (code >= 400) this.#onRefusal(this.remoteAddress, code, String(data))
+    super.send(code, data, context)
+  }
+
+  override _sendGreeting(): void {
+    super._sendGreeting()
+    this.#early?.()
+  }
+
+  override _onCommand(command: Buffer, callback?: () => void): void {
+    if (!this._ready) {
+      this.#early = () => this._onCommand(command, callback)
+      return
+    }
+    // HELO is optional, and its argument may be anything.
+    this.hostNameAppearsAs ||= 'device'
+    const [hello] = /^(?:HELO|EHLO)\b/i.exec(command.toString()) ?? []
+    super._onCommand(hello === undefined ? command : Buffer.from(`${hello} device`), callback)
+  }
+
+  /** Any text is an address, with or without brackets and a domain. Of the parameters, only SIZE matters. */
+  override _parseAddressCommand(name: string, command: Buffer | string) {
+    const argument = command.toString().replace(/^\w+\s*(?:FROM|TO)?\s*:?/i, '')
+    const [, bracketed] = /<([^<>]*)>/.exec(argument) ?? []
+    const address = (bracketed ?? argument.replaceAll(/\s\w+=\S*|[<>]/g, '')).trim()
+    const [, size] = /\sSIZE=(\d{1,20})\b/i.exec(argument) ?? []
+    return {
+      address: address || (name === 'rcpt to' ? '@' : ''),
+      args: size === undefined ? (false as const) : { SIZE: size },
+    }
+  }
+
+  /** The address identifies the device, but some devices cannot send without signing in. */
+  override handler_AUTH(command: Buffer, callback: () => void): void {
+    const [, mechanism = '', initialAnswer] = command.toString().trim().toUpperCase().split(/\s+/)
+    const ask = ([challenge, ...rest]: string[], done: () => void) => {
+      if (challenge === undefined) this.send(235, 'Authentication successful')
+      else {
+        this._nextHandler = (_answer, next) => ask(rest, next)
+        this.send(334, Buffer.from(challenge).toString('base64'))
+      }
+      done()
+    }
+    ask((challenges[mechanism] ?? []).slice(initialAnswer === undefined ? 0 : 1), callback)
+  }
+}
