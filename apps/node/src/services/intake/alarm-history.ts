@@ -58,9 +58,13 @@ export class AlarmHistory {
     const stream = streamOf(alarm, channel)
     const entries = this.#entries(alarm.program.no, stream)
     const { protocol, device, fingerprint } = originOf(alarm)
-    // MQTT clients share topics, so one client's message can outdate another's.
+    // MQTT clients share topics, so one client's message can outdate another's. A device without a name may be any of them.
     const isOtherDevice = (entry: Entry) =>
-      alarm.protocol !== 'mqtt' && entry.protocol === protocol && entry.device !== device
+      alarm.protocol !== 'mqtt' &&
+      entry.protocol === protocol &&
+      entry.device !== device &&
+      entry.device !== '' &&
+      device !== ''
     const latest = entries.findLast((entry) => !isOtherDevice(entry))
     const copied = next && this.#copied(entries, stream, [alarm, next])
     const repeated = copied ?? (latest?.isRecent && latest.fingerprint === fingerprint ? latest : undefined)
@@ -117,6 +121,6 @@ const streamOf = ({ address }: Received, channel: string) => `in.${hashOf([chann
 
 const originOf = ({ protocol, device, fingerprint }: Received) => ({
   protocol: String(protocolNames.indexOf(protocol)),
-  device: hashOf([device]).slice(0, 8),
+  device: device && hashOf([device]).slice(0, 8),
   fingerprint: fingerprint.slice(0, 22),
 })

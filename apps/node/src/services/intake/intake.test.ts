@@ -29,8 +29,10 @@ test('a state returns across restarts, protocols and MQTT clients', async () => 
   const { send } = facility.start()
   await send('C', { protocol: 'snmp', device: '10.0.0.1' })
   await send('A')
+  await send('D', { device: 'ups-2' })
+  await send('A')
   for (const device of ['OPEN', 'CLOSED', 'OPEN']) await send(device, { protocol: 'mqtt', device })
-  expect(facility.texts().slice(3)).toEqual(['C', 'A', 'OPEN', 'CLOSED', 'OPEN'])
+  expect(facility.texts().slice(3)).toEqual(['C', 'A', 'D', 'A', 'OPEN', 'CLOSED', 'OPEN'])
 })
 
 test('a state returns at a cluster node that has not applied the state in between', async () => {
