@@ -198,10 +198,14 @@ test('what devices publish by MQTT is confirmed once it is stored, in each versi
   await expect(publish('stranger', '-A', elsewhere, '-m', 'let me in')).rejects.toThrow('connection was lost')
   await publish('long', '-m', 'x'.repeat(120_000))
   expect((await posted(1))[0]?.[0]).toMatch(/^pumps\/3: x{32000,}\n\[Truncated: .*\]$/)
+  // A client of version 5 is told the limit, and does not send such a packet.
+  const endless = spawn('mosquitto_pub', [...broker, '-V', '311', '-t', 'endless', '-q', '1', '-s'])
+  endless.stdin.on('error', () => {}).end('x'.repeat(10_000_000))
+  expect(await once(endless, 'exit')).not.toEqual([0, null])
+  expect(await node.metrics()).toMatch(
+    /^holdfast_alarms_dropped_total\{protocol="mqtt",reason="too-large"\} 1$/m,
+  )
   for (const version of ['311', '5']) {
-    const endless = spawn('mosquitto_pub', [...broker, '-V', version, '-t', 'endless', '-s'])
-    endless.stdin.on('error', () => {}).end('x'.repeat(10_000_000))
-    expect(await once(endless, 'exit')).not.toEqual([0, null])
     await expect(
       run('mosquitto_sub', [...broker, '-V', version, '-t', '#', '-W', '5']),
     ).resolves.toMatchObject({ stderr: expect.stringContaining('denied') })
