@@ -2,12 +2,14 @@
 import { execFile, spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { truncateSync, writeFileSync } from 'node:fs'
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { generate } from 'mqtt-packet'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { hostnamesOf } from '../../src/trust/certificates.ts'
+import { trustPaths } from '../../src/trust/files.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, startNode } from '../harness.ts'
 
@@ -80,6 +82,16 @@ test('warnings and errors are posted once, by syslog over UDP and TCP, in old an
     ['Fan 2 is loud: größer', 'normal'],
     ['On battery', 'high'],
   ])
+})
+
+test('regression: device ports present the certificate for the node’s domain name', async () => {
+  const [name = ''] = hostnamesOf(readFileSync(trustPaths(node.dataDir).domain, 'utf8'))
+  const verify = ['-CAfile', ca, '-verify_return_error', '-servername', name, '-verify_hostname', name]
+  for (const [port, ...more] of [[ports.mqtt], [ports.syslog], [ports.smtp, '-starttls', 'smtp']]) {
+    const client = run('openssl', ['s_client', '-connect', `${here}:${port}`, ...verify, ...more])
+    client.child.stdin?.end()
+    expect((await client).stdout).toContain(`Verified peername: ${name}`)
+  }
 })
 
 test('devices may use TLS on the same ports, also 1.2, and garbage ends only its own connection', async () => {

@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
-import { createServer as createTlsServer } from 'node:tls'
-import type { Trust } from '../../trust/files.ts'
+import { createSecureContext, createServer as createTlsServer, type SecureContext } from 'node:tls'
+import type { KeyedCertificate } from '../../trust/ca.ts'
+import { hostnamesOf } from '../../trust/certificates.ts'
 import type { ProtocolOptions } from './intake.ts'
 
 /** Connections of all devices, and of one address. */
@@ -9,12 +10,22 @@ export const maxConnections = { all: 2000, ofAddress: 20 } as const
 /** The first byte of a client that wants TLS; no other protocol here begins so. */
 const tlsHandshake = 22
 
-/** TLS with the node's certificate. Only for devices 1.2 is good enough: many know nothing newer. */
-export const deviceTls = ({ node: { key, certificate } }: Pick<Trust, 'node'>) => ({
-  key,
-  cert: certificate,
-  minVersion: 'TLSv1.2' as const,
-})
+/** TLS with the node's current certificates. Device ports allow TLS 1.2, because many devices know nothing newer. */
+export function deviceTls(trust: ProtocolOptions['trust']) {
+  const optionsOf = ({ key, certificate }: KeyedCertificate) => ({
+    key,
+    cert: certificate,
+    minVersion: 'TLSv1.2' as const,
+  })
+  return {
+    ...optionsOf(trust().node),
+    SNICallback: (name: string, done: (error: Error | null, context: SecureContext) => void): void => {
+      const { node, domain } = trust()
+      const isInDomain = domain !== null && hostnamesOf(domain.certificate).includes(name.toLowerCase())
+      done(null, createSecureContext(optionsOf(isInDomain ? domain : node)))
+    },
+  }
+}
 
 /**
  * Listens for known devices on one TCP port, with TLS and without it: the client's first byte says which. An address that has too many
@@ -27,7 +38,7 @@ export async function hearDevices(
 ): Promise<() => void> {
   /** By address, the oldest first. */
   const open = new Map<string, Set<Socket>>()
-  const tls = createTlsServer(deviceTls(trust()), (socket) => {
+  const tls = createTlsServer(deviceTls(trust), (socket) => {
     socket.on('error', () => socket.destroy())
     take(socket, socket.remoteAddress ?? '')
   })
@@ -55,7 +66,7 @@ export async function hearDevices(
       socket.pause()
       socket.unshift(first)
       if (first[0] === tlsHandshake) {
-        tls.setSecureContext(deviceTls(trust()))
+        tls.setSecureContext(deviceTls(trust))
         tls.emit('connection', socket)
         return
       }

@@ -40,7 +40,7 @@ export interface ProtocolOptions {
   host: string
   intake: ProtocolIntake
   /** The node's certificate, as it is now. */
-  trust: () => Pick<Trust, 'node'>
+  trust: () => Pick<Trust, 'node' | 'domain'>
   logger: Logger
 }
 
@@ -172,11 +172,15 @@ export class Intake implements Part {
     return this.#programs.find(({ networks, token }) => token.expiresAt > now && networks.has(plain(address)))
   }
 
-  #trust(): Pick<Trust, 'node'> {
+  #trust(): Pick<Trust, 'node' | 'domain'> {
     const { folder, directory, clock } = this.#o
     const { key, certificate } = folder.trust.node
     const bridge = bridgeFor(certificate, knownNames(directory, clock.now()))
-    return { node: { key, certificate: certificate + bridge } }
+    const { domain } = folder.trust
+    return {
+      node: { key, certificate: certificate + bridge },
+      domain: domain && { key: domain.key, certificate: domain.certificate + bridge },
+    }
   }
 
   #forget(): void {

@@ -35,7 +35,7 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
   const receiver = new MailReceiver(intake)
   const server: DeviceSmtpServer = new DeviceSmtpServer(
     {
-      ...deviceTls(trust()),
+      ...deviceTls(trust),
       disableReverseLookup: true,
       maxClients: maxConnections.all,
       maxRecipients: mailLimits.recipients,
@@ -47,7 +47,7 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
           intake.drop(remoteAddress, 'too-many-connections', 'a new connection was refused')
           return done(errorOf('connections'))
         }
-        server.updateSecureContext(deviceTls(trust()))
+        server.updateSecureContext(deviceTls(trust))
         done()
       },
       onData: (stream, session, done) =>
