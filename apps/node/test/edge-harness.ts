@@ -16,6 +16,7 @@ export interface TestEdge extends AsyncDisposable {
 
 interface EdgeOptions extends Pick<NodeOptions, 'env' | 'program'> {
   name?: string
+  channels?: string[] | null
   groups?: string[] | null
   isRelay?: boolean
   /** An existing folder, which is not removed; by default a temporary one. */
@@ -25,11 +26,11 @@ interface EdgeOptions extends Pick<NodeOptions, 'env' | 'program'> {
 /** Invites an edge node at home, has it join over a line that can be cut, and starts it. */
 export async function startEdge(
   home: TestNode,
-  { name = 'pier', groups = null, isRelay = false, env = {}, ...options }: EdgeOptions = {},
+  { name = 'pier', channels = null, groups = null, isRelay = false, env = {}, ...options }: EdgeOptions = {},
 ): Promise<TestEdge> {
   const line = await CutLine.open(() => home.port)
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-edge-'))
-  const { id, code } = await home.owner.api.edges.invite.mutate({ name, groups, isRelay })
+  const { id, code } = await home.owner.api.edges.invite.mutate({ name, channels, groups, isRelay })
   const known = { ...decodeEdgeCode(code), members: [{ address: '127.0.0.1', httpsPort: line.port }] }
   const running = options.program && { program: options.program }
   const joined = await holdfast(

@@ -105,7 +105,7 @@ export function EdgeInviteDialog({ onClose }: { onClose: () => void }) {
           {
             key: 'some',
             label: 'Only some',
-            description: 'With them, direct messages between people who use it.',
+            description: 'Also the direct conversations of everyone who uses the site.',
             isChosen: value !== null,
             onChoose: () => choose(onChange, { channels: [] }),
             body: <ChannelPicker picked={value ?? []} onChange={onChange} />,

@@ -38,7 +38,7 @@ const shapes: Record<number, readonly (readonly Check[])[]> = {
     [...message, orNone(files), count],
     [...message, orNone(files), orNone(count), count],
   ],
-  [commandTypes.edit]: [edit, [...edit, count]],
+  [commandTypes.edit]: [edit, [...edit, count], [...edit, count, seq]],
   [commandTypes.delete]: [remove, [...remove, count]],
   [commandTypes.marks]: [[listOf(count, count, seq, seq)]],
   [commandTypes.control]: [[text, isActor, anything]],

@@ -46,6 +46,8 @@ export type EditCommand = [
   target: number,
   body: string,
   edge?: number,
+  /** Of an edit that was queued at that edge node: its author knew the target's edits up to this sequence. Since 0.3.0. */
+  seen?: number,
 ]
 export type DeleteCommand = [
   type: 2,

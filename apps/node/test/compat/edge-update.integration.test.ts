@@ -57,17 +57,34 @@ test.each([
       await expectReplicated()
     }
 
+    const edited = await core.newChannel([atEdge])
+    const queueEdit = async (seq: number, body: string) => {
+      const client = await site.node.connect(atEdge)
+      const id = nextId()
+      client.send({ t: 'edit', channel: edited, id, seq, body })
+      await client.next('pending', (frame) => frame.id === id)
+    }
+    for (const body of ['uncontested', 'contested']) await (await core.connect(atEdge)).say(edited, body)
+
     await exchangeMessages('before the updates')
     for (const updated of order) {
       site.line.cut()
       await sendAtCore(`core, outage before the ${updated} update`)
       await sendAtEdge(`edge, outage before the ${updated} update`)
+      await queueEdit(1, `queued before the ${updated} update`)
+      await queueEdit(2, 'stale')
+      await (await core.connect(atEdge)).edit(edited, 2, 'newer')
       nodes[updated].program = undefined
       await nodes[updated].restart()
       await sendAtEdge(`edge, outage after the ${updated} update`)
       site.line.repair()
       await expectReplicated()
       await exchangeMessages(`after the ${updated} update`)
+      // A core before 0.3.0 applies every queued edit.
+      const contested = core.program === undefined ? 'newer' : 'stale'
+      await expect
+        .poll(() => bodiesAt(core, atCore, edited))
+        .toEqual([`1 queued before the ${updated} update`, `2 ${contested}`])
       // The edge node forwards sign-ins and API calls to the core.
       const { api } = await eventually('a sign-in', () => site.node.signIn(ownerName).catch(() => null))
       expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })

@@ -120,7 +120,7 @@ export const rates = {
     perSecond: 0.021,
     isSameForServices: true,
     unit: 'thousandths of the same, for messages, edits and deletions; more wait at the edge node, or at home',
-    why: 'What others write goes past them. Calls do not use it up. What is written elsewhere counts once three fifths of the hour are used.',
+    why: 'Later messages of their channel wait too; other channels continue. Calls do not use it up. What is written elsewhere counts once three fifths of the hour are used.',
   },
   lineUrgent: {
     of: 'person',

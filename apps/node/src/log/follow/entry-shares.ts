@@ -15,7 +15,7 @@ export interface EntryShares {
 export const aheadOfOthersBytes = 16 * 1024
 
 /** The frames of an entry and of its answer. */
-const frameBytes = 100
+export const frameBytes = 100
 /** The name, type and size of a file, which come back in the place of its id. */
 const fileBytes = 500
 

@@ -1,7 +1,7 @@
 import type { SessionPayload } from '../../state/apply/auth.ts'
 import type { MarkRow, MovedMark } from '../../state/effects.ts'
 import type { Followed } from './followed-state.ts'
-import type { Kept, NewEntry, Signed, WaitingEntry } from './outbox.ts'
+import type { Kept, NewEntry, Signed, Skipped, WaitingCount, WaitingEntry } from './outbox.ts'
 import type { Place, StateFrame, Voice } from './protocol.ts'
 
 export interface FollowData {
@@ -14,8 +14,7 @@ export interface FollowData {
 export interface KeptState {
   at: number
   index: number
-  /** Entries that wait, by the number of who wrote them. */
-  waiting: [personNo: number, entries: number][]
+  waiting: WaitingCount[]
   voices: Voice[]
   /** Ids of the sessions that this site has opened by itself. */
   own: string[]
@@ -30,17 +29,18 @@ export type FollowCalls = {
   refuse: { question: string | null; answer: null }
   /** When home had the state that is here. */
   at: { question: null; answer: number }
-  /** `writers` has a person's number for each entry that waits again, because home has lost it; `unreturned` counts those kept in a file. */
-  store: { question: StateFrame[]; answer: Followed & { writers: number[]; unreturned: number } }
+  /** `requeued` counts the entries that wait again, because home has lost them; `unreturned` counts those kept in a file. */
+  store: { question: StateFrame[]; answer: Followed & { requeued: WaitingCount[]; unreturned: number } }
   keep: {
     question: { entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]; voices: Voice[] }
     answer: Kept[]
   }
   sign: { question: Signed; answer: null }
   waiting: {
-    question: { after: number; limit: number; isUrgent?: boolean; except?: number[] }
+    question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }
     answer: WaitingEntry[]
   }
+  peopleAbove: { question: number; answer: number[] }
   /** The newest entries that have not come back from home either. */
   unstored: { question: number; answer: WaitingEntry[] }
   /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */

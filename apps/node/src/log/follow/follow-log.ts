@@ -120,7 +120,7 @@ export class FollowLog implements Log {
       onFailure: options.onFailure,
       isLive: () => this.#isLive,
       shares,
-      isBounded: () => this.hourBytes !== null,
+      hourBytes: () => this.hourBytes,
       isTextUsedUp: () => this.#line.usage.isUsedUp('text'),
       voicesOf: (personNo) => this.#voices.get(personNo) ?? [],
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
@@ -368,10 +368,10 @@ export class FollowLog implements Log {
   }
 
   async #take(frames: StateFrame[]): Promise<Effect[]> {
-    const { index, effects, writers, unreturned, hasStale } = await this.#store.ask('store', frames)
+    const { index, effects, requeued, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
     if (effects.some(changesAccess)) this.#admitted.clear()
-    this.#waiting.found(writers.map((personNo) => [personNo, 1]))
+    this.#waiting.found(requeued)
     if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
     if (hasStale) this.#line.cut()
     return effects

@@ -5,7 +5,7 @@ import { openDatabase } from '@holdfast/db'
 import { answerCalls } from '../../platform/thread-calls.ts'
 import type { FollowCalls, FollowData } from './follow-calls.ts'
 import { FollowedState } from './followed-state.ts'
-import { Outbox } from './outbox.ts'
+import { Outbox, type WaitingCount } from './outbox.ts'
 import { columns, type StateFrame, type WireRecord } from './protocol.ts'
 import { keepUnreturned } from './unreturned.ts'
 import { asShown, undoneBy, writerOf } from './writers.ts'
@@ -30,12 +30,14 @@ function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
   const lost = frames.flatMap((frame) => undoneBy(state, frame)).sort((a, b) => a.at - b.at)
   const undone = lost.slice(-mostUndone)
   const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
-  const writers = undone.filter((_, i) => kept[i] === 'new').map(({ personNo }) => personNo)
+  const requeued = undone
+    .filter((_, i) => kept[i] === 'new')
+    .map(({ personNo, channelNo }): WaitingCount => [personNo, channelNo, 1])
   const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
   keepUnreturned(dirname(outboxFile), state, unreturned)
   const followed = state.store(frames.map(withoutSignedOut))
   hasGap = false
-  return { ...followed, writers, unreturned: unreturned.length }
+  return { ...followed, requeued, unreturned: unreturned.length }
 }
 
 /** Home sends a session until it has heard of its end. */
@@ -77,8 +79,9 @@ answerCalls<FollowCalls>({
       outbox.sign(signed)
       return null
     },
-    waiting: ({ after, limit, isUrgent, except }) =>
-      isUrgent ? outbox.urgentAfter(after, limit, except) : outbox.after(after, limit, except),
+    waiting: ({ after, limit, isUrgent, skipped }) =>
+      isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped),
+    peopleAbove: (bytes) => outbox.peopleAbove(bytes),
     unstored: (limit) =>
       outbox
         .newest(limit)

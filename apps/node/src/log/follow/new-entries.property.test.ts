@@ -4,6 +4,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import Database from 'better-sqlite3'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import type { EntryShares } from './entry-shares.ts'
@@ -14,7 +15,7 @@ import type { Answer } from './protocol.ts'
 import { SaidQueue } from './said-queue.ts'
 import { type Answered, WaitingEntries, type WaitingEntriesOptions, type Written } from './waiting-entries.ts'
 
-const people = [1, 2]
+const people = [1, 2, 3]
 const logger = createLogger({ level: 'silent' })
 
 /** An edge node and its home. Nothing reaches the disk, home or the edge node again before a step says so. */
@@ -29,6 +30,9 @@ class Site {
   isLive = true
   isBounded = true
   isUsedUp = false
+  hourBytes = 1e9
+  /** Ids in the order in which the site showed them as queued. */
+  readonly shown: string[] = []
   /** Entries that each share still takes. */
   readonly #left = new Map<string, number>()
   readonly #silence = new Set<() => void>()
@@ -37,10 +41,14 @@ class Site {
   readonly #questions = new Map<number, Answered>()
   #answers: Answer[] = []
   #asked = 0
-  readonly #waiting: WaitingEntries
-  readonly #new: NewEntries
+  #waiting!: WaitingEntries
+  #new!: NewEntries
 
   constructor() {
+    this.#start()
+  }
+
+  #start(): void {
     const left = (personNo: number, isUrgent: boolean) => this.#left.get(`${personNo} ${isUrgent}`) ?? 2
     const shares: EntryShares = {
       refusal: (...whose) =>
@@ -56,9 +64,11 @@ class Site {
     const both = { shares, clock: systemClock, isLive: () => this.isLive }
     const isUsedUp = () => this.isBounded && this.isUsedUp
     this.#waiting = new WaitingEntries({
-      ...{ ...both, logger, onFailure: () => {}, tell: () => {}, voicesOf: () => [] },
+      ...{ ...both, logger, onFailure: () => {}, voicesOf: () => [] },
+      tell: (effects) =>
+        this.shown.push(...effects.flatMap((each) => (each.e === 'pending' ? each.clientId : []))),
       store: { ask } as unknown as WaitingEntriesOptions['store'],
-      isBounded: () => this.isBounded,
+      hourBytes: () => (this.isBounded ? this.hourBytes : null),
       isTextUsedUp: isUsedUp,
       say: (entry, _, answered) => say(entry, answered),
     })
@@ -70,6 +80,16 @@ class Site {
         return () => this.#silence.delete(onSilence)
       },
     })
+    this.#waiting.found(this.outbox.counts())
+  }
+
+  /** Only the outbox survives. Skipped while a sender has no answer, because that sender would send again. */
+  restart(): void {
+    if (this.told.length < this.written.length) return
+    this.#questions.clear()
+    this.#disk.length = 0
+    this.cut()
+    this.#start()
   }
 
   get waits(): number {
@@ -134,13 +154,13 @@ class Site {
     this.#left.set(`${personNo} ${isUrgent}`, entries)
   }
 
-  /** Time passes, and nobody writes. */
-  async goOn(): Promise<void> {
+  /** Time passes, and nobody writes. @param refilled the people whose quotas refill */
+  async goOn(refilled = people, turns = 4000): Promise<void> {
     this.isUsedUp = false
     const isDone = () => this.waits === 0 && this.told.length >= this.written.length
-    for (let turn = 1; turn < 2000 && !isDone(); turn++) {
+    for (let turn = 1; turn < turns && !isDone(); turn++) {
       await nextTurn()
-      for (const personNo of people) this.grow(personNo, false, 1)
+      for (const personNo of refilled) this.grow(personNo, false, 1)
       if (turn % 20 === 0) this.look()
       this.disk()
       this.hear()
@@ -151,13 +171,14 @@ class Site {
   #onDisk(name: string, question: never): unknown {
     const { outbox } = this
     if (name === 'answered') return outbox.answered(question)
+    if (name === 'peopleAbove') return outbox.peopleAbove(question)
     if (name === 'keep') {
       const { entries } = question as FollowCalls['keep']['question']
       const whole = entries.map((entry) => ({ ...entry, writer: null }))
       return outbox.keep(whole, [], () => null)
     }
-    const { after, limit, isUrgent, except } = question as FollowCalls['waiting']['question']
-    return isUrgent ? outbox.urgentAfter(after, limit, except) : outbox.after(after, limit, except)
+    const { after, limit, isUrgent, skipped } = question as FollowCalls['waiting']['question']
+    return isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped)
   }
 }
 
@@ -169,15 +190,16 @@ const step = fc.oneof(
   often(16, fc.tuple(fc.constantFrom('disk', 'disk', 'hear'))),
   often(4, fc.tuple(fc.constant('answer'), fc.nat(3))),
   often(3, fc.tuple(fc.constant('grow'), person, fc.boolean(), fc.nat(3))),
-  often(4, fc.tuple(fc.constantFrom('look', 'look', 'look', 'cut', 'fallSilent'))),
+  often(4, fc.tuple(fc.constantFrom('look', 'look', 'look', 'cut', 'fallSilent', 'restart'))),
   often(1, fc.tuple(fc.constantFrom('isBounded', 'isUsedUp'), fc.boolean())),
 )
 
 test('regression: an urgent entry that is kept while others go home takes the earlier ones of its channel along', async () => {
   const site = new Site()
   site.cut()
+  site.isBounded = false
   site.write(1, 1, 'short')
-  site.write(2, 1, 'urgent')
+  site.write(2, 2, 'urgent')
   await nextTurn()
   site.disk()
   await nextTurn()
@@ -214,11 +236,46 @@ test('regression: at a gateway an urgent entry beyond its share counts as anothe
   expect([taken, refused]).toEqual([[true, false], ['c']])
 })
 
-test("nothing is lost or stuck, and a person's entries in a channel keep their order", async () => {
+/** Person 1 has queued 4 messages in channel 1 and has quota for 2. Person 2 has then written in channels 1 and 2. */
+async function overQuota(hourBytes: number): Promise<Site> {
+  const site = new Site()
+  site.hourBytes = hourBytes
+  site.cut()
+  for (let i = 0; i < 4; i++) site.write(1, 1, 'short')
+  for (const channelNo of [1, 2]) site.write(2, channelNo, 'short')
+  await site.goOn([2], 100)
+  return site
+}
+
+test("a channel waits for an author's quota while other channels continue, but an urgent message takes it along", async () => {
+  const site = await overQuota(1e9)
+  expect(site.stored).toEqual(['m0', 'm1', 'm5'])
+  site.write(3, 1, 'urgent')
+  await site.goOn([], 100)
+  expect(site.stored).toEqual(['m0', 'm1', 'm5', 'm2', 'm3', 'm4', 'm6'])
+})
+
+test('an author who has queued more than the hourly quota of the link holds up nobody, and is not taken along', async () => {
+  const site = await overQuota(200)
+  site.write(3, 1, 'urgent')
+  await site.goOn([], 100)
+  expect(site.stored.filter((id) => id !== 'm5')).toEqual(['m0', 'm1', 'm4', 'm6'])
+  expect(site.waits).toBe(2)
+})
+
+test.each([
+  ['a channel keeps the order that the site showed', 1e9, ([, channelNo]: Written) => `${channelNo}`],
+  [
+    'in a flood each author keeps their order in a channel',
+    10_000,
+    ([, channelNo, personNo]: Written) => `${channelNo} ${personNo}`,
+  ],
+])('nothing is lost or stuck, and %s', async (_, hourBytes, groupOf) => {
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const site = new Site()
+      site.hourBytes = hourBytes
       for (const [[name, ...args], endsTurn] of all) {
         if (name === 'isBounded' || name === 'isUsedUp') site[name] = args[0] === true
         else Reflect.apply(site[name], site, args)
@@ -229,14 +286,14 @@ test("nothing is lost or stuck, and a person's entries in a channel keep their o
       await site.goOn()
       const ids = site.written.map(([, , , id]) => id)
       expect([site.waits, site.outbox.counts(), site.told.toSorted()]).toEqual([0, [], ids.toSorted()])
-      for (const [, own] of Map.groupBy(
-        site.written,
-        ([, channelNo, personNo]) => `${channelNo} ${personNo}`,
-      )) {
+      for (const [, own] of Map.groupBy(site.written, groupOf)) {
         const inOrder = own.map(([, , , id]) => id)
         expect(site.stored.filter((id) => inOrder.includes(id))).toEqual(inOrder)
+        expect(site.shown.filter((id) => inOrder.includes(id))).toEqual(
+          inOrder.filter((id) => site.shown.includes(id)),
+        )
       }
     }),
-    { numRuns: 100 },
+    { numRuns: cases(100, 30), seed: 1 },
   )
 })

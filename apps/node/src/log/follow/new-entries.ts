@@ -15,7 +15,7 @@ import {
 
 export interface NewEntriesOptions {
   /** Null: this node keeps nothing. */
-  waiting: Pick<WaitingEntries, 'has' | 'keep'> | null
+  waiting: Pick<WaitingEntries, 'precedes' | 'keep'> | null
   shares: EntryShares
   usage: Pick<LineUsage, 'allowedBytes' | 'isUsedUp'>
   clock: Pick<Clock, 'now'>
@@ -26,7 +26,7 @@ export interface NewEntriesOptions {
   whenSilent: (onSilence: () => void) => () => void
 }
 
-/** Where an entry goes that is written at an edge node: home at once, or into the outbox. Nobody's later words overtake their earlier ones. */
+/** Where an entry goes that is written at an edge node: home at once, or into the outbox. No entry overtakes a queued entry of its channel. */
 export class NewEntries {
   readonly #o: NewEntriesOptions
   readonly #underWay: UnderWay
@@ -50,15 +50,15 @@ export class NewEntries {
     }
     const isHeld = !isUrgent(entry) && this.#o.usage.isUsedUp('text')
     if (isHeld) this.#underWay.giveUp()
-    if (!isLive() || isHeld || waiting.has(personNo)) waiting.keep(written)
-    else if (this.#mayGo(entry)) this.#say(written, isUrgent(entry))
-    else this.#underWay.behind(personNo, () => this.#keep(written))
+    if (isLive() && !isHeld && !waiting.precedes(entry) && this.#mayGo(entry))
+      this.#say(written, isUrgent(entry))
+    else this.#underWay.behind(entry[1], () => this.#keep(written))
   }
 
   /** Whether its writer has room on the line. */
   #mayGo(entry: Written): boolean {
     const personNo = entry[2]
-    if (this.#underWay.holds(personNo)) return false
+    if (this.#underWay.holds(entry[1])) return false
     if (!this.#isBounded) return true
     if (this.#underWay.bytesOf(personNo) >= aheadOfOthersBytes) return false
     return this.#o.shares.refusal(personNo, isUrgent(entry)) === null
@@ -83,7 +83,8 @@ export class NewEntries {
     }
     const bytes = this.#isBounded ? roomOf(entry) : 0
     // If it arrives after all, home hears it twice and stores it once.
-    const endWait = waiting && this.#underWay.add(() => answered(null), { personNo, bytes })
+    const endWait =
+      waiting && this.#underWay.add(() => answered(null), { personNo, channelNo: entry[1], bytes })
     if (this.#isBounded) shares.takes(personNo, asUrgent, bytesOf(entry))
     say(entry, answered)
   }

@@ -1,5 +1,6 @@
 import type Database from 'better-sqlite3'
 import type { MarkRow } from '../../state/effects.ts'
+import { frameBytes } from './entry-shares.ts'
 import type { Voice } from './protocol.ts'
 
 /** Changes whenever the tables do. */
@@ -8,13 +9,25 @@ const format = 5
 /** Files for a courier whose answers count; the entries of older ones are in newer ones. */
 const keptFiles = 1000
 
-const ofOthers = 'personNo NOT IN (SELECT value FROM json_each(?))'
+const entryColumns = 'n, personNo, channelNo, command, at, proof, writer'
+const notSkipped =
+  'personNo NOT IN (SELECT value FROM json_each(?)) AND channelNo NOT IN (SELECT value FROM json_each(?))'
+
+/** Numbers of the people and channels whose entries a read leaves out. */
+export interface Skipped {
+  people: number[]
+  channels: number[]
+}
+const none: Skipped = { people: [], channels: [] }
+
+export type WaitingCount = [personNo: number, channelNo: number, entries: number]
 
 /** An entry that waits for the line. */
 export interface WaitingEntry {
   /** Its place: entries leave in this order. */
   n: number
   personNo: number
+  channelNo: number
   /** A command of the log. */
   command: string
   /** When it was written, ms since 1970. */
@@ -23,6 +36,8 @@ export interface WaitingEntry {
   proof: string | null
   /** A Writer as JSON; null: it is not known. */
   writer: string | null
+  /** From `urgentAfter`: the authors of the channel's urgent entries from this one on. */
+  urgentBy?: number[]
 }
 /** The proof of a device over an entry. */
 export interface Signed {
@@ -33,8 +48,7 @@ export interface Signed {
 /** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
 export type Kept = 'new' | 'known' | { seq: number; at: number }
 
-export type NewEntry = Omit<WaitingEntry, 'n' | 'proof'> & {
-  channelNo: number
+export type NewEntry = Omit<WaitingEntry, 'n' | 'proof' | 'urgentBy'> & {
   clientId: string
   isUrgent: boolean
 }
@@ -94,25 +108,39 @@ export class Outbox {
       .run(proof, personNo, clientId)
   }
 
-  /** The oldest entries after a number. @param except numbers of people whose entries are left out */
-  after(n: number, limit: number, except: readonly number[] = []): WaitingEntry[] {
+  /** The oldest entries after a number. */
+  after(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
     return this.#db
-      .prepare(
-        `SELECT n, personNo, command, at, proof, writer FROM waiting WHERE n > ? AND ${ofOthers} ORDER BY n LIMIT ?`,
-      )
-      .all(n, JSON.stringify(except), limit) as WaitingEntry[]
+      .prepare(`SELECT ${entryColumns} FROM waiting WHERE n > ? AND ${notSkipped} ORDER BY n LIMIT ?`)
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
   }
 
-  /** As `after`, only urgent ones, with what the same people wrote before them in the same channels. */
-  urgentAfter(n: number, limit: number, except: readonly number[] = []): WaitingEntry[] {
+  /** As `after`, but only urgent entries and the earlier entries of their channels. */
+  urgentAfter(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
+    const lastSql = 'SELECT personNo, channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 GROUP BY 1, 2'
+    const last = this.#db.prepare(lastSql).all() as Pick<WaitingEntry, 'personNo' | 'channelNo' | 'n'>[]
     // A full outbox is not looked through for nothing.
-    if (this.#db.prepare('SELECT 1 FROM waiting WHERE isUrgent = 1 LIMIT 1').get() === undefined) return []
+    if (last.length === 0) return []
+    const rows = this.#db
+      .prepare(
+        `WITH last AS MATERIALIZED (${lastSql}) SELECT ${entryColumns} FROM waiting w WHERE n > ? AND ${notSkipped} AND
+           n <= (SELECT max(n) FROM last WHERE last.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
+      )
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
+    return rows.map((row) => ({
+      ...row,
+      urgentBy: last.filter((u) => u.channelNo === row.channelNo && u.n >= row.n).map((u) => u.personNo),
+    }))
+  }
+
+  /** Numbers of the people whose queued entries need more than this many bytes on the link. */
+  peopleAbove(bytes: number): number[] {
     return this.#db
       .prepare(
-        `SELECT n, personNo, command, at, proof, writer FROM waiting w WHERE n > ? AND ${ofOthers} AND
-           n <= (SELECT max(n) FROM waiting u WHERE u.isUrgent = 1 AND u.personNo = w.personNo AND u.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
+        'SELECT personNo FROM waiting GROUP BY personNo HAVING total(? + octet_length(command) + coalesce(octet_length(writer), 0)) > ?',
       )
-      .all(n, JSON.stringify(except), limit) as WaitingEntry[]
+      .pluck()
+      .all(frameBytes, bytes) as number[]
   }
 
   newest(limit: number): (WaitingEntry & NewEntry)[] {
@@ -133,19 +161,14 @@ export class Outbox {
       .all(...lists.map((list) => JSON.stringify(list))) as (WaitingEntry & NewEntry)[]
   }
 
-  /** How many entries of each person wait. */
-  counts(): [personNo: number, entries: number][] {
-    return this.#db.prepare('SELECT personNo, count(*) FROM waiting GROUP BY personNo').raw().all() as [
-      number,
-      number,
-    ][]
+  counts(): WaitingCount[] {
+    const sql = 'SELECT personNo, channelNo, count(*) FROM waiting GROUP BY 1, 2'
+    return this.#db.prepare(sql).raw().all() as WaitingCount[]
   }
 
   /** Removes entries that home has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
   answered(entries: readonly number[]): WaitingEntry[] {
-    const remove = this.#db.prepare(
-      'DELETE FROM waiting WHERE n = ? RETURNING n, personNo, command, at, proof, writer',
-    )
+    const remove = this.#db.prepare(`DELETE FROM waiting WHERE n = ? RETURNING ${entryColumns}`)
     return this.#db.transaction(() => {
       const removed = entries.flatMap((n) => remove.all(n) as WaitingEntry[])
       this.#db.exec('DELETE FROM voice WHERE personNo NOT IN (SELECT personNo FROM waiting)')

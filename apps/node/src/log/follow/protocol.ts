@@ -215,6 +215,8 @@ export interface Writer {
   session: string | null
   /** Name of the entry that it changes or answers, as `entryNameSql` gives it. */
   about?: string | undefined
+  /** Of an edit: the target's last edit at the site, by sequence (0: none) and name. Edge nodes before 0.3.0 omit it. */
+  revision?: { seq: number; name?: string | undefined } | undefined
 }
 
 /** A command 0 to 2 of the log; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */

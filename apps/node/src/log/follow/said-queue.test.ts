@@ -20,9 +20,9 @@ const written = [
   message(2, 'e'),
   message(1, 'f'),
 ]
-const inOrder = ['b', 'd', 'a', 'elsewhere', 'c', 'e', 'f']
+const inOrder = ['a', 'b', 'c', 'd', 'elsewhere', 'e', 'f']
 
-test('urgent words leave first, with what their writer said before in that channel', () => {
+test('an urgent entry leaves first, with the earlier entries of its channel', () => {
   const queue = new SaidQueue(() => {})
   for (const [n, entry] of written.entries()) queue.say([n, entry, null])
   const bodies: string[] = []

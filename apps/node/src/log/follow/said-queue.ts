@@ -32,7 +32,7 @@ export class SaidQueue implements LineSource {
     this.#wake()
   }
 
-  /** Nobody's urgent words overtake their own earlier ones in the same channel, which they may correct: those go with them. */
+  /** An urgent entry takes the earlier entries of its channel along, so the channel keeps its order. */
   say(said: SaidEntry): void {
     const [, entry] = said
     this.#wake()
@@ -40,11 +40,10 @@ export class SaidQueue implements LineSource {
       this.#said.push(said)
       return
     }
-    const isOwn = ([, { 1: channelNo, 2: personNo }]: SaidEntry) =>
-      channelNo === entry[1] && personNo === entry[2]
-    if (this.#said.some(isOwn)) {
-      this.#urgent.push(...this.#said.filter(isOwn))
-      this.#said = this.#said.filter((each) => !isOwn(each))
+    const isInChannel = ([, { 1: channelNo }]: SaidEntry) => channelNo === entry[1]
+    if (this.#said.some(isInChannel)) {
+      this.#urgent.push(...this.#said.filter(isInChannel))
+      this.#said = this.#said.filter((each) => !isInChannel(each))
     }
     this.#urgent.push(said)
   }

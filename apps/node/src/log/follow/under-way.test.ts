@@ -1,10 +1,12 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { patienceMs, UnderWay } from './under-way.ts'
 
-test('what is held behind the entries of a person comes after them, and waits for nobody else', () => {
+test('an entry held behind those of its channel comes after them, and waits for no other channel', () => {
   const underWay = new UnderWay(() => () => {})
   const kept: string[] = []
-  const [first, second, others] = [1, 1, 2].map((personNo) => underWay.add(() => {}, { personNo, bytes: 10 }))
+  const [first, second, others] = [1, 1, 2].map((no) =>
+    underWay.add(() => {}, { personNo: no, channelNo: no, bytes: 10 }),
+  )
   for (const id of ['third', 'fourth']) underWay.behind(1, () => kept.push(id))
   first?.()
   expect([kept, underWay.bytesOf(1), underWay.holds(1), underWay.holds(2)]).toEqual([[], 10, true, false])
@@ -24,7 +26,7 @@ test('regression: entries that home does not answer, although it is not silent, 
         givenUp.push(id)
         end()
       },
-      { personNo: 1, bytes: 1 },
+      { personNo: 1, channelNo: 1, bytes: 1 },
     )
     return end
   }

@@ -1,10 +1,9 @@
 /** Less than clients wait before they look for another node. */
 export const patienceMs = 6000
 
-/** What one person has under way. */
-interface Own {
+/** The entries of one channel that are under way. */
+interface InChannel {
   entries: number
-  bytes: number
   /** What is to go into the outbox after these. */
   behind: (() => void)[]
 }
@@ -15,7 +14,9 @@ interface Own {
  */
 export class UnderWay {
   readonly #all = new Set<() => void>()
-  readonly #people = new Map<number, Own>()
+  readonly #channels = new Map<number, InChannel>()
+  /** By person number. */
+  readonly #bytes = new Map<number, number>()
   readonly #whenSilent: (onSilence: () => void) => () => void
 
   constructor(whenSilent: (onSilence: () => void) => () => void) {
@@ -23,40 +24,43 @@ export class UnderWay {
   }
 
   /** @param giveUp has to end the wait. @returns ends the wait; call it once, when the entry is answered or in the outbox */
-  add(giveUp: () => void, { personNo, bytes }: { personNo: number; bytes: number }): () => void {
+  add(
+    giveUp: () => void,
+    { personNo, channelNo, bytes }: { personNo: number; channelNo: number; bytes: number },
+  ): () => void {
     const timer = setTimeout(() => this.giveUp(), patienceMs)
     const endSilence = this.#whenSilent(() => this.giveUp())
     this.#all.add(giveUp)
-    const own = this.#people.get(personNo) ?? { entries: 0, bytes: 0, behind: [] }
-    this.#people.set(personNo, own)
-    own.entries += 1
-    own.bytes += bytes
+    const channel = this.#channels.get(channelNo) ?? { entries: 0, behind: [] }
+    this.#channels.set(channelNo, channel)
+    channel.entries += 1
+    this.#bytes.set(personNo, this.bytesOf(personNo) + bytes)
     return () => {
       clearTimeout(timer)
       endSilence()
       this.#all.delete(giveUp)
-      own.entries -= 1
-      own.bytes -= bytes
-      if (own.entries > 0) return
-      this.#people.delete(personNo)
-      for (const keep of own.behind) keep()
+      channel.entries -= 1
+      this.#bytes.set(personNo, this.bytesOf(personNo) - bytes)
+      if (channel.entries > 0) return
+      this.#channels.delete(channelNo)
+      for (const keep of channel.behind) keep()
     }
   }
 
   bytesOf(personNo: number): number {
-    return this.#people.get(personNo)?.bytes ?? 0
+    return this.#bytes.get(personNo) ?? 0
   }
 
-  /** Whether something waits for the end of what a person has under way. */
-  holds(personNo: number): boolean {
-    return (this.#people.get(personNo)?.behind.length ?? 0) > 0
+  /** Whether an entry waits for those that a channel has under way. */
+  holds(channelNo: number): boolean {
+    return (this.#channels.get(channelNo)?.behind.length ?? 0) > 0
   }
 
-  /** Calls `keep` when the person has nothing under way, which may yet go into the outbox and has to stand first there. */
-  behind(personNo: number, keep: () => void): void {
-    const own = this.#people.get(personNo)
-    if (own === undefined) keep()
-    else own.behind.push(keep)
+  /** Calls `keep` when the channel has nothing under way, which may yet go into the outbox and has to stand first there. */
+  behind(channelNo: number, keep: () => void): void {
+    const channel = this.#channels.get(channelNo)
+    if (channel === undefined) keep()
+    else channel.behind.push(keep)
   }
 
   giveUp(): void {

@@ -42,7 +42,7 @@ async function site(
     onFailure: () => {},
     isLive: () => isLive,
     shares: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null), takes: () => {} },
-    isBounded: () => false,
+    hourBytes: () => null,
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ([, , , id], _waited, answered) => {

@@ -14,7 +14,7 @@ import type { Effect, PendingEffect } from '../../state/effects.ts'
 import type { Settle } from '../log.ts'
 import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './entry-shares.ts'
 import type { FollowCalls } from './follow-calls.ts'
-import type { Kept, Signed, WaitingEntry } from './outbox.ts'
+import type { Kept, Signed, Skipped, WaitingCount, WaitingEntry } from './outbox.ts'
 import {
   type Answer,
   isMute,
@@ -58,10 +58,10 @@ interface Pass {
   isUrgent: boolean
   /** Number of the last entry that it has looked at. */
   after: number
-  /** Of whom it may have left something behind, as when they were over their share: nothing later of theirs goes in this pass. */
-  except: number[]
+  /** People and channels of which it may have left an entry behind: none of their later entries goes in this pass. */
+  skipped: Skipped
 }
-const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, except: [] })
+const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, skipped: { people: [], channels: [] } })
 
 export interface WaitingEntriesOptions {
   store: Pick<ThreadCalls<FollowCalls>, 'ask'>
@@ -71,8 +71,8 @@ export interface WaitingEntriesOptions {
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   isLive: () => boolean
   shares: EntryShares
-  /** Whether the line has a bound for an hour. */
-  isBounded: () => boolean
+  /** The link's hourly text quota; null: it has none. */
+  hourBytes: () => number | null
   /** The line has carried what it may in an hour: only urgent ones go home. */
   isTextUsedUp: () => boolean
   /** What proves who speaks. */
@@ -84,8 +84,13 @@ export interface WaitingEntriesOptions {
 /** What was written here and has not come home: kept on the disk, and sent in its order when the line is back. */
 export class WaitingEntries {
   readonly #o: WaitingEntriesOptions
-  /** How many there are, by the number of who wrote them. */
-  readonly #counts = new Map<number, number>()
+  /** Queued entries by author number, then by channel number. */
+  readonly #counts = new Map<number, Map<number, number>>()
+  /**
+   * Authors who have queued more than the link's hourly quota, until their queue is empty. No channel waits for their own quota, because
+   * that could take days.
+   */
+  readonly #flooding = new Set<number>()
   /** Of whom home does not know that they were here: what they wrote waits until they sign in again. */
   readonly #muted = new Set<number>()
   /** Entries that home has put off, by number: until when, on the monotonic clock. */
@@ -101,16 +106,26 @@ export class WaitingEntries {
   }
 
   /** So many more are in the outbox. */
-  found(counts: readonly [personNo: number, entries: number][]): void {
-    for (const [personNo, entries] of counts) this.#count(personNo, entries)
+  found(counts: readonly WaitingCount[]): void {
+    for (const count of counts) this.#count(...count)
   }
 
   get total(): number {
-    return [...this.#counts.values()].reduce((sum, entries) => sum + entries, 0)
+    return [...this.#counts.values()]
+      .flatMap((own) => [...own.values()])
+      .reduce((sum, entries) => sum + entries, 0)
   }
 
   has(personNo: number): boolean {
     return this.#counts.has(personNo)
+  }
+
+  /** Whether a new entry must queue behind others of its author or its channel. */
+  precedes([, channelNo, personNo]: Written): boolean {
+    if (this.has(personNo)) return true
+    for (const [no, channels] of this.#counts)
+      if (channels.has(channelNo) && !this.#muted.has(no) && !this.#flooding.has(no)) return true
+    return false
   }
 
   /** Numbers of the entries that nothing waits for. */
@@ -131,14 +146,14 @@ export class WaitingEntries {
 
   signedIn(personNo: number): void {
     if (!this.#muted.delete(personNo)) return
-    this.#leaveToNextPass(personNo)
+    this.#leaveToNextPass('people', personNo)
     void this.replay()
   }
 
-  /** Entries of a person may go now that this pass has gone by: their later ones must not go first. */
-  #leaveToNextPass(personNo: number): void {
-    const { after, except } = this.#pass
-    if (after > 0 && !except.includes(personNo)) except.push(personNo)
+  /** Entries of a person or channel may go now that this pass has gone by: the later ones must not go first. */
+  #leaveToNextPass(of: keyof Skipped, no: number): void {
+    const { after, skipped } = this.#pass
+    if (after > 0 && !skipped[of].includes(no)) skipped[of].push(no)
   }
 
   async sign(signed: Signed): Promise<void> {
@@ -148,7 +163,7 @@ export class WaitingEntries {
 
   /** One flush to the disk for what came in the same turn; then its senders are told that it is kept. */
   keep(written: Unanswered): void {
-    this.#count(written.entry[2], 1)
+    this.#count(written.entry[2], written.entry[1], 1)
     this.#toKeep.push(written)
     if (this.#toKeep.length === 1) setImmediate(() => void this.#keepAll())
   }
@@ -173,15 +188,15 @@ export class WaitingEntries {
     } catch (error) {
       onFailure(...failureOf(error))
       for (const { entry, at, settle } of all) {
-        this.#count(entry[2], -1)
+        this.#count(entry[2], entry[1], -1)
         settle(error as HoldfastError, null, at)
       }
       return
     }
     for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
-      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass(entry[2])
-      if (each !== 'new') this.#count(entry[2], -1)
+      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass('channels', entry[1])
+      if (each !== 'new') this.#count(entry[2], entry[1], -1)
       if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
       else settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
     }
@@ -194,13 +209,10 @@ export class WaitingEntries {
   }
 
   #hasShare(entry: Written): boolean {
-    const { shares } = this.#o
-    return (
-      shares.refusal(entry[2], false) === null || (isUrgent(entry) && shares.refusal(entry[2], true) === null)
-    )
+    return this.#hasQuota(entry[2], false) || (isUrgent(entry) && this.#hasQuota(entry[2], true))
   }
 
-  /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. Who is over their share is passed. */
+  /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. A channel waits while its next entry is over quota. */
   async replay(): Promise<void> {
     const { store, isLive, isTextUsedUp, logger, clock } = this.#o
     this.#isDueAgain = true
@@ -208,6 +220,8 @@ export class WaitingEntries {
     this.#isReplaying = true
     try {
       while (isLive()) {
+        if (this.#o.hourBytes() === null) this.#flooding.clear()
+        else await this.#findFlooding()
         // Another line has come, or another entry, or somebody has signed in again.
         if (this.#isDueAgain) this.#pass = newPass(true)
         this.#isDueAgain = false
@@ -232,30 +246,62 @@ export class WaitingEntries {
     }
   }
 
+  /** Reads the whole outbox, so only while an author is over quota. */
+  async #findFlooding(): Promise<void> {
+    const { store, hourBytes } = this.#o
+    const others = () => [...this.#counts.keys()].filter((no) => !this.#flooding.has(no))
+    if (others().every((no) => this.#hasQuota(no, false))) return
+    const above = await store.ask('peopleAbove', hourBytes() ?? Number.MAX_SAFE_INTEGER)
+    for (const no of others().filter((no) => above.includes(no))) {
+      this.#flooding.add(no)
+      this.#isDueAgain = true
+    }
+  }
+
   /** Says as many of these as may go now, and moves the pass on. */
   #sayNext(rows: readonly WaitingEntry[], pass: Pass): Promise<Answer | null>[] {
-    const { shares, isBounded, clock } = this.#o
+    const { shares, hourBytes, clock } = this.#o
+    const { people, channels } = pass.skipped
     const now = clock.monotonic()
     const answers: Promise<Answer | null>[] = []
     let room = aheadOfOthersBytes
     for (const row of rows) {
-      const { n, personNo } = row
+      const { n, personNo, channelNo } = row
       if (room <= 0) break
       pass.after = n
-      if (this.#muted.has(personNo) || (this.#putOff.get(n) ?? 0) > now || pass.except.includes(personNo))
-        continue
-      if (shares.refusal(personNo, pass.isUrgent) !== null) {
-        pass.except.push(personNo)
+      if (this.#muted.has(personNo) || (this.#putOff.get(n) ?? 0) > now) continue
+      if (people.includes(personNo) || channels.includes(channelNo)) continue
+      const quota = this.#quotaOf(row)
+      if (quota === null) {
+        if (this.#flooding.has(personNo)) people.push(personNo)
+        else channels.push(channelNo)
         continue
       }
       const [entry, waited] = [JSON.parse(row.command) as Written, waitedOf(row)]
-      if (isBounded()) {
-        shares.takes(personNo, pass.isUrgent, bytesOf(entry, waited))
+      if (hourBytes() !== null) {
+        shares.takes(personNo, quota === 'urgent', bytesOf(entry, waited))
         room -= roomOf(entry)
       }
       answers.push(this.#sayAgain(row, entry, waited))
     }
     return answers
+  }
+
+  /**
+   * The author's quota that an entry counts against; null: it must wait. Another author's urgent entry takes it along even over
+   * quota, so that no urgent entry waits for somebody else's quota.
+   */
+  #quotaOf({ personNo, urgentBy }: WaitingEntry): 'urgent' | 'normal' | null {
+    if (urgentBy === undefined) return this.#hasQuota(personNo, false) ? 'normal' : null
+    if (urgentBy.includes(personNo) && this.#hasQuota(personNo, true)) return 'urgent'
+    const authors = this.#flooding.has(personNo) ? urgentBy.filter((no) => no === personNo) : urgentBy
+    const maySend = (no: number) =>
+      this.#hasQuota(no, true) || (!this.#o.isTextUsedUp() && this.#hasQuota(no, false))
+    return authors.some(maySend) ? 'normal' : null
+  }
+
+  #hasQuota(personNo: number, isUrgent: boolean): boolean {
+    return this.#o.shares.refusal(personNo, isUrgent) === null
   }
 
   #learn(tookMs: number): void {
@@ -276,8 +322,8 @@ export class WaitingEntries {
     const unreturned = unknown.length === 0 ? 0 : await store.ask('unreturned', unknown)
     if (unreturned > 0) logger.error(unreturnedText(unreturned))
     const effects: Effect[] = []
-    for (const { n, personNo, command, at } of await store.ask('answered', [...decided.keys()])) {
-      this.#count(personNo, -1)
+    for (const { n, personNo, channelNo, command, at } of await store.ask('answered', [...decided.keys()])) {
+      this.#count(personNo, channelNo, -1)
       this.#putOff.delete(n)
       const answer = decided.get(n)
       if (answer === undefined) continue
@@ -303,10 +349,15 @@ export class WaitingEntries {
     })
   }
 
-  #count(personNo: number, more: number): void {
-    const entries = (this.#counts.get(personNo) ?? 0) + more
-    if (entries > 0) this.#counts.set(personNo, entries)
-    else this.#counts.delete(personNo)
+  #count(personNo: number, channelNo: number, more: number): void {
+    const own = this.#counts.get(personNo) ?? new Map<number, number>()
+    const entries = (own.get(channelNo) ?? 0) + more
+    if (entries > 0) own.set(channelNo, entries)
+    else own.delete(channelNo)
+    this.#counts.set(personNo, own)
+    if (own.size > 0) return
+    this.#counts.delete(personNo)
+    this.#flooding.delete(personNo)
   }
 }
 

@@ -9,7 +9,7 @@ import { targetOf, type Written } from './waiting-entries.ts'
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
 
 const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
-  state.all<Omit<Writer, 'session' | 'about'>>(
+  state.all<Omit<Writer, 'session' | 'about' | 'revision'>>(
     'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel FROM person p, channel c WHERE p.no = ? AND c.no = ?',
     personNo,
     channelNo,
@@ -35,9 +35,18 @@ export function writerOf(
 ): string | null {
   const named = namedBy(state, entry)
   if (named === undefined || session === undefined) return null
-  const target = entry.command === undefined ? null : targetOf(JSON.parse(entry.command) as Written)
+  const command = entry.command === undefined ? null : (JSON.parse(entry.command) as Written)
+  const target = command && targetOf(command)
   const about = target === null ? undefined : nameAt(state, entry.channelNo, target)
-  return JSON.stringify({ ...named, session, about })
+  const revision =
+    command?.[0] === commandTypes.edit ? revisionOf(state, entry.channelNo, command[4]) : undefined
+  return JSON.stringify({ ...named, session, about, revision })
+}
+
+function revisionOf(state: RowReader, channelNo: number, target: number): Writer['revision'] {
+  const sql = 'SELECT revision FROM message WHERE key = ?'
+  const seq = state.all<{ revision: number | null }>(sql, messageKey(channelNo, target))[0]?.revision ?? 0
+  return { seq, name: nameAt(state, channelNo, seq) }
 }
 
 /** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */

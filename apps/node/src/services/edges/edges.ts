@@ -440,6 +440,7 @@ export class Edges implements Part, EdgesApi {
       remote,
       isGateway: edge.isGateway,
       has: (no) => follower.has(no),
+      firstHead: (no) => follower.firstHeads.get(no),
     })
     const certify = async (value: EdgeCertify) => ({
       ...(await this.#certify(value, edge.id)),

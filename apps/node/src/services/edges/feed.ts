@@ -171,6 +171,17 @@ export class Feed {
     return ids.map((id) => ({ kind: 'set_aside', id }))
   }
 
+  /** Ids of the members who have signed in at an edge node and have an approved device, so they can do so again during an outage. */
+  offlineUsersOf(edgeId: string): string[] {
+    return this.#db
+      .prepare(
+        `SELECT p.id FROM edge_person e JOIN person p ON p.id = e.personId WHERE e.edgeId = ? AND p.role = 'member' AND p.status = 'active'
+           AND p.id IN (SELECT personId FROM device WHERE status = 'approved')`,
+      )
+      .pluck()
+      .all(edgeId) as string[]
+  }
+
   /** A record as it is now, or that it is gone; null: it does not leave home. */
   record(kind: FollowedKind, id: string): WireRecord | null {
     if (kind === 'setting' && !openSettings.has(id)) return null

@@ -63,8 +63,10 @@ export interface FollowerOptions {
  * was cut off and a new one are served alike.
  */
 export class Follower {
+  /** The edge node's heads when the link opened, by channel number. */
+  firstHeads: ReadonlyMap<number, number> = new Map()
   readonly #o: FollowerOptions
-  /** People with a session that was shown at the edge, and those whose devices it has. */
+  /** The site's users, who have a session there or can sign in during an outage; and the people whose devices it has. */
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
   readonly #entries: LackingEntries
@@ -118,14 +120,16 @@ export class Follower {
       this.#people.add(session.personId)
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
+    for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
     for (const channel of isNew ? directory.channels.values() : [])
       if (this.#isInScope(channel)) this.#beginnings.set(channel.no, { as: 'copy' })
     this.#due.push(...this.#rescoped())
     // An edit that is still to come brings the text, within its share.
-    const heads = new Map(place.heads)
+    this.firstHeads = new Map(place.heads)
     for (const key of place.stale ?? [])
-      if (feed.revisionOf(key) <= (heads.get(channelNoOf(key)) ?? 0)) this.#again.push(`${key}-${key}`)
+      if (feed.revisionOf(key) <= (this.firstHeads.get(channelNoOf(key)) ?? 0))
+        this.#again.push(`${key}-${key}`)
   }
 
   /** Channels may have come into the scope, or left it, although they have not changed. */
@@ -312,7 +316,7 @@ export class Follower {
         this.#due.push({ kind: 'channel', id: channel.id })
   }
 
-  /** A direct channel belongs to an edge when both of its people have signed in there. */
+  /** Whatever its scope, an edge node gets the direct channels of the site's users. */
   #isInScope(channel: ChannelRecord): boolean {
     const { directory } = this.#o
     const { edge } = this
@@ -321,7 +325,7 @@ export class Follower {
     return (
       isInScope(directory, edge, channel) ||
       (kind === 'direct' &&
-        [...members.keys()].every((no) => this.#people.has(directory.peopleByNo.get(no)?.id ?? '')))
+        [...members.keys()].some((no) => this.#people.has(directory.peopleByNo.get(no)?.id ?? '')))
     )
   }
 

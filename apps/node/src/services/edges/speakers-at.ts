@@ -25,7 +25,7 @@ export function speakersAt(
     remote,
     has = () => false,
     ...more
-  }: { remote: string } & Partial<Pick<SpeakersOptions, 'has' | 'isRemoved' | 'isGateway'>>,
+  }: { remote: string } & Partial<Pick<SpeakersOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>>,
 ): Speakers {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)

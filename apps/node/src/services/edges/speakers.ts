@@ -13,6 +13,7 @@ import { type Command, commandTypes } from '../../state/commands.ts'
 import { mayRead } from '../../state/conversation.ts'
 import type { DeviceRecord, Directory, SessionRecord } from '../../state/directory.ts'
 import type { MarkRow } from '../../state/effects.ts'
+import { allNodesKnow } from '../../state/present-rules.ts'
 import type { SessionGuard } from '../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../messages/conversations.ts'
 
@@ -38,6 +39,8 @@ export interface SpeakersOptions {
   conversations: Conversations
   /** Whether the edge gets a channel. */
   has: (channelNo: number) => boolean
+  /** A channel's head at the edge node when the link opened or the courier file was written. */
+  firstHead?: (channelNo: number) => number | undefined
   /** Whether somebody has ever signed in at the edge. */
   wasThere: (personId: string) => boolean
   /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
@@ -125,8 +128,11 @@ export class Speakers {
 
   #believe(personId: string, by: string, isGood: () => boolean): Speaker {
     const personNo = this.#o.directory.people.get(personId)?.no ?? 0
+    const { edge, isGateway } = this.#o
+    // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
+    const lane = isGateway ? undefined : `edge ${edge}`
     const speaker = this.#speakers.get(personNo) ?? {
-      participant: { personNo, personId, ownRead: new Map(), closed: false, edge: this.#o.edge },
+      participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
       proofs: new Map(),
       devices: new Set(),
     }
@@ -183,10 +189,15 @@ export class Speakers {
     while (isOpen()) {
       try {
         await this.#demandWriter(command, waited)
+        const decided = Promise.withResolvers<void>()
         this.#propose(command, waited, (error, stored, at) => {
           if (error === null || this.waitsFor(error)) settled(error, stored, at)
           else void refused(error)
+          decided.resolve()
         })
+        // A message with files enters the log only after they are replicated; the rest of the queue must not overtake it.
+        if (waited.writtenAt !== null && command[0] === commandTypes.message && command[7])
+          await decided.promise
         return
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
@@ -268,11 +279,22 @@ export class Speakers {
       ...(person.can && { can: person.can }),
     })
     if (refusal !== null) throw refusal
-    log.admit(person.id)
     const { participant } = speaker
-    if (frame.t === 'edit') conversations.edit(participant, frame, settled)
+    log.admit(participant.lane ?? person.id)
+    const seen = frame.t === 'edit' && writtenAt !== null ? this.#seenBy(writer, channelNo) : undefined
+    if (frame.t === 'edit') conversations.edit(participant, { ...frame, seen }, settled)
     else if (frame.t === 'delete') conversations.delete(participant, frame, settled)
     else conversations.send(participant, { ...frame, ...(writtenAt !== null && { writtenAt }) }, settled)
+  }
+
+  /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
+  #seenBy(writer: Writer | null, channelNo: number): number | undefined {
+    const { directory, firstHead, nameAt } = this.#o
+    if (!allNodesKnow(directory, '0.3.0')) return undefined
+    if (writer?.revision === undefined) return firstHead?.(channelNo)
+    const { seq, name } = writer.revision
+    // After a rollback, the sequence may belong to another entry.
+    return name === undefined || name === nameAt?.(channelNo, seq) ? seq : 0
   }
 
   /** What has waited for the line and is refused is kept for its sender: of an edit its text. */

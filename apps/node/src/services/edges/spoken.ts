@@ -15,6 +15,9 @@ const writer = z.object({
   channel: id,
   session: id.nullable(),
   about: z.string().max(100).optional(),
+  revision: z
+    .object({ seq: z.int().min(0).max(0xffff_ffff), name: z.string().max(100).optional() })
+    .optional(),
 })
 export const spoken = z.discriminatedUnion('t', [
   z.object({

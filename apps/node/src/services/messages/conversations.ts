@@ -24,6 +24,8 @@ export interface Participant {
   readonly closed: boolean
   /** Number of the edge node through which they come; undefined: none. */
   readonly edge: number | undefined
+  /** The lane of the log's fair queue, which keeps its commands in order; by default the person's own. */
+  readonly lane?: string | undefined
 }
 
 export interface OutgoingMessage {
@@ -151,9 +153,13 @@ export class Conversations {
     else void this.afterSpread(files, propose, settled)
   }
 
-  edit(by: Participant, { body, ...change }: ChangeOfMessage & { body: string }, settled: Settled): void {
+  edit(
+    by: Participant,
+    { body, seen, ...change }: ChangeOfMessage & { body: string; seen?: number | undefined },
+    settled: Settled,
+  ): void {
     const channel = this.admit('change', change.channel, by.personNo)
-    const command = `[1,${changeText(channel, by, change)},${JSON.stringify(body)}${moreText(by.edge)}]`
+    const command = `[1,${changeText(channel, by, change)},${JSON.stringify(body)}${moreText(by.edge, seen)}]`
     this.propose({ by, channel, command }, settled)
   }
 
@@ -246,7 +252,7 @@ export class Conversations {
         at,
       )
     }
-    log.propose(command, settle, by.personId, by.sessionId)
+    log.propose(command, settle, by.lane ?? by.personId, by.sessionId)
   }
 
   /** A person who has read everything before their own message has read that one too: nobody's own words are unread. */

@@ -81,7 +81,7 @@ export function applyMessage(applying: Applying, command: MessageCommand): numbe
 }
 
 export function applyEdit(applying: Applying, command: EditCommand): Stored {
-  const [, channelNo, personNo, clientId, target, body, edge] = command
+  const [, channelNo, personNo, clientId, target, body, edge, seen] = command
   const by = participant(applying, 'change', command, edge)
   const { channel, person } = by
   const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'edit' })
@@ -89,6 +89,12 @@ export function applyEdit(applying: Applying, command: EditCommand): Stored {
   const row = changeable(applying, channel, target)
   admitChange('edit', row.sender, by)
   admitRewrite(target, by)
+  if (seen !== undefined && row.revision !== null && row.revision > seen) {
+    // An edge node forwards edits in the order written, so one that came through the same node is older.
+    const key = messageKey(channel.no, row.revision)
+    if (applying.get('SELECT 1 FROM message WHERE key = ? AND edge = ?', key, edge) === undefined)
+      refuse('conflict', 'The message was edited elsewhere while this edit was queued.')
+  }
   const stored = append(applying, {
     channel,
     person,
