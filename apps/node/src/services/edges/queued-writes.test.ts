@@ -109,7 +109,7 @@ async function startSite() {
   }
 }
 
-test("a site's queue enters the log in its order, whoever wrote it and also with files", async () => {
+test("a site's queue enters the log in its order, across authors and also with files", async () => {
   using site = await startSite()
   let ids = 0
   const message = fc.tuple(fc.constantFrom(anna, ben), fc.constantFrom(0, 2), fc.boolean())
