@@ -74,8 +74,8 @@ async function login(flags: LoginFlags): Promise<void> {
   const given = flags.user ?? last?.user
   if (urls === undefined || (given === undefined && !flags.passkey))
     throw new UsageError('The first login of a profile needs --url https://NODE:7443 and --user NAME.')
-  const { nodeOrigin } = await import('@holdfast/api/client/urls')
-  const origins = urls.map(nodeOrigin)
+  const { loginOrigin } = await import('./login-origin.ts')
+  const origins = urls.map(loginOrigin)
   const ca = await trustedCa(origins, flags, last)
   const { NodeList } = await import('@holdfast/api/client/node-list')
   const nodes = new NodeList(origins, { discover: () => findNodes(ca) })
