@@ -113,11 +113,12 @@ export class ConversationFrames {
 
   private async history(
     connection: Connection,
-    { id, channel, before, after, limit = 50 }: FrameOf<'history'>,
+    { id, channel, before, after, limit = 50, unreadUrgent }: FrameOf<'history'>,
   ): Promise<void> {
     try {
       await connection.drained()
-      const page = await this.o.conversations.page(connection.personNo, channel, { before, after, limit })
+      const range = { before, after, limit, unreadUrgent }
+      const page = await this.o.conversations.page(connection.personNo, channel, range)
       this.answer(connection, pageText(page, id))
     } catch (error) {
       this.o.gateway.fail(connection, asRefusal(error), id)

@@ -1,5 +1,6 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { priorities } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandKinds } from '../state/command-fixture.ts'
@@ -76,4 +77,24 @@ test('an entry that was just stored reads the same, byte for byte, live and in a
     { numRuns: 30 },
   )
   expect(compared).toBeGreaterThan(0)
+})
+
+test('the urgent filter returns the newest urgent messages of others, however many entries follow them', () => {
+  using machine = filled([])
+  const urgent = priorities.indexOf('urgent')
+  const post = (id: string, priority: number) => [commandTypes.message, 1, 1, id, id, priority, null]
+  machine.apply([
+    ...['first', 'deleted', 'second'].map((id) => post(id, urgent)),
+    post('high', priorities.indexOf('high')),
+    [commandTypes.delete, 1, 1, 'deletion', firstEntries + 2],
+    ...Array.from({ length: 2 * limits.pageEntries }, (_, i) => post(`m${i}`, 0)),
+  ])
+  const bodies = (question: { urgentFor: number; from?: number; limit?: number }) => {
+    const { text } = new Pages(machine.db).page({ channelNo: 1, channelId, from: 1, limit: 9, ...question })
+    return (JSON.parse(`[${text}]`) as Entry[]).map(({ body }) => body)
+  }
+  expect(bodies({ urgentFor: 2 })).toEqual(['first', 'second'])
+  expect(bodies({ urgentFor: 2, limit: 1 })).toEqual(['second'])
+  expect(bodies({ urgentFor: 2, from: firstEntries + 2 })).toEqual(['second'])
+  expect(bodies({ urgentFor: 1 })).toEqual([])
 })

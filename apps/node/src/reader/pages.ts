@@ -1,4 +1,5 @@
 import { limits } from '@holdfast/api/contract/limits'
+import { priorities } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
 import { type EntryFields, entryText, lostNodeOf } from '../state/entry-text.ts'
 import { messageKey, seqOf } from '../state/keys.ts'
@@ -30,16 +31,19 @@ export class Pages {
   private readonly backward: Database.Statement
 
   constructor(db: Database.Database) {
-    const from = `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key`
+    const from = `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ?
+      AND (@urgentFor IS NULL OR (m.priority = ${priorities.indexOf('urgent')} AND m.kind = 0 AND m.sender <> @urgentFor AND m.body <> ''))
+      ORDER BY m.key`
     this.forward = db.prepare(`${from} LIMIT ?`)
     this.backward = db.prepare(`${from} DESC LIMIT ?`)
   }
 
-  page({ channelNo, channelId, from, before, after, limit }: PageQuestion): PageAnswer {
+  page({ channelNo, channelId, from, before, after, limit, urgentFor }: PageQuestion): PageAnswer {
     const low = messageKey(channelNo, Math.max(after ?? 0, from - 1))
     const high = before === undefined ? messageKey(channelNo + 1, 0) : messageKey(channelNo, before)
     const ascending = after !== undefined
-    const rows = (ascending ? this.forward : this.backward).all(low, high, limit + 1) as EntryRow[]
+    const filter = { urgentFor: urgentFor ?? null }
+    const rows = (ascending ? this.forward : this.backward).all(low, high, limit + 1, filter) as EntryRow[]
     const texts: string[] = []
     let bytes = 0
     for (const row of rows) {

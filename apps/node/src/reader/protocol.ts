@@ -10,6 +10,8 @@ export interface PageQuestion {
   /** Entries above this sequence, the oldest of them. */
   after?: number | undefined
   limit: number
+  /** Only urgent messages that are not deleted and were not sent by the person with this number. */
+  urgentFor?: number
 }
 export interface PageAnswer {
   /** JSON texts of the entries joined by commas, oldest first. */

@@ -57,6 +57,8 @@ const meanings: {
     before: 'The newest entries with a sequence below this.',
     after: 'The oldest entries with a sequence above this.',
     limit: 'Entries at most; 50 when absent.',
+    unreadUrgent:
+      'Only urgent messages of other people that are unread and not deleted, among the newest 50,000 entries. Nodes before 0.3.0 ignore it.',
   },
   presence: { state: 'Whether the person is at this device.' },
   watch: { presence: 'Begins or ends the `presence` frames.' },

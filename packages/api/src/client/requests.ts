@@ -6,7 +6,7 @@ export type HistoryFrame = Extract<ClientFrame, { t: 'history' }>
 export type PageFrame = Extract<ServerFrame, { t: 'page' }>
 
 /** What to give of a channel: the newest below `before`, or the oldest above `after`. */
-export type HistoryRange = Pick<HistoryFrame, 'before' | 'after' | 'limit'>
+export type HistoryRange = Pick<HistoryFrame, 'before' | 'after' | 'limit' | 'unreadUrgent'>
 
 /** A stretch of a channel, oldest entry first. */
 export interface HistoryPage {

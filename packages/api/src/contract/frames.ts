@@ -97,6 +97,8 @@ export const clientFrames = {
     /** Entries with a sequence above this. */
     after: seqSchema.optional(),
     limit: z.int().min(1).max(limits.pageEntries).optional(),
+    /** Only urgent messages of other people that are unread and not deleted. */
+    unreadUrgent: z.boolean().optional(),
   }),
   presence: z.object({ t: z.literal('presence'), state: z.enum(['online', 'away']) }),
   watch: z.object({ t: z.literal('watch'), presence: z.boolean() }),

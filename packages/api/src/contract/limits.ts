@@ -23,6 +23,8 @@ export const limits = {
   syncChannels: 1000,
   /** Unread messages counted in one channel; so many stands for so many or more. */
   unreadMessages: 100,
+  /** Newest entries of a channel that are searched for unread urgent messages. */
+  urgentScanEntries: 50_000,
   /** A tRPC request body. */
   httpBodyBytes: 1024 * 1024,
   /** Commands waiting for the log. Beyond it only people who have none waiting are taken; others get `busy`. */

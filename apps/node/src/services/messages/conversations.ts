@@ -63,6 +63,7 @@ export interface PageRange {
   before?: number | undefined
   after?: number | undefined
   limit: number
+  unreadUrgent?: boolean | undefined
 }
 
 /** A command that writes into a channel. */
@@ -173,18 +174,27 @@ export class Conversations {
     by.ownRead.set(channel.no, Math.max(known, by.ownRead.get(channel.no) ?? 0))
   }
 
-  async page(personNo: number, channelId: string, range: PageRange): Promise<EntriesPage> {
+  async page(
+    personNo: number,
+    channelId: string,
+    { unreadUrgent, ...range }: PageRange,
+  ): Promise<EntriesPage> {
     const asked = this.joined(channelId, personNo)
     const from = firstReadable(asked, personNo)
     // What is stored while the page is read is not in it: a head that counts it would tell the client that nothing is missing.
     const { head } = asked
-    const { reader, directory } = this.options
+    const { reader, directory, views } = this.options
+    const read = () => views.mark(asked.no, personNo)?.read ?? 0
     const who = directory.peopleByNo.get(personNo)?.id ?? ''
     const { text, newest, more } = await reader.askFor(who, 'page', {
       channelNo: asked.no,
       channelId,
       from,
       ...range,
+      ...(unreadUrgent === true && {
+        from: Math.max(from, read() + 1, head - limits.urgentScanEntries + 1),
+        urgentFor: personNo,
+      }),
     })
     // Membership may have ended while the page was read.
     const channel = this.joined(channelId, personNo)
