@@ -5,6 +5,7 @@ import { Button, MenuToggle, Select, SelectList, SelectOption } from '@patternfl
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
+import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
 import css from './messages.module.css'
 import { Quote } from './quote.tsx'
@@ -35,7 +36,7 @@ interface ComposerProps {
 const priorityTexts: Record<Priority, { label: string; description: string }> = {
   normal: { label: 'Normal', description: 'Delivered as it comes.' },
   high: { label: 'High', description: 'Stands out in the channel.' },
-  urgent: { label: 'Urgent', description: 'Marked red; use it for what cannot wait.' },
+  urgent: { label: 'Urgent', description: 'Alerts every recipient with a banner and sound.' },
 }
 
 const encoder = new TextEncoder()
@@ -126,7 +127,7 @@ export function Composer(props: ComposerProps) {
   }
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
     // While an input method composes a character, Enter and the arrows belong to it.
-    if (event.nativeEvent.isComposing) return
+    if (isInputMethodKey(event.nativeEvent)) return
     if (event.key === 'Enter' && !event.shiftKey) {
       event.preventDefault()
       send()

@@ -2,7 +2,7 @@
 import { Button } from '@patternfly/react-core'
 import { useState } from 'react'
 import css from './messages.module.css'
-import { linkParts } from './text-parts.ts'
+import { foldedParts } from './text-parts.ts'
 
 /** Texts longer than this are folded, so that one pasted log does not push the talk away. */
 const foldCharacters = 1600
@@ -14,7 +14,7 @@ function fold(text: string): string {
   return short.length > foldCharacters ? short.slice(0, foldCharacters).toWellFormed() : short
 }
 
-/** The text as text: React escapes it, and `dir=auto` gives every paragraph its own direction. */
+/** The text as text: React escapes it, and the style gives every line its own direction. */
 export function MessageBody({ text }: { text: string }) {
   const [open, setOpen] = useState(false)
   const folded = fold(text)
@@ -22,10 +22,10 @@ export function MessageBody({ text }: { text: string }) {
   return (
     <>
       <div className={css.body} dir="auto">
-        {linkParts(open ? text : folded).map((part, index) =>
-          part.kind === 'link' ? (
+        {foldedParts(text, open ? text.length : folded.length).map((part, index) =>
+          part.href !== undefined ? (
             // biome-ignore lint/suspicious/noArrayIndexKey: parts of one text have no identity but their place
-            <a key={index} href={part.text} target="_blank" rel="noopener noreferrer nofollow">
+            <a key={index} href={part.href} dir="ltr" target="_blank" rel="noopener noreferrer nofollow">
               {part.text}
             </a>
           ) : (

@@ -23,6 +23,7 @@ import { ChannelList } from './channel-list.tsx'
 import { channelTitle } from './channel-looks.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
 import { ConversationView } from './conversation-view.tsx'
+import { isInputMethodKey } from './input-method.ts'
 import { LostBanner } from './lost-banner.tsx'
 import { MessageSearch } from './message-search.tsx'
 import css from './messages.module.css'
@@ -142,6 +143,7 @@ function Talk() {
             onChange={(_event, value) => setText(value)}
             onClear={() => setText('')}
             onKeyDown={(event) => {
+              if (isInputMethodKey(event.nativeEvent)) return
               if (event.key === 'Escape') setText('')
               if (event.key === 'Enter' && wanted !== '') openFirst()
             }}

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { linkParts, snippetParts } from './text-parts.ts'
+import { foldedParts, linkParts, snippetParts } from './text-parts.ts'
 
 const links = (text: string) =>
   linkParts(text)
@@ -12,6 +12,32 @@ describe('links', () => {
     expect(links('See https://holdfast.lan/a?b=1, then (http://b.lan).')).toEqual([
       'https://holdfast.lan/a?b=1',
       'http://b.lan',
+    ])
+  })
+  test.each([
+    ['', 'https://wiki.example/Pump_(north)', ''],
+    ['(see ', 'https://wiki.example/Pump_(north)', ').'],
+    ['手順は', 'https://wiki.example/pump', '。確認してください'],
+    ['请看（', 'https://wiki.example/valve', '），然后关闭'],
+    ['「', 'https://wiki.example/佐々木', '」を参照'],
+    ['', "https://wiki.example/Salle_d'eau", ''],
+    ["'", "https://wiki.example/Salle_d'eau", "',then"],
+    ['„', 'https://wiki.example/a', '“'],
+    ['', 'https://wiki.example/a', '، ثم'],
+    ['', 'http://[fd00::7]', ''],
+    ['[', 'http://[fd00::7]:8080/?id[]=1', ']'],
+    ['', 'https://sso.example/?next=https://wiki.example/a', '!'],
+    ['http://. ', 'http://plc', '...'],
+  ])('end correctly in %s%s%s', (before, link, after) => {
+    expect(links(before + link + after)).toEqual([link])
+  })
+  test('in Markdown are 2 links', () => {
+    expect(links('[http://a.lan](http://b.lan)')).toEqual(['http://a.lan', 'http://b.lan'])
+  })
+  test('across the fold keep their whole address', () => {
+    expect(foldedParts('see https://wiki.example/orders/12345 today', 20)).toEqual([
+      { text: 'see ' },
+      { text: 'https://wiki.exa', href: 'https://wiki.example/orders/12345' },
     ])
   })
   test('of other schemes are text', () => {
