@@ -30,7 +30,7 @@ export const areas = [
   {
     name: 'messages',
     sources: /\/(messages|channels|gateway|reader|presence|notices)[/.]|\/contract\/(frames|protocol)\./,
-    tests: /messages|channels|unread|presence|wall-display|export|search|fuzz|slow-consumers/,
+    tests: /messages|channels|unread|urgent|presence|wall-display|export|search|fuzz|slow-consumers/,
   },
   {
     name: 'accounts',
@@ -81,7 +81,7 @@ export const areas = [
   {
     name: 'UI frame',
     sources: /^apps\/admin\/(?!e2e\/|features\/(?!session\/))/,
-    tests: /(shell|keyboard|login|overview)\.spec/,
+    tests: /(shell|keyboard|login|overview|unsaved)\.spec/,
   },
   { name: 'demo', sources: /\/src\/demo\//, tests: /demo|screenshots/ },
   { name: 'benchmarks', sources: /^bench\//, tests: /^bench\// },

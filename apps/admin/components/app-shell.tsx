@@ -11,13 +11,16 @@ import {
   NavGroup,
   NavItem,
   Page,
+  PageContext,
   PageSidebar,
   PageSidebarBody,
   PageToggleButton,
   SkipToContent,
 } from '@patternfly/react-core'
-import type { ComponentType, ReactNode } from 'react'
+import { type ComponentType, type ReactNode, useContext } from 'react'
+import css from './app-shell.module.css'
 import { BrandName } from './brand.tsx'
+import { useOverlay } from './overlays.ts'
 import { ThemeToggle } from './theme-toggle.tsx'
 
 interface NavEntry {
@@ -46,6 +49,13 @@ interface AppShellProps {
 }
 
 const mainId = 'main-content'
+
+/** On a narrow screen the open navigation covers the page. */
+function SidebarOverlay() {
+  const { isMobile, isSidebarOpen, onSidebarToggle } = useContext(PageContext)
+  useOverlay(isMobile === true && isSidebarOpen, onSidebarToggle)
+  return null
+}
 
 /** Masthead, navigation and the place for a page. */
 export function AppShell(props: AppShellProps) {
@@ -112,7 +122,17 @@ export function AppShell(props: AppShellProps) {
   )
   return (
     <Page
-      masthead={masthead}
+      masthead={
+        <>
+          {masthead}
+          {notices.drawer !== null && (
+            <aside className={css.notices} aria-label="Account notices">
+              {notices.drawer}
+            </aside>
+          )}
+          <SidebarOverlay />
+        </>
+      }
       sidebar={sidebar}
       isManagedSidebar
       isContentFilled
@@ -120,8 +140,6 @@ export function AppShell(props: AppShellProps) {
       mainTabIndex={-1}
       skipToContent={<SkipToContent href={`#${mainId}`}>Skip to the page</SkipToContent>}
       banner={banner}
-      notificationDrawer={notices.drawer}
-      isNotificationDrawerExpanded={notices.drawer !== null}
     >
       {children}
     </Page>

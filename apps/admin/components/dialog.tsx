@@ -1,6 +1,8 @@
 'use client'
 
 import { Modal, type ModalProps } from '@patternfly/react-core'
+import { useOverlay } from './overlays.ts'
+import { useUnsavedChanges } from './unsaved-changes.ts'
 
 const dialog = '.pf-v6-c-modal-box'
 const field = `${dialog}__body :is(input:not([type=hidden], [type=file]), textarea, select):enabled`
@@ -32,10 +34,12 @@ export const listPlace = () => [...document.querySelectorAll<HTMLElement>(dialog
 
 /** The one dialog of the UI. */
 export function Dialog(props: Omit<ModalProps, 'ref' | 'elementToFocus'>) {
+  useOverlay(props.isOpen === true, () => props.onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
   return <Modal {...props} elementToFocus={firstFocus} />
 }
 
 /** A dialog with what is shown once: its button closes it, and neither Escape nor a cross does. */
 export function OnceDialog(props: Omit<ModalProps, 'ref' | 'elementToFocus' | 'onClose' | 'onEscapePress'>) {
+  useUnsavedChanges(props.isOpen === true)
   return <Dialog {...props} onEscapePress={() => {}} />
 }

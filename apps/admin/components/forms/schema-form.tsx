@@ -4,6 +4,7 @@ import { Button, Flex, Form } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { BusyButton } from '../busy-button.tsx'
 import { FailureAlert } from '../failure-alert.tsx'
+import { useUnsavedChanges } from '../unsaved-changes.ts'
 import type { FormState } from './use-schema-form.ts'
 
 interface SchemaFormProps {
@@ -58,6 +59,7 @@ export function SchemaForm(props: SchemaFormProps) {
 
 /** A form over what is stored: it is saved or discarded once something in it is changed. */
 export function EditForm({ form, children }: { form: FormState; children: ReactNode }) {
+  useUnsavedChanges(form.isChanged)
   return (
     <SchemaForm
       form={form}

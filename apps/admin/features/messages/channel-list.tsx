@@ -5,6 +5,8 @@ import type { KeyboardEvent } from 'react'
 import { ChannelMark, channelTitle } from './channel-looks.tsx'
 import { unreadText } from './live-state.ts'
 import css from './messages.module.css'
+import { UrgentMark } from './urgent/urgent-mark.tsx'
+import { useUrgentCount } from './urgent/use-urgent.ts'
 import { useLive } from './use-messaging.tsx'
 
 interface ChannelListProps {
@@ -30,6 +32,7 @@ function ChannelRow({
 }) {
   const presence = useLive((state) => state.presence.get(channel.peer?.id ?? '')?.state ?? 'offline')
   const unread = unreadText(channel.unread)
+  const hasUrgent = useUrgentCount((id) => id === channel.id) > 0
   const title = channelTitle(channel)
   return (
     <li>
@@ -50,6 +53,7 @@ function ChannelRow({
             <bdi>{title}</bdi>
           </span>
         </span>
+        {hasUrgent && <UrgentMark>Urgent</UrgentMark>}
         {unread !== null && (
           <Badge screenReaderText={channel.unread === 1 ? ' unread message' : ' unread messages'}>
             {unread}

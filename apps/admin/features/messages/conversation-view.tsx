@@ -4,8 +4,7 @@ import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
-import { Bullseye, Button, Content, HelperText, HelperTextItem, Label, Spinner } from '@patternfly/react-core'
-import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
+import { Bullseye, Content, HelperText, HelperTextItem, Label, Spinner } from '@patternfly/react-core'
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -17,6 +16,7 @@ import { DropPlace } from '../files/drop-place.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { isViewable } from '../files/viewable.ts'
 import { useDirectory } from '../people/use-directory.ts'
+import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts } from './channel-looks.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
@@ -27,6 +27,8 @@ import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
 import { ChannelTools } from './tools.tsx'
 import { TypingLine } from './typing-line.tsx'
+import { useUrgent, useUrgentCount } from './urgent/use-urgent.ts'
+import { useIsAttended } from './urgent/use-urgent-opening.ts'
 import { useAuthorOf } from './use-authors.tsx'
 import { useMembers } from './use-members.ts'
 import { useIsWatched, useLive, useMessaging } from './use-messaging.tsx'
@@ -74,6 +76,9 @@ export function ConversationView(props: ConversationViewProps) {
   )
   const input = useRef<HTMLTextAreaElement>(null)
   const isWatched = useIsWatched()
+  const isAttended = useIsAttended()
+  const hasUrgent = useUrgentCount((other) => other === id) > 0
+  const requestedSeq = useUrgent(({ requested }) => (requested?.channel === id ? requested.seq : null))
   const isLoaded = conversation !== undefined
 
   const load = useCallback(async () => {
@@ -101,9 +106,11 @@ export function ConversationView(props: ConversationViewProps) {
   const shown = useRef(new Set<number>())
   const noteShown = useCallback(() => {
     if (!isWatched) return
+    // A read receipt would end the alert on all of the person's devices.
+    if (hasUrgent && !isAttended) return
     for (const seq of onScreen.current) shown.current.add(seq)
     messaging.markShown(id, shown.current)
-  }, [isWatched, messaging, id])
+  }, [isWatched, hasUrgent, isAttended, messaging, id])
   useEffect(noteShown, [noteShown])
 
   const tried = useCallback(
@@ -116,6 +123,11 @@ export function ConversationView(props: ConversationViewProps) {
     },
     [toasts],
   )
+  // The address may name the message already, although the loaded window has moved away from it.
+  useEffect(() => {
+    if (requestedSeq !== null && requestedSeq === jumpTo && isLoaded)
+      void tried(messaging.showAround(id, requestedSeq))
+  }, [requestedSeq, jumpTo, isLoaded, messaging, id, tried])
   const onDraft = useCallback(
     (text: string) => {
       setDraft(text)
@@ -223,13 +235,7 @@ export function ConversationView(props: ConversationViewProps) {
   return (
     <>
       <header className={css.top}>
-        <Button
-          variant="plain"
-          className={css.back}
-          icon={<ArrowLeftIcon />}
-          aria-label="Back to the channels"
-          onClick={onBack}
-        />
+        <BackButton channel={id} onClick={onBack} />
         <div className={css.topText}>
           <h2>
             <ChannelMark channel={channel} presence={presence} />
@@ -254,6 +260,8 @@ export function ConversationView(props: ConversationViewProps) {
         <Bullseye>{failure === null && <Spinner aria-label="Loading the messages" />}</Bullseye>
       ) : (
         <TimelineView
+          channel={id}
+          isAttended={isAttended}
           conversation={conversation}
           sends={sends}
           waiting={waiting}

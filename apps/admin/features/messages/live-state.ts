@@ -291,10 +291,10 @@ export function dropConversation(state: LiveState, channel: string): LiveState {
   return { ...state, conversations: withoutKey(state.conversations, channel) }
 }
 
-/** Unread messages of all channels in which anybody still writes. */
-export function allUnread({ channels }: LiveState): number {
+/** Unread messages of all channels in which anybody still writes, without the channel `except`. */
+export function allUnread({ channels }: LiveState, except?: string): number {
   let sum = 0
-  for (const { archived, unread } of channels.values()) if (!archived) sum += unread
+  for (const { id, archived, unread } of channels.values()) if (!archived && id !== except) sum += unread
   return sum
 }
 

@@ -1,6 +1,7 @@
 'use client'
 import { Client } from '@holdfast/api/client'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
+import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { onRecovery } from '../../lib/reachability.ts'
@@ -9,30 +10,38 @@ import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { Messaging } from './messaging.ts'
+import { hasUnsent } from './sends.ts'
 import { Unsent } from './unsent.ts'
+import { UrgentInbox } from './urgent/urgent-inbox.ts'
+import { UrgentContext } from './urgent/use-urgent.ts'
 import { useApprovedKey } from './use-browser-device.ts'
-import { MessagingContext } from './use-messaging.tsx'
+import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 
 /** Somebody looks at the page and waits: a browser tries more often than a machine does. */
 const backoffBaseMs = 250
 const backoffMaxMs = 5_000
+
+interface Stores {
+  messaging: Messaging
+  urgent: UrgentInbox
+}
 
 /** One connection for messages under all pages, so that each can say that there is news. */
 export function MessagingProvider({ children }: { children: ReactNode }) {
   const may = useAllowed()
   // Until a second factor is added the node refuses the connection, and a client does not try again.
   const isRefused = useSession().factorDue?.isOver === true
-  const [messaging, setMessaging] = useState<Messaging | null>(null)
+  const [stores, setStores] = useState<Stores | null>(null)
   return (
-    <MessagingContext value={messaging}>
-      {may('frame.sync') && !isRefused && <Connection onChange={setMessaging} />}
-      {children}
+    <MessagingContext value={stores?.messaging ?? null}>
+      {may('frame.sync') && !isRefused && <Connection onChange={setStores} />}
+      <UrgentContext value={stores?.urgent ?? null}>{children}</UrgentContext>
     </MessagingContext>
   )
 }
 
 /** Made again when this browser becomes an approved device or ceases to be one. */
-function Connection({ onChange }: { onChange: (messaging: Messaging | null) => void }) {
+function Connection({ onChange }: { onChange: (stores: Stores | null) => void }) {
   const { personId } = useSession()
   const key = useApprovedKey()
   const isAway = useIsAway()
@@ -56,7 +65,12 @@ function Connection({ onChange }: { onChange: (messaging: Messaging | null) => v
       ...(key === null ? {} : { deviceKey: key }),
     })
     const made = new Messaging(client, { unsent: new Unsent(personId, sessionStorage), uploads })
+    const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
+    const onStorage = () => urgent.onStorageChange()
+    window.addEventListener('storage', onStorage)
     const endings = [
+      () => window.removeEventListener('storage', onStorage),
+      urgent.start(),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
       client.on('state', ({ state, error }) => {
         if (error !== undefined) void queryClient.invalidateQueries(trpc.auth.me.pathFilter())
@@ -78,7 +92,7 @@ function Connection({ onChange }: { onChange: (messaging: Messaging | null) => v
       onRecovery(() => made.retryNow()),
     ]
     made.start()
-    onChange(made)
+    onChange({ messaging: made, urgent })
     return () => {
       for (const end of endings) end()
       made.stop()
@@ -86,5 +100,6 @@ function Connection({ onChange }: { onChange: (messaging: Messaging | null) => v
     }
   }, [key, personId, uploads, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
+  useUnloadWarning(useLiveOr(false, (state) => hasUnsent(state.sends)))
   return null
 }

@@ -8,6 +8,7 @@ import { PriorityLabel } from './message.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
 import type { PendingSend } from './sends.ts'
+import { messageKey } from './urgent/urgent-inbox.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 const waitsOnDevice = 'On this device, until the connection is back'
@@ -76,7 +77,7 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
 export function WaitingMessage({ entry, author }: { entry: Waiting; author: Author }) {
   const waitsHere = useWaitsHere()
   return (
-    <div className={`${css.message} ${css.opens}`}>
+    <div className={`${css.message} ${css.opens}`} data-queued={messageKey(entry)}>
       <div className={css.gutter}>
         <AuthorDisc author={author} />
       </div>

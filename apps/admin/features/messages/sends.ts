@@ -63,6 +63,12 @@ export const keep = (sends: Sends, channel: string, id: string): Sends =>
 export const discard = (sends: Sends, channel: string, id: string): Sends =>
   change(sends, channel, (pending) => pending.filter((send) => send.id !== id))
 
+/** Whether closing the tab would lose a message. One that an edge node has queued is safe. */
+export const hasUnsent = (sends: Sends): boolean =>
+  [...sends.values()].some((pending) =>
+    pending.some(({ isKept, failure }) => isKept !== true || failure !== null),
+  )
+
 /** Ids of the messages with files. */
 export const idsWithFiles = (sends: Sends): string[] =>
   [...sends.values()].flat().flatMap(({ id, withFiles }) => (withFiles === true ? [id] : []))

@@ -18,6 +18,7 @@ import {
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
+import { useOverlay } from '../../components/overlays.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
@@ -69,6 +70,7 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
       return next
     })
   const decide = (post: boolean) => settle.mutate({ ids: chosen, post })
+  useOverlay(true, onClose)
   return (
     <Modal isOpen variant="medium" onClose={onClose} aria-labelledby="set-aside-title">
       <ModalHeader

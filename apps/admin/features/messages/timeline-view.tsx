@@ -23,6 +23,7 @@ import type { MemberMark } from './receipts.ts'
 import type { PendingSend } from './sends.ts'
 import { closesGroup, timeline } from './timeline.ts'
 import type { MessageActions } from './tools.tsx'
+import { useUrgentOpening } from './urgent/use-urgent-opening.ts'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
 import { useAuthorOf } from './use-authors.tsx'
 import { dayTitle } from './when.ts'
@@ -41,6 +42,9 @@ export interface TimelineHandlers {
 }
 
 interface TimelineViewProps {
+  channel: string
+  /** Whether an urgent message in view counts as opened. */
+  isAttended: boolean
   conversation: Conversation
   /** Own messages that are not known to be stored. */
   sends: readonly PendingSend[]
@@ -105,6 +109,17 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     toElement(element)
     setActive(jumpTo)
     element.focus({ preventScroll: true })
+  })
+
+  const { channel, isAttended } = props
+  useUrgentOpening({
+    channel,
+    scroller,
+    content,
+    isAtHead,
+    isAttended,
+    toElement,
+    onNewest: handlers.onNewest,
   })
 
   const activate = useCallback((seq: number) => setActive(seq), [])

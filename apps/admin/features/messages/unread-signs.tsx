@@ -1,5 +1,5 @@
 'use client'
-import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import type { ChannelState } from '@holdfast/api/contract/frames'
 import { Badge, Button } from '@patternfly/react-core'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { BellSlashIcon } from '@patternfly/react-icons/dist/esm/icons/bell-slash-icon'
@@ -7,6 +7,7 @@ import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-ic
 import { usePathname, useRouter } from 'next/navigation'
 import { useContext, useEffect, useSyncExternalStore } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
+import { confirmLeave } from '../../components/unsaved-changes.ts'
 import {
   desktopNotices,
   setDesktopNotices,
@@ -18,6 +19,7 @@ import { markTitle } from '../../lib/title-mark.ts'
 import { channelTitle } from './channel-looks.tsx'
 import { allUnread, unreadText } from './live-state.ts'
 import { ToolButton } from './tool-button.tsx'
+import { useUrgentCount } from './urgent/use-urgent.ts'
 import { MessagingContext, useLiveOr } from './use-messaging.tsx'
 
 /** A message that is read within this, here, in another tab or on the phone, is no news. */
@@ -45,7 +47,7 @@ export function UnreadButton() {
       className="hf-unread"
       icon={<CommentsIcon />}
       aria-label={`${text} ${noun}`}
-      onClick={() => router.push(paths.messages())}
+      onClick={() => confirmLeave(() => router.push(paths.messages()))}
     >
       {text}
     </Button>
@@ -60,20 +62,22 @@ export function NewsSignal() {
   const messaging = useContext(MessagingContext)
   const { text } = useUnread()
   const news = useLiveOr(null, (state) => state.news)
-  useEffect(() => markTitle(text), [text])
+  const mark = useUrgentCount() > 0 ? 'Urgent' : text
+  useEffect(() => markTitle(mark), [mark])
   // biome-ignore lint/correctness/useExhaustiveDependencies: told once, when it comes
   useEffect(() => {
-    if (news === null) return
+    // UrgentAlert announces urgent messages.
+    if (news === null || news.priority === 'urgent') return
     setTimeout(() => {
       const channel = messaging?.state.channels.get(news.channel)
       if (channel === undefined || channel.read >= news.seq) return
-      const notice = newsText(news, channel)
+      const notice = newsText(channel)
       if (!document.hasFocus())
         showDesktopNotice({
           ...notice,
           about: channel.id,
-          isUrgent: news.priority === 'urgent',
-          onOpen: () => router.push(paths.message(channel.id, news.seq)),
+          isUrgent: false,
+          onOpen: () => confirmLeave(() => router.push(paths.message(channel.id, news.seq))),
         })
       else if (!isAtMessages && (channel.kind === 'direct' || news.priority !== undefined))
         toasts.info(notice.title, notice.text)
@@ -83,9 +87,11 @@ export function NewsSignal() {
 }
 
 /** Without what was said: others may see the screen. */
-function newsText({ priority }: Entry, channel: ChannelState) {
-  const title = priority === 'urgent' ? 'Urgent message' : 'New message'
-  return { title, text: `${channel.kind === 'direct' ? 'From' : 'In'} ${channelTitle(channel)}` }
+function newsText(channel: ChannelState) {
+  return {
+    title: 'New message',
+    text: `${channel.kind === 'direct' ? 'From' : 'In'} ${channelTitle(channel)}`,
+  }
 }
 
 /** Turns the notices of the desktop on and off; nothing where the browser has none. */

@@ -14,6 +14,7 @@ import {
 } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
+import { useOverlay } from '../../components/overlays.ts'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { noticeText } from './notice-text.ts'
@@ -46,6 +47,7 @@ export function useNotices(options: { isSignedIn: boolean; onSessions: () => voi
       .then(() => queryClient.invalidateQueries(trpc.notices.list.pathFilter()))
       .catch(() => {})
   }
+  useOverlay(isOpen, close)
   const badge = (
     <NotificationBadge
       variant={unseen > 0 ? 'unread' : 'read'}

@@ -16,8 +16,10 @@ import { usePathname, useRouter } from 'next/navigation'
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react'
 import { AppShell } from '../../components/app-shell.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { LeaveDialog } from '../../components/leave-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
+import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { UserMenu } from '../../components/user-menu.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
@@ -30,6 +32,7 @@ import { forgetUploads } from '../files/upload-shelf.ts'
 import { MessagingProvider } from '../messages/messaging-provider.tsx'
 import { NewsSignal, UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
 import { forgetUnsent } from '../messages/unsent.ts'
+import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { useNotices } from '../notices/notices.tsx'
 import { NewCaBanner } from '../trust/new-ca-banner.tsx'
 import { actionOfPage, homeOf, navigationFor } from './navigation.ts'
@@ -91,7 +94,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
 
   const notices = useNotices({
     isSignedIn: me.data !== undefined && !leaving && !mustChange,
-    onSessions: () => router.push(paths.settings('account')),
+    onSessions: () => confirmLeave(() => router.push(paths.settings('account'))),
   })
 
   if (me.data === undefined || leaving) {
@@ -124,6 +127,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   return (
     <SessionContext value={me.data}>
       <MessagingProvider>
+        <UrgentAlert />
         <AppShell
           groups={navigationFor(role).map((group) => ({
             ...group,
@@ -151,6 +155,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
           <Attendance />
           <NewsSignal />
           <ProofDialog />
+          <LeaveDialog />
           <Suspense fallback={<PageLoading />}>
             {me.data.deviceMissing ? (
               <DeviceGate />
@@ -186,8 +191,8 @@ function AccountMenu({ name, detail }: { name: string; detail: string }) {
     <UserMenu
       name={name}
       detail={detail}
-      onAccount={() => router.push(paths.settings('account'))}
-      onSignOut={() => void signOut()}
+      onAccount={() => confirmLeave(() => router.push(paths.settings('account')))}
+      onSignOut={() => confirmLeave(() => void signOut())}
     />
   )
 }

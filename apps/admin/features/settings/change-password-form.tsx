@@ -7,6 +7,7 @@ import { PasswordField } from '../../components/forms/password-field.tsx'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
+import { useUnsavedChanges } from '../../components/unsaved-changes.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { isRepeated, NewPasswordFields, newPassword, noPassword } from '../session/new-password-fields.tsx'
 import { useSession } from '../session/use-session.ts'
@@ -40,6 +41,8 @@ export function ChangePasswordForm() {
       return empty
     },
   })
+  // The browser may fill in the current password by itself.
+  useUnsavedChanges(form.formState.dirtyFields.password === true)
   return (
     <SchemaForm form={form} submit={hasPassword ? 'Change the password' : 'Set a password'}>
       <input type="text" name="username" autoComplete="username" value={session.name} readOnly hidden />

@@ -4,6 +4,7 @@ import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/re
 import { useRouter, useSearchParams } from 'next/navigation'
 import type { ReactNode } from 'react'
 import { PageHeader } from '../../components/page-header.tsx'
+import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../lib/paths.ts'
 import { BackupsTab } from '../backups/backups-tab.tsx'
 import { GrantsTab } from '../grants/grants-tab.tsx'
@@ -46,7 +47,10 @@ export function SettingsPage() {
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={active}
-          onSelect={(_event, key) => router.replace(paths.settings(settingsTabs.find((tab) => tab === key)))}
+          onSelect={(_event, key) => {
+            const tab = settingsTabs.find((each) => each === key)
+            if (tab !== active) confirmLeave(() => router.replace(paths.settings(tab)))
+          }}
           aria-label="Settings"
           usePageInsets
         >

@@ -1,0 +1,28 @@
+'use client'
+import { Badge, Button } from '@patternfly/react-core'
+import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
+import { allUnread, unreadText } from './live-state.ts'
+import css from './messages.module.css'
+import { UrgentMark } from './urgent/urgent-mark.tsx'
+import { useUrgentCount } from './urgent/use-urgent.ts'
+import { useLive } from './use-messaging.tsx'
+
+/** On a narrow screen: leads to the channel list, and counts the unread messages of the other channels. */
+export function BackButton({ channel, onClick }: { channel: string; onClick: () => void }) {
+  const urgent = useUrgentCount((other) => other !== channel)
+  const unread = useLive((state) => allUnread(state, channel))
+  // Messages queued at an edge node are not in the unread count.
+  const count = unreadText(Math.max(unread, urgent))
+  const label = ['Back to the channels', count && `${count} unread`, urgent > 0 && `${urgent} urgent`]
+  return (
+    <Button
+      variant="plain"
+      className={css.back}
+      icon={<ArrowLeftIcon />}
+      aria-label={label.filter(Boolean).join(', ')}
+      onClick={onClick}
+    >
+      {count === null ? undefined : urgent > 0 ? <UrgentMark>{count}</UrgentMark> : <Badge>{count}</Badge>}
+    </Button>
+  )
+}

@@ -1,0 +1,57 @@
+/** The sound and vibration for urgent messages. The tones are synthesized, so nothing has to be downloaded. */
+const tonesHz = [880, 660, 880, 660]
+const toneSeconds = 0.22
+const volume = 0.3
+const vibrationMs = [300, 100, 300, 100, 300]
+/** An audio context that has not started within this time is blocked by the browser's autoplay policy. */
+const startMs = 500
+
+let context: AudioContext | null = null
+
+function audio(): AudioContext | null {
+  if (typeof AudioContext !== 'undefined') context ??= new AudioContext()
+  return context
+}
+
+/** Resolves to whether sound can be played. Browsers allow it only after a click or key press in the page. */
+export async function enableSound(): Promise<boolean> {
+  const output = audio()
+  if (output === null) return false
+  if (output.state !== 'running')
+    await Promise.race([output.resume().catch(() => {}), new Promise((done) => setTimeout(done, startMs))])
+  return output.state === 'running'
+}
+
+/** Calls `listener` whenever sound becomes possible; returns the function that ends this. */
+export function onSoundEnabled(listener: () => void): () => void {
+  const output = audio()
+  const onChange = () => output?.state === 'running' && listener()
+  output?.addEventListener('statechange', onChange)
+  return () => output?.removeEventListener('statechange', onChange)
+}
+
+let playsUntil = 0
+
+/** Plays the alarm once. Resolves to false if the browser blocks sound. */
+export async function playAlarm(): Promise<boolean> {
+  if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
+  if (!(await enableSound()) || context === null) return false
+  // Alarms in quick succession would add up to a louder noise.
+  if (context.currentTime < playsUntil) return true
+  let start = context.currentTime
+  for (const frequency of tonesHz) {
+    const tone = new OscillatorNode(context, { type: 'triangle', frequency })
+    const gain = new GainNode(context, { gain: 0 })
+    // The ramps avoid a click at each end of the tone.
+    gain.gain.setValueAtTime(0, start)
+    gain.gain.linearRampToValueAtTime(volume, start + 0.02)
+    gain.gain.setValueAtTime(volume, start + toneSeconds - 0.04)
+    gain.gain.linearRampToValueAtTime(0, start + toneSeconds)
+    tone.connect(gain).connect(context.destination)
+    tone.start(start)
+    start += toneSeconds
+    tone.stop(start)
+  }
+  playsUntil = start
+  return true
+}

@@ -1,0 +1,134 @@
+'use client'
+import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import { useRouter } from 'next/navigation'
+import { useContext, useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react'
+import { closeOverlays } from '../../../components/overlays.ts'
+import { confirmLeave } from '../../../components/unsaved-changes.ts'
+import { useNow } from '../../../components/use-now.ts'
+import { useOnTop } from '../../../components/use-on-top.ts'
+import { queryClient, trpc } from '../../../lib/api.ts'
+import { showDesktopNotice } from '../../../lib/desktop-notices.ts'
+import { formatDateTime, formatTime } from '../../../lib/format.ts'
+import { paths } from '../../../lib/paths.ts'
+import { useDirectory } from '../../people/use-directory.ts'
+import { channelTitle } from '../channel-looks.tsx'
+import { unreadText } from '../live-state.ts'
+import { useLiveOr } from '../use-messaging.tsx'
+import css from './urgent.module.css'
+import type { UrgentMessage } from './urgent-inbox.ts'
+import { useAlarm } from './use-alarm.ts'
+import { UrgentContext, useUrgent, useUrgentCount } from './use-urgent.ts'
+
+/** The banner shows and reads out this much; the conversation has the whole text. */
+const shownCharacters = 300
+/** A message that is opened within this time, in any tab, gets no desktop notification. */
+const settleMs = 1_000
+/** An older message is shown with its date. */
+const recentMs = 12 * 3600_000
+
+/** The banner, sound and desktop notification for urgent messages, on every page. */
+export function UrgentAlert() {
+  const newest = useUrgent(({ messages }) => messages.at(-1))
+  const isSoundBlocked = useAlarm(useUrgent(({ sounding }) => sounding))
+  return newest === undefined ? null : <UrgentBanner message={newest} isSoundBlocked={isSoundBlocked} />
+}
+
+function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isSoundBlocked: boolean }) {
+  const router = useRouter()
+  const inbox = useContext(UrgentContext)
+  const count = useUrgentCount()
+  const isSounding = useUrgent(({ sounding }) => sounding !== null)
+  const channel = useLiveOr(undefined, (state) => state.channels.get(message.channel))
+  const sender = useSenderName(message.from)
+  const now = useNow()
+  const banner = useOnTop()
+  const openButton = useRef<HTMLButtonElement>(null)
+  const title = channel === undefined ? '' : channelTitle(channel)
+  const isDirect = channel?.kind === 'direct'
+
+  // The page, dialogs and toasts move down by the banner's height, so that it covers nothing.
+  useLayoutEffect(() => {
+    const element = banner.current
+    if (element === null) return
+    const { style } = document.documentElement
+    const observer = new ResizeObserver(() =>
+      style.setProperty('--hf-urgent-height', `${element.offsetHeight}px`),
+    )
+    observer.observe(element)
+    return () => {
+      observer.disconnect()
+      style.removeProperty('--hf-urgent-height')
+    }
+  }, [banner])
+
+  const open = () =>
+    confirmLeave(() => {
+      closeOverlays()
+      inbox?.request(message)
+      const { channel: id, seq } = message
+      router.push(seq === null ? paths.messages(id) : paths.message(id, seq))
+    })
+  const notify = useEffectEvent(() => {
+    if (document.hasFocus() || !isSounding) return
+    const text = `${isDirect ? 'From' : 'In'} ${title}`
+    showDesktopNotice({ title: 'Urgent message', text, about: message.channel, isUrgent: true, onOpen: open })
+  })
+  // biome-ignore lint/correctness/useExhaustiveDependencies: once for each message
+  useEffect(() => {
+    const timer = setTimeout(notify, settleMs)
+    return () => clearTimeout(timer)
+  }, [message.key])
+
+  const isCut = message.body.length > shownCharacters
+  return (
+    <div ref={banner} role="alert" className={css.banner}>
+      <ExclamationTriangleIcon className={css.icon} />
+      <div className={css.text}>
+        <p className={css.heading}>
+          <strong>{count === 1 ? 'Urgent message' : `${unreadText(count)} urgent messages`}</strong>
+          {count > 1 && ', newest'} from <bdi>{sender ?? (isDirect ? title : '…')}</bdi>
+          {!isDirect && (
+            <>
+              {' '}
+              in <bdi>{title}</bdi>
+            </>
+          )}
+          , {now - message.at < recentMs ? formatTime(message.at) : formatDateTime(message.at)}
+        </p>
+        <p className={css.body}>
+          {isCut ? `${message.body.slice(0, shownCharacters).toWellFormed()}…` : message.body}
+        </p>
+        {isSoundBlocked && (
+          <p className={css.blocked}>The browser is blocking sound. Click or tap the page to allow it.</p>
+        )}
+      </div>
+      <div className={css.actions}>
+        <button ref={openButton} type="button" className={css.primary} onClick={open}>
+          Open message
+        </button>
+        {isSounding && (
+          <button
+            type="button"
+            onClick={() => {
+              inbox?.silence()
+              openButton.current?.focus()
+            }}
+          >
+            Silence
+          </button>
+        )}
+      </div>
+    </div>
+  )
+}
+
+/** Reloads the directory once for a sender who was added after it was loaded. */
+function useSenderName(id: string): string | undefined {
+  const { byId, isLoaded } = useDirectory()
+  const name = byId.get(id)?.displayName
+  const unknownId = isLoaded && name === undefined ? id : null
+  useEffect(() => {
+    if (unknownId !== null) void queryClient.invalidateQueries(trpc.people.list.pathFilter())
+  }, [unknownId])
+  return name
+}
