@@ -75,7 +75,7 @@ async function login(flags: LoginFlags): Promise<void> {
   if (urls === undefined || (given === undefined && !flags.passkey))
     throw new UsageError('The first login of a profile needs --url https://NODE:7443 and --user NAME.')
   const { loginOrigin } = await import('./login-origin.ts')
-  const origins = urls.map(loginOrigin)
+  const origins = urls.map((url) => loginOrigin(url, note))
   const ca = await trustedCa(origins, flags, last)
   const { NodeList } = await import('@holdfast/api/client/node-list')
   const nodes = new NodeList(origins, { discover: () => findNodes(ca) })
