@@ -51,8 +51,8 @@ export const areas = [
   { name: 'audit log', sources: /\/audit(-files)?[/.]/, tests: /audit/ },
   {
     name: 'integrations',
-    sources: /\/(intake|tokens)[/.]|^examples\//,
-    tests: /intake|tokens|outgoing|hr-sync|python-client/,
+    sources: /\/(intake|tokens|hooks|hook-formats|hook-refusals)[/.]|^examples\//,
+    tests: /intake|tokens|hooks|outgoing|hr-sync|python-client/,
   },
   {
     name: 'clients',

@@ -52,6 +52,36 @@ test('an owner adds a program, which posts with its token, gets another one, and
   await expect(row).toContainText('It has no token')
 })
 
+test('an owner adds an outgoing webhook with a CA, and removes the CA', async ({ page, context, node }) => {
+  await asOwner(node, (call) => call('channels.create', { name: 'to-page', kind: 'group' }))
+  await signIn(context, node)
+  const ca = await (await context.request.get(`${node.url}/ca.pem`)).text()
+  await page.goto(`${node.url}/settings?tab=tokens`)
+  await page.getByRole('button', { name: 'Add an outgoing webhook' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Add an outgoing webhook' })
+  await dialog.getByRole('textbox', { name: 'Name' }).fill('pager')
+  await dialog.getByRole('textbox', { name: 'URL' }).fill(`${node.url}/pager`)
+  await dialog.getByLabel('to-page').check()
+  await dialog.getByLabel('CA certificate').fill(ca.slice(0, 200))
+  await dialog.getByRole('button', { name: 'Add', exact: true }).click()
+  await expect(dialog.getByText('Certificate 1 is damaged or incomplete')).toBeVisible()
+  await dialog.getByLabel('CA certificate').fill(ca)
+  await expectAccessible(page)
+  await dialog.getByRole('button', { name: 'Add', exact: true }).click()
+  await page.getByRole('button', { name: 'I have copied the token' }).click()
+
+  const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /Outgoing webhook/ })
+  const field = page.getByRole('dialog', { name: 'Trusted CA of pager' }).getByLabel('CA certificate')
+  for (const shown of [/BEGIN CERTIFICATE/, '']) {
+    await row.getByRole('button').click()
+    await page.getByRole('menuitem', { name: 'Trusted CA…' }).click()
+    await expect(field).toHaveValue(shown)
+    await field.clear()
+    await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click()
+    await expect(field).toBeHidden()
+  }
+})
+
 test('an owner exports a channel as a table', async ({ page, context, node }) => {
   await asOwner(node, async (call) => {
     const { id } = await call<{ id: string }>('channels.create', { name: 'to-export', kind: 'group' })

@@ -75,6 +75,10 @@ const known: Record<string, ActionWords> = {
     title: 'Another token made',
     meaning: 'The program can do the same with it. Those of before are good until the time in the detail.',
   },
+  'token.ca-changed': {
+    title: 'Webhook CA changed',
+    meaning: 'The outgoing webhook trusts the listed certificates in addition to the default CAs.',
+  },
   'token.revoked': {
     title: 'Tokens revoked',
     meaning: 'They are of no use any more, and connections that were open with them have ended.',

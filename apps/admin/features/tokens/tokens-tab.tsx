@@ -1,7 +1,7 @@
 'use client'
 
 import type { ProgramView } from '@holdfast/api/contract/tokens'
-import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
+import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -11,6 +11,8 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
+import { OutgoingDialog } from './outgoing-dialog.tsx'
+import { PushCaDialog } from './push-ca-dialog.tsx'
 import { refreshTokens } from './refresh.ts'
 import { RotateDialog } from './rotate-dialog.tsx'
 import { TokenDialog } from './token-dialog.tsx'
@@ -28,7 +30,7 @@ const columns: Column<ProgramView>[] = [
     ),
     modifier: 'breakWord',
   },
-  { key: 'can', title: 'May', cell: ({ can }) => purposeOf(can) },
+  { key: 'can', title: 'May', cell: (program) => <Purpose program={program} /> },
   {
     key: 'channels',
     title: 'In',
@@ -48,6 +50,18 @@ const columns: Column<ProgramView>[] = [
 const lastUse = (tokens: ProgramView['tokens']): number | null =>
   Math.max(0, ...tokens.map(({ usedAt }) => usedAt ?? 0)) || null
 
+function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }) {
+  if (pushTo === null) return purposeOf(can)
+  return (
+    <>
+      Outgoing webhook
+      <div className="hf-subtle">
+        {new URL(pushTo).host}, {waiting} waiting
+      </div>
+    </>
+  )
+}
+
 function End({ program: { status, tokens } }: { program: ProgramView }) {
   const [newest] = tokens
   if (status !== 'active') return 'The program is suspended'
@@ -60,10 +74,15 @@ export function TokensTab() {
   const may = useAllowed()
   const programs = useQuery(trpc.tokens.list.queryOptions())
   const [isAdding, setIsAdding] = useState(false)
+  const [isAddingWebhook, setIsAddingWebhook] = useState(false)
+  const [trusting, setTrusting] = useState<ProgramView | null>(null)
   const [rotating, setRotating] = useState<ProgramView | null>(null)
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
     ...(may('tokens.rotate') ? [{ title: 'New token…', onClick: () => setRotating(program) }] : []),
+    ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
+      ? [{ title: 'Trusted CA…', onClick: () => setTrusting(program) }]
+      : []),
     ...(may('tokens.revoke') && program.tokens.length > 0
       ? [{ title: 'Revoke…', onClick: () => setRevoking(program) }]
       : []),
@@ -80,7 +99,14 @@ export function TokensTab() {
           </a>
           .
         </Content>
-        {may('tokens.create') && <Button onClick={() => setIsAdding(true)}>Add a program</Button>}
+        {may('tokens.create') && (
+          <Flex gap={{ default: 'gapSm' }}>
+            <Button onClick={() => setIsAdding(true)}>Add a program</Button>
+            <Button variant="secondary" onClick={() => setIsAddingWebhook(true)}>
+              Add an outgoing webhook
+            </Button>
+          </Flex>
+        )}
         <FailureAlert error={programs.error} onRetry={() => void programs.refetch()} />
         {programs.data && (
           <DataTable
@@ -94,6 +120,8 @@ export function TokensTab() {
         )}
       </CardBody>
       {isAdding && <TokenDialog onClose={() => setIsAdding(false)} />}
+      {isAddingWebhook && <OutgoingDialog onClose={() => setIsAddingWebhook(false)} />}
+      {trusting !== null && <PushCaDialog program={trusting} onClose={() => setTrusting(null)} />}
       {rotating !== null && <RotateDialog program={rotating} onClose={() => setRotating(null)} />}
       {revoking !== null && (
         <ConfirmDialog

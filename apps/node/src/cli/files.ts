@@ -7,12 +7,23 @@ import { CommandError } from './errors.ts'
  * @param what is in it, for the message
  * @throws CommandError when it cannot be read, or is longer
  */
-export async function readShortFile(path: string, maxBytes: number, what: string): Promise<string> {
+export const readShortFile = (path: string, maxBytes: number, what: string): Promise<string> =>
+  readShort(path, { maxBytes, what }, (bytes) => unicodeText(bytes, path))
+
+/** As `readShortFile`, for a file that may be binary. */
+export const readShortBytes = (path: string, maxBytes: number, what: string): Promise<Buffer> =>
+  readShort(path, { maxBytes, what }, (bytes) => bytes)
+
+async function readShort<T>(
+  path: string,
+  { maxBytes, what }: { maxBytes: number; what: string },
+  decode: (bytes: Buffer) => T,
+): Promise<T> {
   try {
     await using file = await open(path, 'r')
     const { size } = await file.stat()
     if (size > maxBytes) throw new CommandError(`${path} holds no ${what}: it has ${size} bytes.`)
-    return unicodeText(await file.readFile(), path)
+    return decode(await file.readFile())
   } catch (cause) {
     if (cause instanceof CommandError) throw cause
     throw new CommandError(`The file ${path} cannot be read: ${(cause as Error).message}.`, { cause })

@@ -15,7 +15,7 @@ import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
 import type { Routed } from './onward.ts'
 import { isForeign } from './other-pages.ts'
-import { answerCall, fieldsOf } from './plain-call.ts'
+import { answerCall, fieldsOf, textOf } from './plain-call.ts'
 import { decodePath, headerToken } from './request.ts'
 import { sdkPrefix, serveSdk } from './sdk-files.ts'
 import { type Called, findCaller, requestContext } from './trpc-context.ts'
@@ -53,7 +53,8 @@ export async function handleApi(
         throw called.refusal ?? new HoldfastError('unauthenticated', 'Sign in first.')
       return called.caller
     },
-    work: async (_, text) => {
+    work: async (_, body) => {
+      const text = textOf(body)
       const type = procedureKinds.get(name)
       if (type === undefined)
         throw new HoldfastError('not-found', `There is no ${name}; see ${apiPrefix}openapi.json.`)

@@ -10,14 +10,15 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
-import { signatureHeader } from '../services/tokens/outgoing.ts'
+import { signatureHeader } from '../services/tokens/webhook-client.ts'
 import type { Admission } from './admission.ts'
 import { methodAllowed } from './answers.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { keptOut } from './errors.ts'
+import { type HookMessage, hookMessage } from './hook-formats/message.ts'
+import type { HookRefusals } from './hook-refusals.ts'
 import type { Routed } from './onward.ts'
-import { answerCall, fieldsOf } from './plain-call.ts'
+import { answerCall } from './plain-call.ts'
 import { decodePath, headerToken, originOf } from './request.ts'
 
 export const hooksPrefix = '/hooks/'
@@ -26,21 +27,28 @@ export async function handleHook(
   dependencies: HttpDependencies,
   admission: Admission,
   { request, response, path, onward }: Routed,
+  refusals: HookRefusals,
 ): Promise<void> {
-  if (!methodAllowed(request, response, ['POST'])) return
+  if (!methodAllowed(request, response, ['POST']))
+    return refusals.log(request, null, { code: 'bad-method', message: `Use POST, not ${request.method}.` })
   const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
+  const maxBytes = maxBytesOf(request)
   await answerCall(admission, {
     request,
     response,
     onward,
-    tooLarge,
-    maxBytes: limits.frameBytes,
+    maxBytes,
+    tooLarge: () => new HoldfastError('too-large', `The body may have ${maxBytes} bytes at most.`),
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
-    work: (caller, text) => {
+    refused: (caller, error) => refusals.log(request, caller, error),
+    work: async (caller, bytes) => {
+      const { post, isTruncated } = await messageOf(request, channel, bytes)
       // The token may have been revoked while the body came.
       const lapse = dependencies.lapseOf(caller)
       if (lapse !== null) throw lapse
-      return dependencies.services.messages.post(messageOf(request, channel, text), caller)
+      const posted = await dependencies.services.messages.post(post, caller)
+      // Slack clients treat a JSON answer without `ok` as a failure.
+      return { ...posted, ok: true, ...(isTruncated && { truncated: true }) }
     },
   })
 }
@@ -73,22 +81,20 @@ async function callerOf(
   throw refusal
 }
 
-const tooLarge = () =>
-  new HoldfastError('too-large', `A message may have ${limits.bodyBytes} bytes of text at most.`)
+/** A body of unknown length reserves its whole limit in the program's quota, so that limit is lower. */
+const maxBytesOf = ({ headers }: IncomingMessage): number =>
+  headers['content-length'] === undefined ? limits.frameBytes : limits.httpBodyBytes
 
-/** Plain text is the message; JSON has `text`. What else belongs to it stands in the address or in the JSON. */
-function messageOf(request: IncomingMessage, channel: string, body: string): MessagePost {
-  const query = (request.url ?? '').replace(/^[^?]*/, '')
-  const isJson = request.headers['content-type']?.startsWith('application/json') === true
-  // A command puts a line end behind it.
-  const message: { text?: unknown } = isJson ? fieldsOf(body) : { text: body.replace(/\r?\n$/, '') }
-  const value = { ...Object.fromEntries(new URLSearchParams(query)), ...message, channel }
-  if (typeof value.text === 'string' && Buffer.byteLength(value.text) > limits.bodyBytes) throw tooLarge()
-  const parsed = messagePost.safeParse(value)
-  if (parsed.success) return parsed.data
-  const [issue] = parsed.error.issues
-  throw new HoldfastError(
-    'bad-request',
-    [issue?.path.join('.'), issue?.message].filter(Boolean).join(': ').slice(0, 300),
-  )
+function messageOf(
+  { url = '', headers }: IncomingMessage,
+  channel: string,
+  bytes: Buffer,
+): Promise<HookMessage> {
+  if (/^(gzip|deflate|br|zstd)$/i.test(headers['content-encoding'] ?? ''))
+    throw new HoldfastError(
+      'bad-request',
+      'Compressed bodies are not supported. Turn off compression in the sender.',
+    )
+  const query = new URLSearchParams(url.replace(/^[^?]*/, ''))
+  return hookMessage({ channel, query, contentType: headers['content-type'], bytes })
 }

@@ -23,6 +23,7 @@ import { CertificateError } from './errors.ts'
 import { FileTransfers, filesPrefix } from './file-transfers.ts'
 import { Handshakes } from './handshakes.ts'
 import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
+import { HookRefusals } from './hook-refusals.ts'
 import { handleHook, hooksPrefix } from './hooks.ts'
 import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
@@ -46,6 +47,7 @@ export class HttpServer implements AsyncDisposable {
   readonly #connections: Connections
   readonly #open: OpenConnections
   readonly #admission: Admission
+  readonly #hookRefusals: HookRefusals
   readonly #counters = new HttpCounters()
   readonly #upgrades: Upgrades
   readonly #proxies: Proxies
@@ -66,6 +68,7 @@ export class HttpServer implements AsyncDisposable {
     const { budgets, clock } = dependencies
     const { maxConnections, maxConnectionsPerAddress } = dependencies.config
     const countsAddresses = maxConnectionsPerAddress > 0
+    this.#hookRefusals = new HookRefusals(dependencies)
     this.#admission = new Admission({ budgets, clock, countsAddresses })
     this.#connections = new Connections(
       maxConnections,
@@ -279,7 +282,8 @@ export class HttpServer implements AsyncDisposable {
       return
     }
     if (refusal) throw refusal
-    if (path.startsWith(hooksPrefix)) return handleHook(this.#dependencies, this.#admission, call)
+    if (path.startsWith(hooksPrefix))
+      return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals)
     if (path.startsWith(apiPrefix)) return handleApi(this.#dependencies, this.#admission, call)
     if (onward) return handOnTransfer(this.#dependencies, onward, call)
     if (path === clientPath || path === trpcSocketPath) {

@@ -22,7 +22,9 @@ export interface PlainCall {
   tooLarge: () => HoldfastError
   /** @throws HoldfastError why there is no caller */
   caller: () => Promise<Caller>
-  work: (caller: Caller, text: string) => Promise<object>
+  work: (caller: Caller, body: Buffer) => Promise<object>
+  /** Called for each refusal by this process. */
+  refused?: (caller: Caller | null, error: HoldfastError) => void
 }
 
 export async function answerCall(admission: Admission, call: PlainCall): Promise<void> {
@@ -41,9 +43,10 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     if (isTooLarge) throw call.tooLarge()
     if (onward && (await handOn(onward, { request, response }, caller))) return
     if (isRefused) throw found
-    answerJson(response, await call.work(found, await textOf(call)))
+    answerJson(response, await call.work(found, await readBody(request, call)))
   } catch (thrown) {
     const error = asRefusal(thrown)
+    call.refused?.(caller, error)
     const isAnswered = await admission.holdBack(request, response, { caller, error })
     if (!isAnswered || response.destroyed) return
     sayWhen(response, error)
@@ -64,11 +67,11 @@ function asRefusal(error: unknown): HoldfastError {
   throw error
 }
 
-async function textOf({ request, maxBytes, tooLarge }: PlainCall): Promise<string> {
-  const text = await readBody(request, { maxBytes, tooLarge })
-  if (!isUtf8(text)) throw new HoldfastError('bad-request', 'The text has to be UTF-8.')
+/** @throws HoldfastError `bad-request` */
+export function textOf(body: Buffer): string {
+  if (!isUtf8(body)) throw new HoldfastError('bad-request', 'The text has to be UTF-8.')
   // Some systems mark the beginning of a text.
-  return text.toString().replace(/^\ufeff/, '')
+  return body.toString().replace(/^\ufeff/, '')
 }
 
 /** The body as a JSON object. @throws HoldfastError `bad-request` */

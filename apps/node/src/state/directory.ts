@@ -41,6 +41,8 @@ export interface PersonRecord {
   networks: readonly string[]
   /** Address to which the nodes send what comes in its channels; null: none. */
   pushTo: string | null
+  /** PEM certificates that the outgoing webhook trusts in addition to the default CAs. */
+  pushCa: string | null
 }
 export interface SessionRecord {
   id: string
@@ -183,7 +185,7 @@ interface SettingRow {
 /** What memory holds of each table. Columns are named where a table has others too, which only queries need. */
 const select = {
   person:
-    'SELECT id, no, name, displayName, role, kind, status, mustChange, failedLogins, lockedUntil, createdAt, updatedAt, lastSeenAt, factorAskedAt, factorOverdue, factorResetBy, pastClosedAt, pastClosedBy, can, networks, pushTo, (SELECT json_group_array(DISTINCT kind) FROM factor WHERE personId = person.id) AS factors FROM person',
+    'SELECT id, no, name, displayName, role, kind, status, mustChange, failedLogins, lockedUntil, createdAt, updatedAt, lastSeenAt, factorAskedAt, factorOverdue, factorResetBy, pastClosedAt, pastClosedBy, can, networks, pushTo, pushCa, (SELECT json_group_array(DISTINCT kind) FROM factor WHERE personId = person.id) AS factors FROM person',
   group: 'SELECT * FROM "group"',
   channel: 'SELECT * FROM channel',
   session: 'SELECT * FROM session',

@@ -8,6 +8,7 @@ const token = fc.record({
   hash: fc.constantFrom('t1', 't2', 't3', 't4', 't5'),
   lifeMs: fc.constantFrom(null, 1_000_000, -1),
 })
+const pushCa = fc.constant({ pem: 'PEM', fingerprints: ['AB:CD'] })
 
 /** Payloads of the commands about tokens and copies; their programs, sessions and channels are those of the other commands. */
 export const tokenPayloads = {
@@ -21,6 +22,18 @@ export const tokenPayloads = {
     networks: fc.constantFrom([], ['10.0.0.0/8']),
     token,
   }),
+  'token.createWithPushCa': fc.record({
+    id: program,
+    name: fc.constantFrom('eva', 'pager'),
+    displayName: fc.constant('Pager'),
+    channels: fc.uniqueArray(pick('c', 4), { maxLength: 2 }),
+    can: fc.constant(['read']),
+    networks: fc.constant([]),
+    pushTo: fc.constant('https://pager.internal/'),
+    pushCa,
+    token,
+  }),
+  'token.setPushCa': fc.record({ program, pushCa: fc.option(pushCa) }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),
   'token.revoke': fc.record({ program, token: id }, { requiredKeys: ['program'] }),
 }

@@ -57,6 +57,25 @@ test('text and JSON are posted as they are, with their priority, and the answer 
   ])
 })
 
+test("a monitor's long text is cut, and a refused post is logged with its sender", async () => {
+  const { post, texts, program } = await hook()
+  const type = 'Application/JSON'
+  const long = JSON.stringify({ text: 'x'.repeat(300_000), username: 'nas' })
+  expect(await post(long, { type, query: '?source=plc' })).toMatchObject({
+    status: 200,
+    ok: true,
+    truncated: true,
+  })
+  expect((await texts())[0]?.body).toMatch(/^x+\n\[truncated\]$/)
+  expect(await post('{', { type })).toMatchObject({ status: 400 })
+  const line = await eventually('the log line', async () =>
+    shared.node.log
+      .split('\n')
+      .find((each) => each.includes('webhook post was refused') && each.includes(program.name)),
+  )
+  expect(line).toMatch(/"address":"127\..*not valid JSON/)
+})
+
 test('an alarm that is sent until it is answered arrives once, also through a kill of the node', async () => {
   const { node } = shared
   const { post, texts } = await hook()
@@ -89,7 +108,6 @@ test('what is wrong is said in one line, and the node takes the next message', a
     [post('x', { to: hookAddress('', channel, node.owner.token) }), 403, 'forbidden'],
     [post(''), 400, 'bad-request'],
     [post('x', { query: '?priority=hot' }), 400, 'bad-request'],
-    [post('x', { query: '?prio=high' }), 400, 'bad-request'],
     [post('{"text"', { type: 'application/json' }), 400, 'bad-request'],
     [post('x'.repeat(40_000)), 413, 'too-large'],
     [post('x'.repeat(10_000_000)), 413, 'too-large'],

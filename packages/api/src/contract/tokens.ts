@@ -18,6 +18,15 @@ export const maxNetworks = 20
 
 const lifeMs = z.int().min(tokenLifeMs.least).max(tokenLifeMs.most).nullable().default(null)
 
+/** Size of an outgoing webhook's CA certificates, as PEM. */
+export const maxPushCaBytes = 32 * 1024
+
+export const pushCaSchema = z
+  .string()
+  .max(maxPushCaBytes)
+  .refine((pem) => !pem.includes('PRIVATE KEY'), 'contains a private key; give only the certificate')
+  .refine((pem) => pem.includes('-----BEGIN CERTIFICATE-----'), 'must be a certificate in PEM format')
+
 export const tokenCreate = z.object({
   /** Login name of the new program; nobody has had it before. */
   name: nameSchema,
@@ -33,8 +42,18 @@ export const tokenCreate = z.object({
   pushTo: z
     .url({ protocol: /^https?$/, error: 'must be an address such as https://pager.internal/alarms' })
     .optional(),
+  /** PEM certificates to trust for `pushTo`, in addition to the default CAs. */
+  pushCa: pushCaSchema.optional(),
 })
 export type TokenCreate = z.output<typeof tokenCreate>
+
+export const tokenSetPushCa = z.object({
+  /** An outgoing webhook's program, by id or name. */
+  program: reference,
+  /** Null: trust only the default CAs. */
+  pushCa: pushCaSchema.nullable(),
+})
+export type TokenSetPushCa = z.output<typeof tokenSetPushCa>
 
 export const tokenRotate = z.object({
   /** The program by id or name. */
@@ -72,6 +91,8 @@ export interface ProgramView {
   channels: { id: string; name: string }[]
   /** Where its messages are sent to; null: it fetches them. */
   pushTo: string | null
+  /** PEM certificates that are trusted for `pushTo`, in addition to the default CAs. */
+  pushCa: string | null
   /** Messages that wait to be sent there. */
   waiting: number
   /** Newest first; empty: the program cannot come in. */
@@ -93,5 +114,6 @@ export interface TokensApi {
   create(value: TokenCreate, caller: Caller): Promise<NewToken>
   /** Makes another token for the same, while those of before are good for some time. */
   rotate(value: TokenRotate, caller: Caller): Promise<NewToken>
+  setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView>
   revoke(value: TokenRevoke, caller: Caller): Promise<ProgramView>
 }

@@ -1,4 +1,4 @@
-import { tokenCreate, tokenRevoke, tokenRotate } from '../contract/tokens.ts'
+import { tokenCreate, tokenRevoke, tokenRotate, tokenSetPushCa } from '../contract/tokens.ts'
 import { procedure, router } from './trpc.ts'
 
 export const tokens = router({
@@ -9,6 +9,9 @@ export const tokens = router({
   rotate: procedure
     .input(tokenRotate)
     .mutation(({ ctx, input }) => ctx.services.tokens.rotate(input, ctx.caller)),
+  setPushCa: procedure
+    .input(tokenSetPushCa)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setPushCa(input, ctx.caller)),
   revoke: procedure
     .input(tokenRevoke)
     .mutation(({ ctx, input }) => ctx.services.tokens.revoke(input, ctx.caller)),

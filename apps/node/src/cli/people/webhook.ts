@@ -1,8 +1,12 @@
 /** Addresses that take messages by plain requests. */
-import { hookAddress } from '@holdfast/api/contract/tokens'
+import { X509Certificate } from 'node:crypto'
+import { decodeText } from '@holdfast/api/client/text-file'
+import { hookAddress, maxPushCaBytes, pushCaSchema } from '@holdfast/api/contract/tokens'
 import { Command } from 'commander'
-import { printJson, printSecret } from '../output.ts'
-import { openRemote, type Remote } from '../remote.ts'
+import { CommandError } from '../errors.ts'
+import { readShortBytes } from '../files.ts'
+import { print, printJson, printSecret } from '../output.ts'
+import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { madeFor, makingToken, type TokenFlags } from './token.ts'
 
 export function webhookCommand(): Command {
@@ -12,6 +16,7 @@ export function webhookCommand(): Command {
         .argument('<channel>', 'a channel by name or id')
         .argument('<url>', 'where it is posted to, as JSON')
         .option('--name <name>', 'login name of the program that reads; made from the channel without it')
+        .option('--ca-file <file>', 'also trust this CA certificate (PEM or DER) for the receiver')
         .addHelpText(
           'after',
           '\nThe token is the key of the signature. holdfast token list shows what waits.',
@@ -28,6 +33,14 @@ export function webhookCommand(): Command {
           '\nAnyone who has the address can post. holdfast token lists, replaces and revokes it.',
         )
         .action(create),
+    )
+    .addCommand(
+      provenCommand(remoteCommand('trust'))
+        .description('Set or remove the CA that an outgoing webhook trusts. Its backlog is kept.')
+        .argument('<name>', 'the program, as holdfast token list shows it')
+        .option('--ca-file <file>', 'the CA certificate (PEM or DER)')
+        .option('--remove', 'trust only the default CAs')
+        .action(trust),
     )
 }
 
@@ -58,7 +71,12 @@ async function create(
   })
 }
 
-async function push(reference: string, url: string, flags: TokenFlags & { name?: string }): Promise<void> {
+async function push(
+  reference: string,
+  url: string,
+  flags: TokenFlags & { name?: string; caFile?: string },
+): Promise<void> {
+  const pushCa = flags.caFile === undefined ? undefined : await readCa(flags.caFile)
   await using remote = await openRemote(flags)
   const channel = reference.replace(/^#/, '')
   const { name = await freeName(remote, `${channel}-push`) } = flags
@@ -67,6 +85,7 @@ async function push(reference: string, url: string, flags: TokenFlags & { name?:
     channels: [channel],
     can: ['read'],
     pushTo: url,
+    pushCa,
     ...madeFor(flags),
   })
   if (flags.json) return printJson(made)
@@ -74,6 +93,30 @@ async function push(reference: string, url: string, flags: TokenFlags & { name?:
     before: `Each new message of ${channel} is sent to ${url}. Its signature is made with this token:`,
     after: ['It is shown only now.'],
   })
+}
+
+async function trust(name: string, flags: RemoteFlags & { caFile?: string; remove?: true }): Promise<void> {
+  if ((flags.caFile === undefined) === (flags.remove === undefined))
+    throw new CommandError('Give either --ca-file FILE or --remove.')
+  const pushCa = flags.caFile === undefined ? null : await readCa(flags.caFile)
+  await using remote = await openRemote(flags)
+  const program = await remote.api.tokens.setPushCa.mutate({ program: name, pushCa })
+  if (flags.json) return printJson(program)
+  print(`${program.name} trusts ${pushCa === null ? 'only' : `${flags.caFile} and`} the default CAs.`)
+}
+
+/** The file as PEM. It is checked here, so that a private key is never sent. */
+async function readCa(path: string): Promise<string> {
+  const bytes = await readShortBytes(path, maxPushCaBytes, 'CA certificate')
+  const { text } = decodeText(bytes)
+  const parsed = pushCaSchema.safeParse(text)
+  if (parsed.success) return parsed.data
+  try {
+    if (!text.includes('-----BEGIN')) return new X509Certificate(bytes).toString()
+  } catch {
+    // It is not DER either.
+  }
+  throw new CommandError(`${path} ${parsed.error.issues[0]?.message}.`)
 }
 
 /** The first name of this kind that no program has. */

@@ -4,14 +4,11 @@
  * waits stands in the channel, and another leader goes on where this one was.
  */
 
-import { createHmac } from 'node:crypto'
-import { request as httpRequest } from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { rootCertificates } from 'node:tls'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../data/changes.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { Part } from '../../data/part.ts'
+import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { mayRead } from '../../state/conversation.ts'
@@ -20,17 +17,17 @@ import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations } from '../messages/conversations.ts'
 import type { MarkCollector } from '../messages/mark-collector.ts'
 import { newestToken } from './newest-token.ts'
+import { type Backlog, WebhookAlerts } from './webhook-alerts.ts'
+import { WebhookClient } from './webhook-client.ts'
 
-/** By it the other server knows who sends, and a webhook that another one feeds refuses: the two would never end. */
-export const signatureHeader = 'Holdfast-Signature'
-
-const answerMs = 10_000
-/** Nobody reads the answer; who says more is cut off. */
-const answerBytes = 65_536
 /** The wait after a failure doubles from the first to the longest. */
-const waitMs = { first: 1000, longest: 300_000 }
-/** Tries of one message that the other server refuses by 4xx, before the next one has its turn. */
-const mostRefusals = 8
+const waitMs = { first: 1000, longest: 60_000 }
+/** A message is skipped after this many consecutive rejections. */
+export const maxRejections = 8
+/** Client errors that concern the receiver, its proxy or the credentials. They would hit every message, so they count as an outage. */
+const outageStatuses = [401, 403, 404, 405, 407, 408, 410, 415, 421, 423, 425, 426, 429]
+/** A new leader gets no commit to wake it, so the backlogs are also polled. */
+export const pollMs = 2000
 const pageEntries = 50
 
 export interface OutgoingOptions {
@@ -40,29 +37,29 @@ export interface OutgoingOptions {
   views: Pick<ChannelViews, 'mark'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
-  /** Has the facility's CA, by which other servers here are known; the public ones count too. */
+  /** Has the facility's CA, which every webhook trusts. */
   folder: Pick<DataFolder, 'trust'>
-  clock: Pick<Clock, 'now'>
+  clock: Clock
+  alerts: Pick<Alerts, 'raise' | 'clear'>
   logger: Logger
 }
 
 interface Line {
   /** Newest sequence that was sent, by number of the channel; the marks follow a moment later. */
   sent: Map<number, number>
+  client: Pick<WebhookClient, 'post' | 'close'>
+  /** The webhook's own CA at the last attempt. */
+  pushCa: string | null
+  /** Consecutive failures of any kind; they set the backoff. */
   failures: number
+  /** The last failure; null after a delivery. */
+  error: string | null
+  /** Consecutive rejections of the message with this idempotency key. */
+  rejected: { key: string; count: number } | null
   isBusy: boolean
   /** Something came while it was busy. */
   isCalled: boolean
   timer?: NodeJS.Timeout
-}
-
-/** The other server has not taken a message. */
-class NotTaken extends Error {
-  readonly isRefusal: boolean
-  constructor(message: string, isRefusal: boolean) {
-    super(message)
-    this.isRefusal = isRefusal
-  }
 }
 
 export class Outgoing implements Part {
@@ -78,19 +75,47 @@ export class Outgoing implements Part {
   /** Ids of those whose messages are sent elsewhere. */
   #programs: string[] | null = null
   readonly #lines = new Map<string, Line>()
+  readonly #alerts: WebhookAlerts
+  readonly #newClient: () => Line['client']
+  #poller: NodeJS.Timeout | undefined
   #isStopped = false
 
-  constructor(options: OutgoingOptions) {
+  constructor(options: OutgoingOptions, newClient: () => Line['client'] = () => new WebhookClient()) {
     this.#o = options
+    this.#newClient = newClient
+    this.#alerts = new WebhookAlerts(options.alerts, options.clock)
   }
 
   start(): void {
     this.#wake()
+    this.#poller = setInterval(() => {
+      this.#wake()
+      this.#alerts.update((this.#programs ?? []).flatMap((id) => this.#backlog(id) ?? []))
+    }, pollMs).unref()
   }
 
   stop(): void {
     this.#isStopped = true
-    for (const { timer } of this.#lines.values()) clearTimeout(timer)
+    clearInterval(this.#poller)
+    for (const { timer, client } of this.#lines.values()) {
+      clearTimeout(timer)
+      client.close()
+    }
+  }
+
+  /** Null for a webhook that was turned off by suspending its program or revoking its tokens. */
+  #backlog(id: string): Backlog | null {
+    const { directory, views, clock, leads } = this.#o
+    const program = directory.people.get(id)
+    if (program?.status !== 'active') return null
+    const error = leads() ? (this.#lines.get(id)?.error ?? null) : null
+    const backlog = { name: program.name, waiting: 0, delivered: 0, error }
+    for (const { no, head } of directory.channelsOf(program.no)) {
+      const delivered = views.mark(no, program.no)?.delivered ?? 0
+      backlog.delivered += delivered
+      backlog.waiting += Math.max(0, head - delivered)
+    }
+    return backlog.waiting > 0 && newestToken(directory.sessions, id, clock.now()) ? backlog : null
   }
 
   #wake(): void {
@@ -103,8 +128,25 @@ export class Outgoing implements Part {
   #call(id: string): void {
     let line = this.#lines.get(id)
     if (line === undefined) {
-      line = { sent: new Map(), failures: 0, isBusy: false, isCalled: false }
+      line = {
+        sent: new Map(),
+        client: this.#newClient(),
+        pushCa: null,
+        failures: 0,
+        error: null,
+        rejected: null,
+        isBusy: false,
+        isCalled: false,
+      }
       this.#lines.set(id, line)
+    }
+    const pushCa = this.#o.directory.people.get(id)?.pushCa ?? null
+    if (pushCa !== line.pushCa) {
+      // A new CA is tried without waiting for the backoff.
+      clearTimeout(line.timer)
+      delete line.timer
+      line.pushCa = pushCa
+      line.failures = 0
     }
     line.isCalled = true
     if (!line.isBusy && line.timer === undefined) void this.#run(id, line)
@@ -118,6 +160,8 @@ export class Outgoing implements Part {
         await this.#sendAll(id, line)
       }
     } catch (error) {
+      if (this.#isStopped) return
+      line.error = error instanceof Error ? error.message : String(error)
       const ms = Math.min(waitMs.longest, waitMs.first * 2 ** line.failures)
       line.failures += 1
       const program = this.#o.directory.people.get(id)?.name
@@ -142,7 +186,10 @@ export class Outgoing implements Part {
         const program = this.#active(id)
         const channel = directory.channels.get(channelId)
         if (program === null || !channel || !mayRead(channel, program.no)) break
-        const after = Math.max(line.sent.get(no) ?? 0, views.mark(no, program.no)?.delivered ?? 0)
+        const delivered = views.mark(no, program.no)?.delivered ?? 0
+        const after = Math.max(line.sent.get(no) ?? 0, delivered)
+        // A receipt can be lost, for example while the cluster has no quorum.
+        if (after > delivered) marks.mark(no, program.no, after, 0)
         if (channel.head <= after) break
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         const entries = JSON.parse(`[${text}]`) as Entry[]
@@ -169,7 +216,7 @@ export class Outgoing implements Part {
     program: PersonRecord,
     { channel, entry, line }: { channel: ChannelRecord; entry: Entry; line: Line },
   ): Promise<void> {
-    const { directory, logger } = this.#o
+    const { directory, logger, clock, folder } = this.#o
     const { seq, from, body, at, priority = 'normal' } = entry
     const text = JSON.stringify({
       channel: { id: channel.id, name: channel.name },
@@ -179,64 +226,37 @@ export class Outgoing implements Part {
       text: body,
       priority,
     })
-    try {
-      await this.#post(program, text, `${channel.id}-${seq}`)
-    } catch (error) {
-      if (!(error instanceof NotTaken && error.isRefusal) || line.failures < mostRefusals) throw error
+    const key = `${channel.id}-${seq}`
+    const rejections = line.rejected?.key === key ? line.rejected.count + 1 : 1
+    line.rejected = null
+    const url = program.pushTo ?? ''
+    const status = await line.client.post({
+      url,
+      cas: [folder.trust.authority.certificate, ...(line.pushCa === null ? [] : [line.pushCa])],
+      body: text,
+      idempotencyKey: key,
+      signingKey: this.#keyOf(program.id),
+      nowMs: clock.now(),
+    })
+    if (status < 200 || status >= 300) {
+      const answer = `${new URL(url).host} answered ${status}`
+      if (status >= 400 && status < 500 && !outageStatuses.includes(status))
+        line.rejected = { key, count: rejections }
+      if (line.rejected === null || rejections < maxRejections) throw new Error(answer)
       logger.warn(
-        { err: error, program: program.name, seq },
+        { program: program.name, channel: channel.name, seq, status },
         'another server refuses a message, which is left out',
       )
+      this.#alerts.skipped(`${program.name}, message ${seq} of ${channel.name}; ${answer}`)
     }
     line.failures = 0
-  }
-
-  /** @throws NotTaken */
-  #post({ id, pushTo }: PersonRecord, text: string, key: string): Promise<void> {
-    const { clock, folder } = this.#o
-    const url = new URL(pushTo ?? '')
-    const at = Math.floor(clock.now() / 1000)
-    const options = {
-      method: 'POST',
-      timeout: answerMs,
-      headers: {
-        'Content-Type': 'application/json',
-        'Content-Length': Buffer.byteLength(text),
-        'Idempotency-Key': key,
-        [signatureHeader]: `t=${at},v1=${createHmac('sha256', this.#keyOf(id)).update(`${at}.${text}`).digest('hex')}`,
-      },
-    }
-    return new Promise((resolve, reject) => {
-      const answered = (status: number) =>
-        status >= 200 && status < 300
-          ? resolve()
-          : reject(
-              new NotTaken(`${url.host} answered ${status}`, status >= 400 && status < 500 && status !== 429),
-            )
-      const request =
-        url.protocol === 'http:'
-          ? httpRequest(url, options)
-          : httpsRequest(url, { ...options, ca: [...rootCertificates, folder.trust.authority.certificate] })
-      request.on('response', (response) => {
-        let bytes = 0
-        response.on('data', (chunk: Buffer) => {
-          bytes += chunk.length
-          if (bytes > answerBytes) response.destroy()
-        })
-        answered(response.statusCode ?? 0)
-      })
-      // An answer that switches protocols ends without either of the other events.
-      request.on('close', () => reject(new NotTaken(`${url.host} gave no answer`, false)))
-      request.on('timeout', () => request.destroy(new Error(`no answer in ${answerMs / 1000} s`)))
-      request.on('error', (error) => reject(new NotTaken(`${url.host}: ${error.message}`, false)))
-      request.end(text)
-    })
+    line.error = null
   }
 
   /** The hash of the program's newest token, which the other server makes from the token. */
   #keyOf(id: string): Buffer {
     const newest = newestToken(this.#o.directory.sessions, id, this.#o.clock.now())
-    if (newest === undefined) throw new NotTaken('the program has no token any more', false)
+    if (newest === undefined) throw new Error('the program has no token any more')
     return Buffer.from(newest.tokenHash, 'hex')
   }
 }

@@ -6,6 +6,7 @@ import type {
   TokenCreate,
   TokenRevoke,
   TokenRotate,
+  TokenSetPushCa,
   TokensApi,
 } from '@holdfast/api/contract/tokens'
 import type { Part } from '../../data/part.ts'
@@ -17,6 +18,7 @@ import { endless } from '../../state/session-life.ts'
 import { refuseLookAlike } from '../../trust/look-alikes.ts'
 import { newProgramToken } from '../../trust/tokens.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
+import { parsePushCa } from './push-ca.ts'
 
 /** Programs and the tokens by which they come in. */
 export class TokensService implements Part, TokensApi {
@@ -45,11 +47,12 @@ export class TokensService implements Part, TokensApi {
       throw new HoldfastError('bad-request', 'A program whose messages are sent to an address may only read.')
     if (can.includes('device') && networks.length === 0)
       throw new HoldfastError('bad-request', 'Name the addresses of the device: the nodes know it by them.')
+    const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
     await refuseLookAlike(name, this.#directory.people.values())
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
     const id = newId('p')
     const { token, hash } = newProgramToken()
-    await this.#proposer.propose('token.create', callerActor(caller), {
+    const program = {
       id,
       name,
       displayName,
@@ -58,8 +61,18 @@ export class TokensService implements Part, TokensApi {
       channels: [...channels],
       can: [...new Set(can)],
       token: { id: newId('t'), hash, lifeMs },
-    })
+    }
+    const actor = callerActor(caller)
+    if (pushTo === undefined || pushCa === null) await this.#proposer.propose('token.create', actor, program)
+    else await this.#proposer.propose('token.createWithPushCa', actor, { ...program, pushTo, pushCa })
     return { token, program: this.#program(id) }
+  }
+
+  async setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView> {
+    const { id, pushTo } = this.#program(value.program)
+    const pushCa = value.pushCa === null ? null : parsePushCa(value.pushCa, pushTo)
+    await this.#proposer.propose('token.setPushCa', callerActor(caller), { program: id, pushCa })
+    return this.#program(id)
   }
 
   async rotate({ program, lifeMs, overlapMs }: TokenRotate, caller: Caller): Promise<NewToken> {
@@ -93,7 +106,17 @@ export class TokensService implements Part, TokensApi {
     return program
   }
 
-  #view({ id, no, name, displayName, status, can, networks, pushTo }: PersonRecord): ProgramView | null {
+  #view({
+    id,
+    no,
+    name,
+    displayName,
+    status,
+    can,
+    networks,
+    pushTo,
+    pushCa,
+  }: PersonRecord): ProgramView | null {
     if (can === null) return null
     const all = [...this.#directory.channelsOf(no)]
     const waiting = all.reduce((sum, { no: channelNo, head }) => {
@@ -111,6 +134,6 @@ export class TokensService implements Part, TokensApi {
         expiresAt: expiresAt === endless ? null : expiresAt,
         usedAt: usedAt || null,
       }))
-    return { id, name, displayName, status, can, networks, channels, pushTo, waiting, tokens }
+    return { id, name, displayName, status, can, networks, channels, pushTo, pushCa, waiting, tokens }
   }
 }

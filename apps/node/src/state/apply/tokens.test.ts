@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { endless, sessionLife } from '../session-life.ts'
+import { tokenHandlers } from './tokens.ts'
 
 const done = { value: null }
 const refused = (code: string) => ({ refused: [code, expect.any(String)] })
@@ -37,6 +38,22 @@ test('a program is a member that has no password, and may post where members may
   const password = { id: pump, passwordHash: 'x', mustChange: false, keepSession: null }
   expect(machine.control('person.setPassword', password)).toEqual(refused('conflict'))
   expect(machine.control('person.setRole', { id: pump, role: 'owner' })).toEqual(refused('conflict'))
+})
+
+test('owners and security officers set the CA of an outgoing webhook, once every node runs 0.3.0', () => {
+  using machine = new TestMachine().setUp().populate()
+  const pushCa = { pem: 'PEM', fingerprints: ['AB'] }
+  const pager = { ...program, can: ['read'], pushTo: 'https://pager.internal', pushCa }
+  const stored = () => machine.machine.directory.people.get(pump)?.pushCa
+  expect(machine.control('token.createWithPushCa', pager)).toEqual(done)
+  expect(machine.control('token.setPushCa', { program: pump, pushCa: null }, anna)).toEqual(
+    refused('forbidden'),
+  )
+  expect(stored()).toBe('PEM')
+  expect(machine.control('token.setPushCa', { program: pump, pushCa: null })).toEqual(done)
+  expect(stored()).toBeNull()
+  for (const command of ['token.createWithPushCa', 'token.setPushCa'] as const)
+    expect(tokenHandlers[command].since).toBe('0.3.0')
 })
 
 test('who may only post reads nothing, whatever others do with the membership', () => {

@@ -22,6 +22,12 @@ interface NewToken {
   lifeMs: number | null
 }
 
+export interface PushCa {
+  pem: string
+  /** SHA-256 of each certificate, for the audit log. */
+  fingerprints: string[]
+}
+
 function demandSpeaker(applying: Applying, actor: Actor): void {
   const by = applying.directory.people.get(actor.id)
   if (by === undefined || !maySpeakForServices(by.role))
@@ -136,8 +142,33 @@ const revoke: Handler<{ program: string; token?: string | undefined }> = (applyi
   })
 }
 
+const setPushCa: Handler<{ program: string; pushCa: PushCa | null }> = (applying, p, actor) => {
+  demandSpeaker(applying, actor)
+  const { id, name, pushTo } = programOf(applying, p.program)
+  if (pushTo === null) refuse('conflict', `${name} is not an outgoing webhook.`)
+  applying.run('UPDATE person SET pushCa = ? WHERE id = ?', p.pushCa?.pem ?? null, id)
+  applying.changed('person', id)
+  applying.audit(actor, {
+    action: 'token.ca-changed',
+    target: id,
+    detail: { name, fingerprints: p.pushCa?.fingerprints ?? [] },
+  })
+}
+
+/** A command of its own, because version 0.2 would apply `token.create` and ignore the CA. */
+const createWithPushCa: Handler<Parameters<typeof create>[1] & { pushTo: string; pushCa: PushCa }> = (
+  applying,
+  p,
+  actor,
+) => {
+  create(applying, p, actor)
+  setPushCa(applying, { program: p.id, pushCa: p.pushCa }, actor)
+}
+
 export const tokenHandlers = {
   'token.create': { apply: create, by: 'person', since: '0.2.0' },
   'token.rotate': { apply: rotate, by: 'person', since: '0.2.0' },
   'token.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
+  'token.createWithPushCa': { apply: createWithPushCa, by: 'person', since: '0.3.0' },
+  'token.setPushCa': { apply: setPushCa, by: 'person', since: '0.3.0' },
 } satisfies Handlers

@@ -1,0 +1,107 @@
+/** Turns a webhook request into a message: 1. decode the body · 2. render its format · 3. apply the options · 4. validate. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
+import { decodeBody } from './body.ts'
+import { alertGroup, grafanaLegacy, uptimeKuma } from './monitors.ts'
+import { type Fields, fieldsIn, isFields, type Notification, priorityOf, textIn } from './notification.ts'
+import { hasSlackFields, slackMessage } from './slack.ts'
+import { unknownJson } from './unknown-json.ts'
+
+export interface HookRequest {
+  channel: string
+  query: URLSearchParams
+  contentType: string | undefined
+  bytes: Buffer
+}
+
+export interface HookMessage {
+  post: MessagePost
+  isTruncated: boolean
+}
+
+const optionNames = ['priority', 'id', 'reply', 'files'] as const
+const truncationMark = '\n[truncated]'
+
+/** @throws HoldfastError `bad-request`, `too-large` */
+export async function hookMessage({ channel, query, contentType, bytes }: HookRequest): Promise<HookMessage> {
+  const body = await decodeBody(bytes, contentType)
+  const inQuery = Object.fromEntries(query)
+  if (body.kind === 'text') {
+    const text = body.text || (inQuery.text ?? '')
+    if (Buffer.byteLength(text) > limits.bodyBytes)
+      throw new HoldfastError('too-large', `A message may have ${limits.bodyBytes} bytes of text at most.`)
+    return { post: validated({ ...optionsOf(inQuery), channel, text }), isTruncated: false }
+  }
+  const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value
+  const { text, level } = render(value, body.isSlack === true)
+  const inBody = bodyOptions(fieldsIn(value))
+  const options = { ...optionsOf(inQuery), ...inBody }
+  // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
+  const priority = level === 'resolved' ? inBody.priority : (options.priority ?? level)
+  const whole = text.toWellFormed().replaceAll('\0', '')
+  const isTruncated = Buffer.byteLength(whole) > limits.bodyBytes
+  const post = validated({ ...options, priority, channel, text: isTruncated ? truncated(whole) : whole })
+  return { post, isTruncated }
+}
+
+function render(value: unknown, isSlack: boolean): Notification {
+  if (!isFields(value)) return unknownJson(value)
+  const slack = isSlack || hasSlackFields(value) ? slackMessage(value) : null
+  if (slack !== null) return slack
+  const monitor = alertGroup(value) ?? grafanaLegacy(value) ?? uptimeKuma(value)
+  if (typeof value.text === 'string' && (textIn(value.text) !== '' || isNative(value)))
+    return { text: value.text, level: monitor?.level }
+  if (typeof value.text === 'number') return { text: String(value.text) }
+  return monitor ?? unknownJson(value)
+}
+
+/** Whether the body has only the fields of Holdfast's own format. */
+const isNative = (body: Fields): boolean =>
+  Object.keys(body).every((name) => Object.hasOwn(messagePost.shape, name))
+
+/** The options that are present, normalized but not validated. */
+function optionsOf({ priority, id, reply, files }: Fields): Fields {
+  // Mattermost nests the priority.
+  const word = isFields(priority) ? priority.priority : priority
+  const options = {
+    priority: priorityOf(word) ?? word,
+    id: typeof id === 'number' ? String(id) : id,
+    reply: typeof reply === 'string' && /^\d+$/.test(reply) ? Number(reply) : reply,
+    files,
+  }
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value != null && value !== ''))
+}
+
+/** A mistake in Holdfast's own format is refused. Other formats may use the same names differently, so theirs is ignored. */
+function bodyOptions(body: Fields): Fields {
+  // Without `text`, an `id` usually names a host or a check. As an idempotency key it would drop every later alarm.
+  if (!('text' in body))
+    return isFields(body.priority) || hasSlackFields(body) ? validOnly({ priority: body.priority }) : {}
+  return isNative(body) ? optionsOf(body) : validOnly(body)
+}
+
+function validOnly(body: Fields): Fields {
+  const options = optionsOf(body)
+  const valid = optionNames.filter(
+    (name) => name in options && messagePost.shape[name].safeParse(options[name]).success,
+  )
+  return Object.fromEntries(valid.map((name) => [name, options[name]]))
+}
+
+function truncated(text: string): string {
+  const kept = Buffer.from(text).subarray(0, limits.bodyBytes - truncationMark.length)
+  // Streaming omits a character that was cut in the middle.
+  return new TextDecoder().decode(kept, { stream: true }) + truncationMark
+}
+
+function validated(value: Fields): MessagePost {
+  if (value.text === '') throw new HoldfastError('bad-request', 'The request contains no text.')
+  const parsed = messagePost.safeParse(value)
+  if (parsed.success) return parsed.data
+  const [issue] = parsed.error.issues
+  throw new HoldfastError(
+    'bad-request',
+    [issue?.path.join('.'), issue?.message].filter(Boolean).join(': ').slice(0, 300),
+  )
+}

@@ -1,0 +1,122 @@
+/** The native webhook bodies of Alertmanager, Grafana and Uptime Kuma. Each reader returns null for another sender's body. */
+import {
+  type Fields,
+  fieldsIn,
+  highest,
+  isFields,
+  joined,
+  labelled,
+  labelPriority,
+  levelOrder,
+  listIn,
+  type Notification,
+  textIn,
+} from './notification.ts'
+
+/** Alert names in the heading of a group. */
+const headingNames = 3
+
+/** Alertmanager's webhook, version 4. Grafana's unified alerting adds `title`, `message` and each alert's `values`. */
+export function alertGroup(body: Fields): Notification | null {
+  const listed = listIn(body.alerts)
+  if (listed.length === 0 || !listed.every((alert) => isFields(fieldsIn(alert).labels))) return null
+  // The most important alerts come first, so that truncation removes the others.
+  const alerts = listed
+    .map((alert) => alertOf(fieldsIn(alert), body))
+    .sort((a, b) => levelOrder.indexOf(a.level) - levelOrder.indexOf(b.level))
+  const omitted = Number(textIn(body.truncatedAlerts))
+  // Alerts that the sender omitted may still be firing.
+  const hidesFiring = omitted > 0 && body.status === 'firing' && alerts[0]?.level === 'resolved'
+  const level = hidesFiring ? (labelPriority(fieldsIn(body.commonLabels)) ?? 'high') : alerts[0]?.level
+  const [title, message] = [textIn(body.title), textIn(body.message)]
+  const note = omitted > 0 ? `Alerts omitted by the sender: ${omitted}` : ''
+  // Grafana's default message is Markdown that repeats every label. A message of the operator's own is kept.
+  if (message !== '' && !/^\*\*(Firing|Resolved)\*\*\s+Value:/.test(message))
+    return { text: joined([title || headingOf(alerts), message, note]), level }
+  const heading = title || (alerts.length > 1 ? headingOf(alerts) : '')
+  return { text: joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n'), level }
+}
+
+interface Alert extends Notification {
+  name: string
+}
+
+function alertOf(alert: Fields, group: Fields): Alert {
+  const { alertname, ...labels } = fieldsIn(alert.labels)
+  const { summary, description, message, ...annotations } = fieldsIn(alert.annotations)
+  const isResolved = textIn(alert.status ?? group.status).toLowerCase() === 'resolved'
+  const name = textIn(alertname)
+  const [headline = '', ...details] = new Set([summary, description, message].map(textIn).filter(Boolean))
+  const text = joined([
+    joined([isResolved ? '[RESOLVED]' : '[FIRING]', labelled(name, headline)], ' '),
+    ...details,
+    ...publicEntries(annotations).map(([key, value]) => labelled(key, value)),
+    pairs('Values', fieldsIn(alert.values)),
+    pairs('Labels', labels),
+    textIn(alert.generatorURL),
+  ])
+  return { name, text, level: isResolved ? 'resolved' : (labelPriority(labels) ?? 'high') }
+}
+
+function headingOf(alerts: readonly Alert[]): string {
+  const resolved = alerts.filter(({ level }) => level === 'resolved').length
+  const firing = alerts.length - resolved
+  const counts = joined(
+    [firing > 0 ? `FIRING:${firing}` : '', resolved > 0 ? `RESOLVED:${resolved}` : ''],
+    ', ',
+  )
+  const names = [...new Set(alerts.map(({ name }) => name).filter(Boolean))]
+  const shown = names.length > headingNames ? [...names.slice(0, headingNames), '…'] : names
+  return joined([`[${counts}]`, shown.join(', ')], ' ')
+}
+
+/** Names that begin with `__` are internal to Prometheus and Grafana. */
+const publicEntries = (fields: Fields): [string, string][] =>
+  Object.entries(fields).flatMap(([key, value]) =>
+    key.startsWith('__') || textIn(value) === '' ? [] : [[key, textIn(value)]],
+  )
+
+function pairs(title: string, fields: Fields): string {
+  const list = publicEntries(fields).map(([key, value]) => `${key}=${value}`)
+  return list.length === 0 ? '' : `${title}: ${list.join(', ')}`
+}
+
+/** Grafana's legacy alerting, whose states are `alerting`, `no_data`, `pending`, `paused` and `ok`. */
+export function grafanaLegacy(body: Fields): Notification | null {
+  const state = textIn(body.state)
+  if (state === '' || !('ruleName' in body && ('evalMatches' in body || 'ruleId' in body))) return null
+  const tags = fieldsIn(body.tags)
+  const matches = listIn(body.evalMatches).map(fieldsIn)
+  const text = joined([
+    textIn(body.title) || `[${state}] ${textIn(body.ruleName)}`,
+    textIn(body.message),
+    ...matches.map(({ metric, value }) => labelled(textIn(metric), textIn(value))),
+    pairs('Tags', tags),
+    textIn(body.ruleUrl),
+  ])
+  if (state === 'ok') return { text, level: 'resolved' }
+  return { text, level: ['alerting', 'no_data'].includes(state) ? (labelPriority(tags) ?? 'high') : 'normal' }
+}
+
+/** By heartbeat status: down, up, pending, maintenance. */
+const heartbeatLevels = new Map<string, Notification['level']>([
+  ['0', 'high'],
+  ['1', 'resolved'],
+  ['2', 'normal'],
+  ['3', 'normal'],
+])
+
+/**
+ * Uptime Kuma. Tests and certificate warnings have a null heartbeat. `monitor` is never rendered as a whole, because it can
+ * contain credentials.
+ */
+export function uptimeKuma(body: Fields): Notification | null {
+  if (!('heartbeat' in body && 'monitor' in body && 'msg' in body)) return null
+  const [heartbeat, monitor] = [fieldsIn(body.heartbeat), fieldsIn(body.monitor)]
+  const text = textIn(body.msg) || labelled(textIn(monitor.name), textIn(heartbeat.msg))
+  const level = heartbeatLevels.get(textIn(heartbeat.status))
+  if (level !== 'high') return { text, level }
+  const tags = listIn(monitor.tags).map(fieldsIn)
+  const tagged = highest(tags.map(({ name, value }) => labelPriority({ [textIn(name)]: value })))
+  return { text, level: tagged ?? level }
+}

@@ -1,0 +1,70 @@
+/** The result of reading a sender's JSON, and the helpers that all formats share. */
+import type { Priority } from '@holdfast/api/contract/names'
+
+export type Fields = Record<string, unknown>
+
+export interface Notification {
+  text: string
+  /** `resolved`: the notification reports a recovery. Absent: the sender gave no severity. */
+  level?: Priority | 'resolved' | undefined
+}
+
+/** Nested values below this depth are not rendered. */
+export const maxDepth = 16
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+export const fieldsIn = (value: unknown): Fields => (isFields(value) ? value : {})
+
+export const listIn = (value: unknown): unknown[] => (Array.isArray(value) ? value : [])
+
+/** A string, number or boolean as trimmed text; empty for any other value. */
+export const textIn = (value: unknown): string =>
+  ['string', 'number', 'boolean'].includes(typeof value) ? String(value).trim() : ''
+
+/** Joins the non-empty parts. */
+export const joined = (parts: readonly string[], separator = '\n'): string =>
+  parts.filter((part) => part !== '').join(separator)
+
+/** `label: value`, or the one that is not empty. */
+export const labelled = (label: string, value: string): string => joined([label, value], ': ')
+
+const severities: Record<Priority, readonly string[]> = {
+  urgent: ['urgent', 'critical', 'crit', 'emergency', 'emerg', 'fatal', 'disaster', 'page', 'p1'],
+  high: ['high', 'important', 'error', 'err', 'major', 'warning', 'warn', 'average', 'medium', 'p2'],
+  normal: [
+    'normal',
+    'standard',
+    'info',
+    'information',
+    'informational',
+    'notice',
+    'low',
+    'minor',
+    'debug',
+    'none',
+  ],
+}
+const descending: readonly Priority[] = ['urgent', 'high', 'normal']
+
+/** The priority that a severity word stands for; undefined for an unknown word. */
+export function priorityOf(severity: unknown): Priority | undefined {
+  const word = textIn(severity).toLowerCase()
+  return descending.find((priority) => severities[priority].includes(word))
+}
+
+/** The priority of the first label named `severity`, `priority` or `level`, in any case, that has a known value. */
+export function labelPriority(labels: Fields): Priority | undefined {
+  const entries = Object.entries(labels)
+  return ['severity', 'priority', 'level']
+    .flatMap((name) => entries.filter(([key]) => key.toLowerCase() === name))
+    .map(([, value]) => priorityOf(value))
+    .find((priority) => priority !== undefined)
+}
+
+/** Levels from the most to the least important. */
+export const levelOrder: readonly Notification['level'][] = [...descending, 'resolved']
+
+export const highest = (levels: readonly Notification['level'][]): Notification['level'] =>
+  levelOrder.find((level) => levels.includes(level))

@@ -1,0 +1,62 @@
+/** JSON of no known format, as one `path: value` line per value. */
+import { limits } from '@holdfast/api/contract/limits'
+import {
+  fieldsIn,
+  highest,
+  isFields,
+  labelled,
+  labelPriority,
+  maxDepth,
+  type Notification,
+  textIn,
+} from './notification.ts'
+
+/** Top-level fields that are shown first and without their names. */
+const headlines = ['title', 'subject', 'summary', 'text', 'message', 'msg', 'content', 'body']
+const secretName = /(password|passwd|secret|token|api[_-]?key|authorization)$/i
+const recovered = ['resolved', 'recovered', 'recovery', 'ok', 'up', 'cleared', 'closed']
+
+export function unknownJson(value: unknown): Notification {
+  const items: unknown[] = Array.isArray(value) ? value : [value]
+  let text = ''
+  // Paths repeat on every line, so the text can be far larger than the body.
+  for (const line of itemLines(items)) {
+    text += `${line}\n`
+    if (text.length > 2 * limits.bodyBytes) break
+  }
+  return { text: text.trim(), level: highest(items.map(levelOf)) }
+}
+
+function* itemLines(items: readonly unknown[]): Generator<string> {
+  for (const item of items) {
+    if (!isFields(item)) {
+      yield* lines('', item, 0)
+      continue
+    }
+    const leading = headlines.filter((name) => typeof item[name] === 'string')
+    yield* leading.map((name) => textIn(item[name])).filter(Boolean)
+    yield* lines('', Object.fromEntries(Object.entries(item).filter(([key]) => !leading.includes(key))), 0)
+    if (Object.keys(item).length > 0) yield ''
+  }
+}
+
+function* lines(path: string, value: unknown, depth: number): Generator<string> {
+  if (typeof value !== 'object' || value === null) {
+    if (textIn(value) !== '') yield labelled(path, textIn(value))
+  } else if (depth > maxDepth) yield labelled(path, '…')
+  else if (!Array.isArray(value))
+    for (const [key, child] of Object.entries(value)) {
+      const shown = typeof child === 'string' && child !== '' && secretName.test(key) ? '[redacted]' : child
+      yield* lines(path === '' ? key : `${path}.${key}`, shown, depth + 1)
+    }
+  else if (value.every((each) => typeof each !== 'object')) yield* lines(path, value.join(', '), depth)
+  else for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1)
+}
+
+function levelOf(item: unknown): Notification['level'] {
+  const fields = fieldsIn(item)
+  const isRecovery = [fields.status, fields.state].some((each) =>
+    recovered.includes(textIn(each).toLowerCase()),
+  )
+  return isRecovery ? 'resolved' : labelPriority(fields)
+}

@@ -1,0 +1,95 @@
+/** Debian's Alertmanager posts to a node with its default templates, and verifies the node's certificate. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { hookAddress } from '@holdfast/api/contract/tokens'
+import { expect, onTestFinished, test } from 'vitest'
+import { freePort } from '../free-ports.ts'
+import { eventually, sharedNode } from '../harness.ts'
+
+const shared = sharedNode()
+
+async function webhook(name: string) {
+  const { node } = shared
+  const channel = await node.newChannel([])
+  const { token } = await node.owner.api.tokens.create.mutate({ name, channels: [channel], can: ['post'] })
+  /** Waits for a message that contains the text. */
+  const message = (text: string) =>
+    eventually(`${text} by ${name}`, async () => {
+      const { entries } = await node.owner.api.messages.page.query({ channel })
+      const entry = entries.find(({ body }) => body.includes(text))
+      return entry && { body: entry.body, priority: entry.priority }
+    })
+  return { url: hookAddress(node.url, channel, token), message }
+}
+
+/** @returns the URL of its API */
+async function startAlertmanager(urls: { webhook: string; slack: string }): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-alertmanager-'))
+  const [caFile, configFile] = [join(folder, 'ca.pem'), join(folder, 'alertmanager.yml')]
+  const common = { send_resolved: true, http_config: { tls_config: { ca_file: caFile } } }
+  const receiver = {
+    name: 'holdfast',
+    webhook_configs: [{ url: urls.webhook, ...common }],
+    slack_configs: [{ api_url: urls.slack, ...common }],
+  }
+  const route = { receiver: 'holdfast', group_by: ['alertname'], group_wait: '0s', group_interval: '1s' }
+  writeFileSync(caFile, shared.node.ca)
+  writeFileSync(configFile, JSON.stringify({ route, receivers: [receiver] }))
+  const address = `127.0.0.1:${await freePort()}`
+  const flags = [
+    ...[`--config.file=${configFile}`, `--storage.path=${folder}`, '--cluster.listen-address='],
+    ...[`--web.listen-address=${address}`, '--web.external-url=http://am.internal'],
+  ]
+  const child = spawn('prometheus-alertmanager', flags, { stdio: 'ignore' })
+  const closed = once(child, 'close')
+  onTestFinished(async () => {
+    child.kill('SIGKILL')
+    await closed
+    rmSync(folder, { recursive: true })
+  })
+  const url = `http://${address}`
+  await eventually('Alertmanager', async () => (await fetch(`${url}/-/ready`).catch(() => null))?.ok)
+  return url
+}
+
+test('a group fires and resolves, through the webhook and the Slack receiver', async () => {
+  const [native, slack] = [await webhook('native'), await webhook('slack')]
+  const url = await startAlertmanager({ webhook: native.url, slack: slack.url })
+  const send = async (times: object) => {
+    const alerts = ['3', '4'].map((pump) => ({
+      labels: { alertname: 'PumpHot', severity: 'critical', pump },
+      annotations: { summary: `Pump ${pump} is > 80 °C` },
+      ...times,
+    }))
+    const post = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(alerts),
+    }
+    expect((await fetch(`${url}/api/v2/alerts`, post)).status).toBe(200)
+  }
+  const listed = (state: string) =>
+    [
+      `[${state}:2] PumpHot`,
+      `[${state}] PumpHot: Pump 3 is > 80 °C\nLabels: pump=3, severity=critical`,
+      `[${state}] PumpHot: Pump 4 is > 80 °C\nLabels: pump=4, severity=critical`,
+    ].join('\n\n')
+  const link = 'http://am.internal/#/alerts?receiver=holdfast'
+
+  await send({})
+  expect(await native.message('FIRING:2')).toEqual({ body: listed('FIRING'), priority: 'urgent' })
+  expect(await slack.message('FIRING:2')).toEqual({
+    body: `[FIRING:2] PumpHot (critical)\n${link}`,
+    priority: 'urgent',
+  })
+  await send({ endsAt: new Date().toISOString() })
+  expect(await native.message('[RESOLVED:2]')).toEqual({ body: listed('RESOLVED') })
+  // Alertmanager sends a recovery only if it took the answer to the alert for a success.
+  expect(await slack.message('[RESOLVED]')).toEqual({ body: `[RESOLVED] PumpHot (critical)\n${link}` })
+  expect(await (await fetch(`${url}/metrics`)).text()).not.toMatch(
+    /^alertmanager_notifications_failed_total\S* [1-9]/m,
+  )
+})
