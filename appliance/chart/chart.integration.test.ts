@@ -30,6 +30,16 @@ const full = [
   ...['--set-json', 'image.pullSecrets=[{"name":"own-registry"}]', '--set', 'podAnnotations.team=a'],
   ...['--set-string', 'service.annotations.pool=lan', '--set', 'backups.existingClaim=shelf'],
 ]
+const pager = { to: [{ ipBlock: { cidr: '10.0.2.9/32' } }], ports: [{ port: 443, protocol: 'TCP' }] }
+const devices = [
+  ...[
+    '--set',
+    'settings.syslogPort=5514,settings.snmpPort=1162,settings.smtpPort=0,deviceService.ports.snmp=162',
+  ],
+  ...['--set-string', 'settings.mqttPort=1883', '--set', 'service.type=LoadBalancer'],
+  ...['--set-json', 'networkPolicy.devices=[{"ipBlock":{"cidr":"10.0.1.0/24"}}]'],
+  ...['--set-json', `networkPolicy.egress=${JSON.stringify([pager])}`],
+]
 const gateways = [
   ...['--set', 'gateways.enabled=true', '--set', 'gateways.existingSecret=codes', '--set', 'replicas=3'],
   ...['--set', 'publicNames={chat.example.lan}'],
@@ -93,7 +103,7 @@ it('Kubernetes’ types know every field of the manifests; a misspelt one and a 
   const [misspelt, wrong] = [await render([]), await render([])]
   podOf(misspelt).containers[0].imagePulPolicy = 'Never'
   podOf(wrong).containers[0].ports[0].containerPort = 'https'
-  const good = Object.entries({ ...variants, gateways }).map(
+  const good = Object.entries({ ...variants, gateways, devices }).map(
     async ([name, flags]) => [name, await render(flags)] as const,
   )
   const said = await typeErrors({ ...Object.fromEntries(await Promise.all(good)), misspelt, wrong })
@@ -295,6 +305,26 @@ describe('gateways', () => {
       capabilities: { drop: ['ALL'] },
     })
   })
+})
+
+it('device ports reach the nodes, also beside gateways, and egress rules are appended', async () => {
+  const manifests = await render([...gateways, ...devices])
+  const ports = [
+    { name: 'mqtt-tcp', protocol: 'TCP', port: 1883, targetPort: 1883 },
+    { name: 'snmp-udp', protocol: 'UDP', port: 162, targetPort: 1162 },
+    { name: 'syslog-udp', protocol: 'UDP', port: 5514, targetPort: 5514 },
+    { name: 'syslog-tcp', protocol: 'TCP', port: 5514, targetPort: 5514 },
+  ]
+  const selector = one(manifests, 'StatefulSet').spec.selector.matchLabels
+  const { spec } = one(manifests, 'Service', 'harbour-holdfast-devices')
+  expect(spec).toEqual({ type: 'LoadBalancer', externalTrafficPolicy: 'Local', selector, ports })
+  const { ingress, egress } = one(manifests, 'NetworkPolicy', 'harbour-holdfast').spec
+  expect(ingress.at(-1)).toEqual({
+    ports: ports.map(({ protocol, targetPort }) => ({ protocol, port: targetPort })),
+    from: [{ ipBlock: { cidr: '10.0.1.0/24' } }],
+  })
+  expect(egress.slice(2)).toEqual([pager])
+  expect((await render([])).filter(({ kind }) => kind === 'Service')).toHaveLength(2)
 })
 
 describe('the metrics token', () => {

@@ -31,6 +31,14 @@ service:
   nodePort: null
   annotations: {}
 
+# The Service for syslog, SNMP, mail and MQTT. It exists when `settings` has syslogPort, snmpPort, smtpPort or mqttPort.
+deviceService:
+  # Empty: the same as service.type.
+  type: ""
+  # Service ports that differ from the settings, such as {syslog: 514, snmp: 162, smtp: 25, mqtt: 1883}.
+  ports: {}
+  annotations: {}
+
 # Pods that hold the clients' connections, as many as these need. The nodes are then reached by nobody else.
 gateways:
   enabled: false
@@ -75,6 +83,10 @@ networkPolicy:
   enabled: true
   # Who may reach the HTTPS port: NetworkPolicyPeers. Empty: everybody.
   clients: []
+  # Who may reach the device ports: NetworkPolicyPeers. Empty: the same as clients.
+  devices: []
+  # Further NetworkPolicyEgressRules for the nodes, such as the receivers of outgoing webhooks.
+  egress: []
   # Where the cluster's name service runs, as NetworkPolicyPeers, and the port of its pods or of the machines' own cache, which may be
   # another than that of its Service.
   dns:

@@ -54,3 +54,18 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- $service = append $service (printf "%s.%s.svc" (include "holdfast.nodes" .) .Release.Namespace) -}}
 {{- concat .Values.publicNames $service | join "," -}}
 {{- end -}}
+
+{{/* The device ports that the settings open, as a JSON list. `port` is the Service's, `targetPort` the node's. */}}
+{{- define "holdfast.devicePorts" -}}
+{{- $ports := list -}}
+{{- range $name, $protocols := dict "syslog" (list "UDP" "TCP") "snmp" (list "UDP") "smtp" (list "TCP") "mqtt" (list "TCP") -}}
+{{- with get ($.Values.settings | default dict) (printf "%sPort" $name) | int -}}
+{{- $target := . -}}
+{{- $port := get (($.Values.deviceService).ports | default dict) $name | default $target | int -}}
+{{- range $protocols -}}
+{{- $ports = append $ports (dict "name" (printf "%s-%s" $name (lower .)) "protocol" . "port" $port "targetPort" $target) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $ports -}}
+{{- end -}}

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-# Clients or gateways reach the HTTPS port, nodes reach each other and the cluster's name service, and nothing else leaves.
+# Clients or gateways reach the HTTPS port, nodes reach each other and the cluster's name service, and only networkPolicy.egress opens more.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -35,6 +35,17 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "holdfast.selector" . | nindent 14 }}
+    {{- with include "holdfast.devicePorts" . | fromJsonArray }}
+    - ports:
+        {{- range . }}
+        - port: {{ int .targetPort }}
+          protocol: {{ .protocol }}
+        {{- end }}
+      {{- with $.Values.networkPolicy.devices | default $.Values.networkPolicy.clients }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
   egress:
     - ports:
         - port: 7443
@@ -54,4 +65,7 @@ spec:
           protocol: TCP
       to:
         {{- toYaml .Values.networkPolicy.dns.peers | nindent 8 }}
+    {{- with .Values.networkPolicy.egress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 {{- end }}

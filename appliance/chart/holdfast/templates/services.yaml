@@ -47,3 +47,28 @@ spec:
     - name: raft
       port: 7446
       targetPort: raft
+{{- with include "holdfast.devicePorts" . | fromJsonArray }}
+{{- $type := ($.Values.deviceService).type | default $.Values.service.type }}
+---
+# For syslog, SNMP, mail and MQTT. It always selects the nodes, because gateways have no device ports.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "holdfast.name" $ }}-devices
+  labels:
+    {{- include "holdfast.labels" $ | nindent 4 }}
+  {{- with ($.Values.deviceService).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ $type }}
+  {{- if ne $type "ClusterIP" }}
+  # Nodes identify a device by its source address.
+  externalTrafficPolicy: Local
+  {{- end }}
+  selector:
+    {{- include "holdfast.selector" $ | nindent 4 }}
+  ports:
+    {{- toYaml . | nindent 4 }}
+{{- end }}
