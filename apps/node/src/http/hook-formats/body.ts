@@ -103,11 +103,11 @@ function formValue(value: string, charset: string | undefined): string {
 }
 
 async function multipartForm(bytes: Buffer, text: string, contentType: string): Promise<Body | null> {
-  const parse = async (body: Buffer | string) => [
+  const parse = async (body: Uint8Array<ArrayBuffer> | string) => [
     ...(await new Response(body, { headers: { 'content-type': contentType } }).formData()),
   ]
   try {
-    let parts = await parse(bytes)
+    let parts = await parse(new Uint8Array(bytes))
     // The parser reads every field as UTF-8.
     if (parts.some(([, value]) => typeof value === 'string' && value.includes('\ufffd')))
       parts = await parse(text)
