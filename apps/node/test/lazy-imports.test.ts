@@ -10,7 +10,6 @@ const heavy = [
   'age-encryption',
   'tar-stream',
   'aedes',
-  'net-snmp',
   'smtp-server',
   'postal-mime',
   '@peculiar/asn1-cms',

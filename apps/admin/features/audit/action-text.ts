@@ -79,6 +79,14 @@ const known: Record<string, ActionWords> = {
     title: 'Tokens revoked',
     meaning: 'They are of no use any more, and connections that were open with them have ended.',
   },
+  'token.snmp-user-set': {
+    title: 'SNMPv3 user set',
+    meaning: 'The device can send SNMP traps and informs as this user. The passwords are not recorded here.',
+  },
+  'token.snmp-user-removed': {
+    title: 'SNMPv3 user removed',
+    meaning: 'Authenticated SNMP traps and informs from this device are refused.',
+  },
   'grant.created': {
     title: 'Grant made',
     meaning: 'Anyone who has its code can do one thing, so many times, without a session.',

@@ -13,6 +13,7 @@ import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { refreshTokens } from './refresh.ts'
 import { RotateDialog } from './rotate-dialog.tsx'
+import { SnmpUserDialog } from './snmp-user-dialog.tsx'
 import { TokenDialog } from './token-dialog.tsx'
 import { purposeOf } from './token-form.ts'
 
@@ -28,7 +29,16 @@ const columns: Column<ProgramView>[] = [
     ),
     modifier: 'breakWord',
   },
-  { key: 'can', title: 'May', cell: ({ can }) => purposeOf(can) },
+  {
+    key: 'can',
+    title: 'May',
+    cell: ({ can, snmpUser }) => (
+      <>
+        {purposeOf(can)}
+        {snmpUser && <div className="hf-subtle">SNMPv3 user {snmpUser.name}</div>}
+      </>
+    ),
+  },
   {
     key: 'channels',
     title: 'In',
@@ -62,8 +72,12 @@ export function TokensTab() {
   const [isAdding, setIsAdding] = useState(false)
   const [rotating, setRotating] = useState<ProgramView | null>(null)
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
+  const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
     ...(may('tokens.rotate') ? [{ title: 'New token…', onClick: () => setRotating(program) }] : []),
+    ...(may('tokens.setSnmpUser') && program.can.includes('device')
+      ? [{ title: 'SNMPv3 user…', onClick: () => setSnmpDevice(program) }]
+      : []),
     ...(may('tokens.revoke') && program.tokens.length > 0
       ? [{ title: 'Revoke…', onClick: () => setRevoking(program) }]
       : []),
@@ -95,6 +109,7 @@ export function TokensTab() {
       </CardBody>
       {isAdding && <TokenDialog onClose={() => setIsAdding(false)} />}
       {rotating !== null && <RotateDialog program={rotating} onClose={() => setRotating(null)} />}
+      {snmpDevice !== null && <SnmpUserDialog program={snmpDevice} onClose={() => setSnmpDevice(null)} />}
       {revoking !== null && (
         <ConfirmDialog
           isDanger

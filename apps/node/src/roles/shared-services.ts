@@ -15,6 +15,7 @@ import { messageServices } from '../services/messages/message-services.ts'
 import { Overview } from '../services/overview/overview.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
+import { SnmpUsers } from '../services/tokens/snmp-users.ts'
 import { Trial } from '../services/updates/trial.ts'
 
 const siteName = 'main'
@@ -98,6 +99,7 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),
     nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),
     setup: new SetupService({ ...core, version, onSetUp: () => parts.tell('setUp') }),

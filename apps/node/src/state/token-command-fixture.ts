@@ -17,10 +17,14 @@ export const tokenPayloads = {
     name: fc.constantFrom('eva', 'pump', 'gate', 'lift'),
     displayName: fc.constant('Pump'),
     channels: fc.uniqueArray(pick('c', 4), { maxLength: 2 }),
-    can: fc.constantFrom(['read'], ['post'], ['read', 'post']),
+    can: fc.constantFrom(['read'], ['post'], ['read', 'post'], ['post', 'device']),
     networks: fc.constantFrom([], ['10.0.0.0/8']),
     token,
   }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),
+  'token.setSnmpUser': fc.record({
+    program,
+    user: fc.constantFrom(null, { view: { name: 'ups', auth: 'sha', priv: null }, sealed: 'sealed' }),
+  }),
   'token.revoke': fc.record({ program, token: id }, { requiredKeys: ['program'] }),
 }

@@ -142,6 +142,7 @@ export const policy = {
   'tokens.list': { who: staff, result: 'shows' },
   'tokens.create': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.rotate': { who: ['owner', 'security'], result: 'appoints' },
+  'tokens.setSnmpUser': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.revoke': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
   'groups.list': { who: talkers, result: 'shows' },
   'groups.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },

@@ -5,6 +5,7 @@ import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, nameSchema } from './names.ts'
 import { networkSchema } from './networks.ts'
 import { type Ability, abilities } from './policy.ts'
+import { type SnmpUserView, snmpUser } from './snmp-users.ts'
 
 const dayMs = 86_400_000
 
@@ -52,6 +53,13 @@ export const tokenRevoke = z.object({
 })
 export type TokenRevoke = z.output<typeof tokenRevoke>
 
+export const tokenSetSnmpUser = z.object({
+  program: reference,
+  /** Replaces the program's SNMPv3 user; null removes it. */
+  user: snmpUser.nullable(),
+})
+export type TokenSetSnmpUser = z.output<typeof tokenSetSnmpUser>
+
 export interface TokenView {
   id: string
   createdAt: number
@@ -74,6 +82,8 @@ export interface ProgramView {
   pushTo: string | null
   /** Messages that wait to be sent there. */
   waiting: number
+  /** The SNMPv3 user of a device, without its passwords; null: it has none. */
+  snmpUser: SnmpUserView | null
   /** Newest first; empty: the program cannot come in. */
   tokens: TokenView[]
 }
@@ -94,4 +104,5 @@ export interface TokensApi {
   /** Makes another token for the same, while those of before are good for some time. */
   rotate(value: TokenRotate, caller: Caller): Promise<NewToken>
   revoke(value: TokenRevoke, caller: Caller): Promise<ProgramView>
+  setSnmpUser(value: TokenSetSnmpUser, caller: Caller): Promise<ProgramView>
 }

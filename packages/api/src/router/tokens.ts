@@ -1,4 +1,4 @@
-import { tokenCreate, tokenRevoke, tokenRotate } from '../contract/tokens.ts'
+import { tokenCreate, tokenRevoke, tokenRotate, tokenSetSnmpUser } from '../contract/tokens.ts'
 import { procedure, router } from './trpc.ts'
 
 export const tokens = router({
@@ -12,4 +12,7 @@ export const tokens = router({
   revoke: procedure
     .input(tokenRevoke)
     .mutation(({ ctx, input }) => ctx.services.tokens.revoke(input, ctx.caller)),
+  setSnmpUser: procedure
+    .input(tokenSetSnmpUser)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setSnmpUser(input, ctx.caller)),
 })

@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { duration, matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { snmpUserCommand } from './token-snmp-user.ts'
 
 /** What says where and for how long a new token is good. */
 export interface TokenFlags extends RemoteFlags {
@@ -48,6 +49,7 @@ export function tokenCommand(): Command {
         .option('--token <id>', 'only this one, as holdfast token list --json shows it')
         .action(revoke),
     )
+    .addCommand(snmpUserCommand())
 }
 
 const withLife = (command: Command): Command =>
@@ -132,6 +134,7 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'tokens', value: (row) => row.tokens.length, right: true },
       { title: 'used', value: (row) => age(lastUse(row)), right: true },
       { title: 'until', value: endOf },
+      { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
     ],
   })
 }

@@ -5,6 +5,7 @@ import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
 import { findByName } from '@holdfast/api/contract/name-text'
 import type { Priority } from '@holdfast/api/contract/names'
+import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import type { Config } from '../../config/config.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
@@ -17,6 +18,7 @@ import type { Trust } from '../../trust/files.ts'
 import type { SessionUse } from '../auth/session-use.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import { newestToken } from '../tokens/newest-token.ts'
+import type { SnmpUsers } from '../tokens/snmp-users.ts'
 import { toLine } from './line.ts'
 
 const bounds = {
@@ -36,15 +38,17 @@ export interface Alarm {
   priority: Priority
   /** What the device calls its addressees. Where its program is in a channel of such a name, the alarm goes there alone. */
   to?: readonly string[]
+  /** The originator as the protocol names it, which keeps devices behind one relay apart. */
+  device?: string
 }
 
 /** Why a protocol refused a device's input before it became an alarm. */
-export type DropReason = 'malformed' | 'unauthenticated' | 'too-large'
+export type DropReason = 'malformed' | 'unauthenticated' | 'too-large' | 'severity'
 
 export interface ProtocolOptions {
   port: number
   host: string
-  intake: Pick<Intake, 'knows' | 'take' | 'drop'>
+  intake: Pick<Intake, 'knows' | 'take' | 'drop' | 'snmpUserAt'>
   /** The node's certificate, as it is now. */
   trust: () => Pick<Trust, 'node'>
   logger: Logger
@@ -70,6 +74,7 @@ export interface IntakeOptions {
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
+  snmpUsers: Pick<SnmpUsers, 'of'>
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
 }
@@ -124,6 +129,12 @@ export class Intake implements Part {
       this.#o.logger.warn({ address: plain(address) }, 'alarms come from an address that no program has')
     }
     return isKnown
+  }
+
+  /** The SNMPv3 user of the program with this address. */
+  snmpUserAt(address: string): SnmpUser | null {
+    const entry = this.#entryAt(address)
+    return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)
   }
 
   /** Records input that is refused. `detail` is logged and must not contain a secret. */
@@ -191,7 +202,7 @@ export class Intake implements Part {
 
   /** Into the channels of the program that the device names, or else into each of them. */
   async #post(
-    { text, priority, to }: Required<Alarm>,
+    { text, priority, to }: Required<Omit<Alarm, 'device'>>,
     program: PersonRecord,
     remote: string,
   ): Promise<boolean> {

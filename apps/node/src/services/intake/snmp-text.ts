@@ -1,44 +1,37 @@
-/** What a trap says, in words as far as it has any: what numbers mean stands in books of their makers (MIBs). */
+/** Turns a trap into an alarm: its name, then every variable in the sender's order. */
+import type { Alarm } from './intake.ts'
+import { objects, traps, upsAlarmAdded, upsAlarms } from './snmp-mibs.ts'
+import type { Notification, Varbind } from './snmp-pdu.ts'
+import { formatValue, textOf } from './snmp-values.ts'
 
-/** As net-snmp reads it. */
-export interface Trap {
-  varbinds: readonly { oid: string; value?: unknown }[]
-  /** Version 1 has these three in place of the variable that names the trap. */
-  enterprise?: string
-  generic?: number
-  specific?: number
+export function alarmOfTrap({ oid, agent, varbinds }: Notification): Alarm {
+  // The translation from version 1 inserts a 0 before the last number.
+  const standardOid = oid.replace(/\.0(\.\d+)$/, '$1')
+  const known = traps[standardOid]
+  const [name, usual] = known ?? [`Trap ${oid}`.trim(), 'normal']
+  const values = varbinds.map(
+    (varbind) => textOf(varbind) ?? (known ? describe(varbind) : `${varbind.oid} = ${formatValue(varbind)}`),
+  )
+  const [raised] =
+    standardOid === upsAlarmAdded
+      ? varbinds.flatMap((each) => upsAlarms.get(formatValue(each))?.[1] ?? [])
+      : []
+  return {
+    text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
+    priority: raised ?? usual,
+    ...(agent !== undefined && { device: agent }),
+  }
 }
 
-const uptime = '1.3.6.1.2.1.1.3.0'
-const trapName = '1.3.6.1.6.3.1.1.4.1.0'
-const standardTraps = '1.3.6.1.6.3.1.1.5.'
-const standardNames = [
-  'cold start',
-  'warm start',
-  'link down',
-  'link up',
-  'wrong community',
-  'neighbour lost',
-]
-
-export function textOfTrap({ varbinds, enterprise, generic = 0, specific = 0 }: Trap): string {
-  const named = varbinds.find(({ oid }) => oid === trapName)?.value
-  const ofMaker = generic === standardNames.length
-  const first = ofMaker ? `${enterprise}.0.${specific}` : `${standardTraps}${generic + 1}`
-  const id = typeof named === 'string' ? named : first
-  const said = varbinds.filter(({ oid }) => oid !== uptime && oid !== trapName)
-  const words = said.flatMap(({ value }) => wordsOf(value))
-  const values = words.length > 0 ? words : said.map(({ oid, value }) => `${oid} = ${value}`)
-  return [nameOf(id), ...values].join(', ').replace(', ', ': ')
-}
-
-const nameOf = (id: string): string =>
-  (id.startsWith(standardTraps) ? standardNames[Number(id.slice(standardTraps.length)) - 1] : undefined) ??
-  `Trap ${id}`
-
-/** A text; not an address of six bytes. */
-function wordsOf(value: unknown): string[] {
-  if (!Buffer.isBuffer(value)) return []
-  const text = value.toString()
-  return /^[\P{Cc}\s]+$/u.test(text) && !text.includes('\ufffd') ? [text] : []
+/** A variable of a standard trap, by name where the MIB has one. */
+function describe(varbind: Varbind): string {
+  const value = formatValue(varbind)
+  const alarm = upsAlarms.get(value)
+  if (alarm !== undefined) return alarm[0]
+  const dot = varbind.oid.lastIndexOf('.')
+  const [name, labels] = objects[varbind.oid.slice(0, dot)] ?? []
+  if (name === undefined) return `${varbind.oid} = ${value}`
+  const instance = varbind.oid.slice(dot)
+  const label = labels?.[Number(value) - 1]
+  return `${name}${instance === '.0' ? '' : instance} = ${label === undefined ? value : `${label} (${value})`}`
 }

@@ -1,35 +1,85 @@
-import type { RemoteInfo, Socket } from 'node:dgram'
+import { createHash } from 'node:crypto'
+import { createSocket, type RemoteInfo } from 'node:dgram'
 import { once } from 'node:events'
-import snmp from 'net-snmp'
 import type { Protocol, ProtocolOptions } from './intake.ts'
-import { type Trap, textOfTrap } from './snmp-text.ts'
+import { type Element, MalformedSnmp } from './snmp-ber.ts'
+import { openMessage } from './snmp-message.ts'
+import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'
+import { alarmOfTrap } from './snmp-text.ts'
 
-/** Traps and informs of SNMP 1 and 2c, whatever their community. */
-export const takeSnmp: Protocol = async (options) => {
-  const { port, host, intake, logger } = options
-  const receiver = snmp.createReceiver(
-    { port, address: host, transport: host.includes(':') ? 'udp6' : 'udp4', disableAuthorization: true },
-    (error: Error | null, trap?: { pdu: Trap; rinfo: { address: string } }) => {
-      if (trap === undefined) logger.debug({ err: error }, 'what came was no trap')
-      else void intake.take({ text: textOfTrap(trap.pdu), priority: 'normal' }, trap.rinfo.address)
-    },
-  )
-  const sockets = Object.values<Socket>(receiver.listener.sockets)
-  for (const socket of sockets) guard(socket, options)
-  await Promise.all(sockets.map((socket) => once(socket, 'listening')))
-  return () => receiver.close()
+/** Retransmissions are recognised for this many informs, and for this long: request ids repeat after a reboot. */
+const remembered = { informs: 1000, ms: 120_000 } as const
+
+type Sender = Pick<RemoteInfo, 'address' | 'port'>
+
+/** Traps and informs of SNMP versions 1, 2c and 3. The community is ignored. */
+export const takeSnmp: Protocol = async ({ port, host, intake, logger }) => {
+  const receiver = new SnmpReceiver(intake)
+  const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4')
+  let isOpen = true
+  socket.on('message', (datagram, from) => {
+    if (!intake.knows(from.address)) return
+    const warn = (error: unknown) =>
+      error && logger.warn({ err: error, address: from.address }, 'an SNMP message could not be answered')
+    receiver
+      .receive(datagram, from)
+      .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
+      .catch(warn)
+  })
+  socket.bind(port, host)
+  await once(socket, 'listening')
+  socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
+  return () => {
+    isOpen = false
+    socket.close()
+  }
 }
 
-/** The library reads only what known devices send, and whatever it fails at ends nothing. */
-function guard(socket: Socket, { intake, logger }: ProtocolOptions): void {
-  const [read] = socket.listeners('message')
-  socket.removeAllListeners('message')
-  socket.on('message', (data, from: RemoteInfo) => {
-    if (!intake.knows(from.address)) return
+export class SnmpReceiver {
+  readonly #intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>
+  /** By sender and request id, the oldest first. */
+  readonly #informs = new Map<string, { digest: string; atMs: number; stored: Promise<boolean> }>()
+
+  constructor(intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>) {
+    this.#intake = intake
+  }
+
+  /** @returns the reply, if any. An inform gets one only after it is stored, so that its sender retries otherwise. */
+  async receive(datagram: Buffer, from: Sender): Promise<Buffer | null> {
+    const { address } = from
     try {
-      read?.call(socket, data, from)
+      const opened = openMessage(datagram, () => this.#intake.snmpUserAt(address))
+      if (opened.kind === 'unauthenticated') this.#intake.drop(address, 'unauthenticated', opened.detail)
+      if (opened.kind !== 'pdu') return opened.reply
+      const { pdu, wrap } = opened
+      if (!isNotification(pdu)) throw new MalformedSnmp('it is neither a trap nor an inform')
+      if (pdu.tag === pduTags.inform) return (await this.#storeOnce(pdu, from)) ? wrap(responseTo(pdu)) : null
+      await this.#store(pdu, address)
     } catch (error) {
-      logger.debug({ err: error }, 'what came was no trap')
+      if (!(error instanceof MalformedSnmp)) throw error
+      this.#intake.drop(address, 'malformed', `invalid SNMP message: ${error.message}`)
     }
-  })
+    return null
+  }
+
+  #store(pdu: Element, address: string): Promise<boolean> {
+    return this.#intake.take(alarmOfTrap(readNotification(pdu)), address)
+  }
+
+  /** A retransmission can arrive after a newer inform. Posting it again would show an outdated state last. */
+  async #storeOnce(pdu: Element, { address, port }: Sender): Promise<boolean> {
+    const key = `${address} ${port} ${requestIdOf(pdu)}`
+    const digest = createHash('sha256').update(pdu.content).digest('base64')
+    const known = this.#informs.get(key)
+    const atMs = performance.now()
+    if (known?.digest === digest && atMs - known.atMs < remembered.ms) return known.stored
+    const inform = { digest, atMs, stored: this.#store(pdu, address) }
+    this.#informs.delete(key)
+    this.#informs.set(key, inform)
+    const [oldest] = this.#informs.keys()
+    if (this.#informs.size > remembered.informs && oldest !== undefined) this.#informs.delete(oldest)
+    const isStored = await inform.stored
+    if (!isStored && this.#informs.get(key) === inform) this.#informs.delete(key)
+    return isStored
+  }
 }

@@ -1,30 +1,103 @@
-/** Lines of syslog as devices write them: RFC 5424, the older RFC 3164, and what is neither. */
+/** Parses syslog messages: RFC 5424, RFC 3164 with its vendor variants, and text without a header. */
 import type { Priority } from '@holdfast/api/contract/names'
 
 export interface SyslogLine {
+  /** Without timestamps and sequence numbers, so that a repeat has the same text. */
   text: string
   /** 0: the system is unusable, to 7: debugging. */
   severity: number
+  /** The originator's host name, if the header clearly has one. It is also part of the text. */
+  host?: string
+}
+type Content = Omit<SyslogLine, 'severity'>
+
+/** RFC 3164, section 4.3.3. */
+const unknownSeverity = 5
+/** Some senders put a byte order mark or an octet count before it, also over UDP. */
+const priorityMark = /^\ufeff?(?:\d{1,9} )?<(\d{1,3})> ?/
+
+/** VERSION TIMESTAMP HOSTNAME APP-NAME PROCID MSGID */
+const rfc5424Header = /^1 (?:-|\d{4}-\S+) (\S+) (\S+) \S+ (\S+)(?: |$)/
+/** Structured data about the transport, which changes between repeats (RFC 5424, section 7). */
+const transportData = /^\[(?:timeQuality|origin|meta)[ \]]/
+
+const month = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)'
+const time = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d{1,9})?`
+const bsdStamp = String.raw`(?:\d{4} )?${month} {1,2}\d\d? (?:\d{4} )?${time}(?: (?:19|20)\d\d(?=[ :]))?`
+const isoStamp = String.raw`\d{4}-\d\d-\d\d[T ]${time}(?:Z|[+-]\d\d:?\d\d)?`
+/** Cisco marks an unsynchronised clock with `*` or `.`. A zone name needs context, because `UPS:` is a tag. */
+const stamp = `[*.]?(?:${bsdStamp}|${isoStamp})(?: (?:UTC|GMT)(?=[ :])| [A-Z]{2,5}(?=: %))?`
+const mnemonic = String.raw`%[A-Z][\w-]{0,64}-\d-`
+const uptime = String.raw`(?:${time}|\d{1,3}[ywd]\d{1,2}[wdh])(?=: %)`
+const sequence = String.raw`(?:\d{1,10}: )`
+/** `51: switch-2: 000123: *Dec 26 10:00:01.101 CET: `; every part is optional, but a mnemonic must follow if the time is absent. */
+const ciscoHeader = new RegExp(
+  String.raw`^(?:: )?${sequence}?(?:([A-Za-z][\w.-]{0,254}|[\d.]{7,15}): )??${sequence}?(?:(?:${stamp}|${uptime}) ?: |(?=${mnemonic}))`,
+)
+const hasMnemonic = new RegExp(mnemonic)
+const rfc3164Header = new RegExp(`^${sequence}?${stamp} +`)
+/**
+ * The host name is optional in practice. A first word counts as one only before a tag, and if it has a digit, dot or hyphen.
+ * Taking a word of the text for a host would split one device's states among several repeat filters.
+ */
+const hostBeforeTag = /^(?=[A-Za-z_]{0,254}[\d.-])([\w.:-]{0,254}\w) \S{1,128}: /
+
+/** @param defaultSeverity applies to a message without a priority */
+export function readSyslog(line: string, defaultSeverity = unknownSeverity): SyslogLine {
+  const [mark = '', priority] = priorityMark.exec(line) ?? []
+  const severity = priority === undefined ? defaultSeverity : Number(priority) & 7
+  const rest = line.slice(mark.length)
+  const { text, host } = readRfc5424(rest) ?? readCisco(rest) ?? readRfc3164(rest)
+  return { severity, text: text.replaceAll('\ufeff', '').trim(), ...(host !== undefined && { host }) }
 }
 
-const unknownSeverity = 5
-const priorityMark = /^<(\d{1,3})>/
-/** VERSION TIMESTAMP HOST APP PROCID MSGID STRUCTURED-DATA */
-const newHeader = /^1 \S+ (\S+) (\S+) \S+ \S+ (?:-|(?:\[(?:[^\]"]|"(?:[^"\\]|\\.)*")*\])+) ?/
-/** `Dec  1 12:00:00 host ` */
-const oldHeader = /^[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d (\S+) /
+function readRfc5424(line: string): Content | null {
+  const [header, host = '-', app = '-', messageId = '-'] = rfc5424Header.exec(line) ?? []
+  if (header === undefined) return null
+  const { elements, rest } = readStructuredData(line.slice(header.length))
+  const message = rest.replace(/^ ?\ufeff?/, '').trim()
+  const data = elements.filter((element) => !transportData.test(element))
+  const subject = message === '' && messageId !== '-' ? messageId : withoutCiscoHeader(message)
+  const body = [subject, ...data].join(' ').trim() || elements.join(' ')
+  const from = [host, app].filter((part) => part !== '-').join(' ')
+  return { text: [from, body].filter((part) => part !== '').join(': '), ...(host !== '-' && { host }) }
+}
 
-export function readSyslog(line: string): SyslogLine {
-  const [mark = '', priority] = priorityMark.exec(line) ?? []
-  const severity = priority === undefined ? unknownSeverity : Number(priority) & 7
-  const rest = line.slice(mark.length)
-  const [header, host = '-', app = '-'] = newHeader.exec(rest) ?? []
-  if (header !== undefined) {
-    const from = [host, app].filter((part) => part !== '-').join(' ')
-    const message = rest.slice(header.length).replace(/^\ufeff/, '')
-    return { severity, text: from === '' ? message : `${from}: ${message}` }
+/** Malformed structured data stays in `rest`, so that it is shown. */
+function readStructuredData(text: string): { elements: string[]; rest: string } {
+  if (text === '-' || text.startsWith('- ')) return { elements: [], rest: text.slice(1) }
+  const elements: string[] = []
+  let start = 0
+  let isQuoted = false
+  for (let at = 0; at < text.length && text[start] === '['; at++) {
+    if (isQuoted && text[at] === '\\') at += 1
+    else if (text[at] === '"') isQuoted = !isQuoted
+    else if (text[at] === ']' && !isQuoted) {
+      elements.push(text.slice(start, at + 1).replaceAll(/\\(["\\\]])/g, '$1'))
+      start = at + 1
+    }
   }
-  return { severity, text: rest.replace(oldHeader, '$1 ') }
+  return { elements, rest: text.slice(start) }
+}
+
+function readCisco(line: string): Content | null {
+  const [header, host] = ciscoHeader.exec(line) ?? []
+  if (header === undefined) return null
+  const text = line.slice(header.length)
+  return host === undefined ? { text } : { text: `${host} ${text}`, host }
+}
+
+/** A relay puts its own header before Cisco's. */
+const withoutCiscoHeader = (message: string): string =>
+  (hasMnemonic.test(message) ? readCisco(message)?.text : undefined) ?? message
+
+function readRfc3164(line: string): Content {
+  const [header] = rfc3164Header.exec(line) ?? []
+  if (header === undefined) return { text: line }
+  const text = line.slice(header.length)
+  const [, host] = hostBeforeTag.exec(text) ?? []
+  if (host === undefined) return { text }
+  return { text: `${host} ${withoutCiscoHeader(text.slice(host.length + 1))}`, host }
 }
 
 /** How loud a message is; null: it stays in the device's own log. */

@@ -1,28 +1,30 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { hearDevices } from './device-server.ts'
-import type { Protocol } from './intake.ts'
+import type { Protocol, ProtocolOptions } from './intake.ts'
+import { decodeLegacyText } from './legacy-text.ts'
 import { priorityOf, readSyslog } from './syslog-format.ts'
+import { type SyslogFrame, SyslogFramer } from './syslog-framer.ts'
 
-/** A device that sends a longer line is cut off. */
-const lineBytes = 8 * 1024
+/** The longest wait of a complete, unframed message while its sender keeps sending. */
+const releaseMs = 3000
+const truncationMark = ' … [truncated]'
+
+type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop'>
 
 /** Syslog over UDP (RFC 5426), TCP (RFC 6587) and TLS (RFC 5425). */
 export const takeSyslog: Protocol = async (options) => {
   const { port, host, intake, logger } = options
-  const take = (line: string, address: string) => {
-    const { text, severity } = readSyslog(line)
-    const priority = priorityOf(severity)
-    if (priority !== null) void intake.take({ text, priority }, address)
-  }
   const udp = createSocket(host.includes(':') ? 'udp6' : 'udp4')
-  udp.on('message', (data, { address }) => intake.knows(address) && take(data.toString(), address))
+  udp.on('message', (bytes, { address }) => {
+    if (intake.knows(address)) frameReceiver(intake, address)({ bytes, isTruncated: false })
+  })
   udp.bind(port, host)
   await once(udp, 'listening')
   udp.on('error', (error) => logger.error({ err: error }, 'syslog over UDP is not taken any more'))
   const end = await hearDevices(options, (socket, address) =>
-    readLines(socket, (line) => take(line, address)),
+    readFrames(socket, frameReceiver(intake, address)),
   )
   return () => {
     udp.close()
@@ -30,23 +32,58 @@ export const takeSyslog: Protocol = async (options) => {
   }
 }
 
-/** Lines end with a line feed, or begin with their length in bytes. */
-function readLines(socket: Socket, take: (line: string) => void): void {
-  let bytes = ''
-  const takeLine = (line: string) => take(Buffer.from(line, 'latin1').toString())
-  // A character for each byte, until the lines are known.
-  socket.setEncoding('latin1')
-  socket.on('data', (chunk: string) => {
-    bytes += chunk
-    for (;;) {
-      const [length] = /^\d+ (?=<)/.exec(bytes) ?? []
-      const start = length?.length ?? 0
-      const end = length === undefined ? bytes.indexOf('\n') : start + Number(length)
-      if (end < 0 || end > bytes.length) break
-      takeLine(bytes.slice(start, end))
-      bytes = bytes.slice(length === undefined ? end + 1 : end)
+/** Posts the frames of one connection. A frame without a priority continues the previous one, and inherits its severity. */
+export function frameReceiver(intake: Sink, address: string): (frame: SyslogFrame) => void {
+  let lastSeverity: number | undefined
+  return ({ bytes, isTruncated }) => {
+    const { text, severity, host } = readSyslog(decodeLegacyText(bytes).replaceAll('\0', ' '), lastSeverity)
+    lastSeverity = severity
+    const priority = priorityOf(severity)
+    if (priority === null)
+      intake.drop(
+        address,
+        'severity',
+        `syslog severity ${severity}; only 0 (emergency) to 4 (warning) are posted`,
+      )
+    else if (text === '') intake.drop(address, 'malformed', 'the syslog message has no text')
+    else {
+      const device = host !== undefined && { device: host }
+      void intake.take({ text: isTruncated ? text + truncationMark : text, priority, ...device }, address)
     }
-    if (bytes.length > lineBytes) socket.destroy()
+  }
+}
+
+/** Feeds a connection to a framer, and tells it of pauses and of the end. */
+export function readFrames(socket: Duplex, receive: (frame: SyslogFrame) => void): void {
+  let silence: NodeJS.Timeout | undefined
+  let release: NodeJS.Timeout | undefined
+  const cancelRelease = () => {
+    clearTimeout(release)
+    release = undefined
+  }
+  const framer = new SyslogFramer((frame) => {
+    cancelRelease()
+    receive(frame)
   })
-  socket.on('end', () => takeLine(bytes))
+  socket.on('data', (chunk: Buffer) => {
+    clearTimeout(silence)
+    silence = undefined
+    framer.push(chunk)
+    const waitMs = framer.flushAfterMs
+    if (waitMs === null) return
+    // Timers run before sockets are polled, so a stall of this process would look like a pause of the sender.
+    const timer = setTimeout(() => setImmediate(() => silence === timer && framer.flush()), waitMs)
+    silence = timer
+    release ??= setTimeout(() => {
+      cancelRelease()
+      framer.release()
+    }, releaseMs)
+  })
+  // A reset closes the connection without `end`.
+  for (const event of ['end', 'close'])
+    socket.on(event, () => {
+      clearTimeout(silence)
+      cancelRelease()
+      framer.end()
+    })
 }

@@ -6,6 +6,7 @@ import type {
   TokenCreate,
   TokenRevoke,
   TokenRotate,
+  TokenSetSnmpUser,
   TokensApi,
 } from '@holdfast/api/contract/tokens'
 import type { Part } from '../../data/part.ts'
@@ -14,9 +15,11 @@ import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../state/directory.ts'
 import { endless } from '../../state/session-life.ts'
+import { snmpUserOf } from '../../state/snmp-user.ts'
 import { refuseLookAlike } from '../../trust/look-alikes.ts'
 import { newProgramToken } from '../../trust/tokens.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
+import type { SnmpUsers } from './snmp-users.ts'
 
 /** Programs and the tokens by which they come in. */
 export class TokensService implements Part, TokensApi {
@@ -26,11 +29,18 @@ export class TokensService implements Part, TokensApi {
   readonly #directory: Directory
   readonly #proposer: Proposer
   readonly #views: ChannelViews
+  readonly #snmpUsers: SnmpUsers
 
-  constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews }) {
+  constructor(options: {
+    directory: Directory
+    proposer: Proposer
+    views: ChannelViews
+    snmpUsers: SnmpUsers
+  }) {
     this.#directory = options.directory
     this.#proposer = options.proposer
     this.#views = options.views
+    this.#snmpUsers = options.snmpUsers
   }
 
   list(): ProgramView[] {
@@ -79,6 +89,15 @@ export class TokensService implements Part, TokensApi {
     return this.#program(id)
   }
 
+  async setSnmpUser({ program, user }: TokenSetSnmpUser, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setSnmpUser', callerActor(caller), {
+      program: id,
+      user: user && (await this.#snmpUsers.seal(id, user)),
+    })
+    return this.#program(id)
+  }
+
   #channelId(reference: string): string {
     const channel = this.#directory.findChannel(reference)
     if (channel === undefined) throw new HoldfastError('not-found', `There is no channel ${reference}.`)
@@ -111,6 +130,7 @@ export class TokensService implements Part, TokensApi {
         expiresAt: expiresAt === endless ? null : expiresAt,
         usedAt: usedAt || null,
       }))
-    return { id, name, displayName, status, can, networks, channels, pushTo, waiting, tokens }
+    const snmpUser = snmpUserOf(this.#directory, id)?.view ?? null
+    return { id, name, displayName, status, can, networks, channels, pushTo, waiting, snmpUser, tokens }
   }
 }

@@ -11,6 +11,7 @@ import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
+import { dropSnmpUser } from '../snmp-user.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
@@ -212,6 +213,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
   dropGivenPowers(applying, person)
   dropSetAside(applying, id)
+  dropSnmpUser(applying, id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)
   applying.run('DELETE FROM browser WHERE personId = ?', id)
   applying.run('DELETE FROM notice WHERE personId = ?', id)

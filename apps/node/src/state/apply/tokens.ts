@@ -8,6 +8,7 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { endless } from '../session-life.ts'
+import { dropSnmpUser, type StoredSnmpUser, snmpUserOf, storeSnmpUser } from '../snmp-user.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { closePast } from './past.ts'
@@ -136,8 +137,28 @@ const revoke: Handler<{ program: string; token?: string | undefined }> = (applyi
   })
 }
 
+const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (applying, p, actor) => {
+  demandSpeaker(applying, actor)
+  const { id, name, can, status } = programOf(applying, p.program)
+  if (!can?.includes('device') || status === 'erased')
+    refuse(
+      'conflict',
+      `${name} is not a device. Only a program with the ability "device" has an SNMPv3 user.`,
+    )
+  const user =
+    p.user ?? snmpUserOf(applying.directory, id) ?? refuse('not-found', `${name} has no SNMPv3 user.`)
+  if (p.user === null) dropSnmpUser(applying, id)
+  else storeSnmpUser(applying, id, user)
+  applying.audit(actor, {
+    action: p.user === null ? 'token.snmp-user-removed' : 'token.snmp-user-set',
+    target: id,
+    detail: { name, user: user.view.name, auth: user.view.auth, priv: user.view.priv },
+  })
+}
+
 export const tokenHandlers = {
   'token.create': { apply: create, by: 'person', since: '0.2.0' },
   'token.rotate': { apply: rotate, by: 'person', since: '0.2.0' },
   'token.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
+  'token.setSnmpUser': { apply: setSnmpUser, by: 'person', since: '0.3.0' },
 } satisfies Handlers
