@@ -106,7 +106,7 @@ sys.stdin.read()`
   ])
 })
 
-test('logger sends structured data', async () => {
+test('logger sends structured data without a text', async () => {
   const data = ['--sd-id', 'port@32473', '--sd-param', 'name="ge-0/0/7"', '--msgid', 'LINK_DOWN']
   await run('logger', [
     '-n',
@@ -118,7 +118,7 @@ test('logger sends structured data', async () => {
     '-puser.err',
     '-tmib2d',
     ...data,
-    '',
+    ' ',
   ])
   expect(await posted(1)).toEqual(['high mib2d: LINK_DOWN [port@32473 name="ge-0/0/7"]'])
 })

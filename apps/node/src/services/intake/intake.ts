@@ -40,6 +40,8 @@ export interface Alarm {
   to?: readonly string[]
   /** The originator as the protocol names it, which keeps devices behind one relay apart. */
   device?: string
+  /** The device waits for a confirmation. */
+  awaitsConfirmation?: boolean
 }
 
 /** Why a protocol refused a device's input before it became an alarm. */
@@ -202,7 +204,7 @@ export class Intake implements Part {
 
   /** Into the channels of the program that the device names, or else into each of them. */
   async #post(
-    { text, priority, to }: Required<Omit<Alarm, 'device'>>,
+    { text, priority, to }: Required<Pick<Alarm, 'text' | 'priority' | 'to'>>,
     program: PersonRecord,
     remote: string,
   ): Promise<boolean> {

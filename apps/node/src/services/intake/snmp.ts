@@ -63,7 +63,11 @@ export class SnmpReceiver {
   }
 
   #store(pdu: Element, address: string): Promise<boolean> {
-    return this.#intake.take(alarmOfTrap(readNotification(pdu)), address)
+    const alarm = alarmOfTrap(readNotification(pdu))
+    return this.#intake.take(
+      pdu.tag === pduTags.inform ? { ...alarm, awaitsConfirmation: true } : alarm,
+      address,
+    )
   }
 
   /** A retransmission can arrive after a newer inform. Posting it again would show an outdated state last. */
