@@ -15,6 +15,7 @@ import { OutgoingDialog } from './outgoing-dialog.tsx'
 import { PushCaDialog } from './push-ca-dialog.tsx'
 import { refreshTokens } from './refresh.ts'
 import { RotateDialog } from './rotate-dialog.tsx'
+import { SnmpUserDialog } from './snmp-user-dialog.tsx'
 import { TokenDialog } from './token-dialog.tsx'
 import { purposeOf } from './token-form.ts'
 
@@ -30,7 +31,16 @@ const columns: Column<ProgramView>[] = [
     ),
     modifier: 'breakWord',
   },
-  { key: 'can', title: 'May', cell: (program) => <Purpose program={program} /> },
+  {
+    key: 'can',
+    title: 'May',
+    cell: (program) => (
+      <>
+        <Purpose program={program} />
+        {program.snmpUser && <div className="hf-subtle">SNMPv3 user {program.snmpUser.name}</div>}
+      </>
+    ),
+  },
   {
     key: 'channels',
     title: 'In',
@@ -78,10 +88,14 @@ export function TokensTab() {
   const [trusting, setTrusting] = useState<ProgramView | null>(null)
   const [rotating, setRotating] = useState<ProgramView | null>(null)
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
+  const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
     ...(may('tokens.rotate') ? [{ title: 'New token…', onClick: () => setRotating(program) }] : []),
     ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
       ? [{ title: 'Trusted CA…', onClick: () => setTrusting(program) }]
+      : []),
+    ...(may('tokens.setSnmpUser') && program.can.includes('device')
+      ? [{ title: 'SNMPv3 user…', onClick: () => setSnmpDevice(program) }]
       : []),
     ...(may('tokens.revoke') && program.tokens.length > 0
       ? [{ title: 'Revoke…', onClick: () => setRevoking(program) }]
@@ -123,6 +137,7 @@ export function TokensTab() {
       {isAddingWebhook && <OutgoingDialog onClose={() => setIsAddingWebhook(false)} />}
       {trusting !== null && <PushCaDialog program={trusting} onClose={() => setTrusting(null)} />}
       {rotating !== null && <RotateDialog program={rotating} onClose={() => setRotating(null)} />}
+      {snmpDevice !== null && <SnmpUserDialog program={snmpDevice} onClose={() => setSnmpDevice(null)} />}
       {revoking !== null && (
         <ConfirmDialog
           isDanger

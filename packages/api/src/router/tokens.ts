@@ -1,4 +1,4 @@
-import { tokenCreate, tokenRevoke, tokenRotate, tokenSetPushCa } from '../contract/tokens.ts'
+import { tokenCreate, tokenRevoke, tokenRotate, tokenSetPushCa, tokenSetSnmpUser } from '../contract/tokens.ts'
 import { procedure, router } from './trpc.ts'
 
 export const tokens = router({
@@ -15,4 +15,7 @@ export const tokens = router({
   revoke: procedure
     .input(tokenRevoke)
     .mutation(({ ctx, input }) => ctx.services.tokens.revoke(input, ctx.caller)),
+  setSnmpUser: procedure
+    .input(tokenSetSnmpUser)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setSnmpUser(input, ctx.caller)),
 })

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
+import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import type Database from 'better-sqlite3'
 import type { Config } from '../../config/config.ts'
 import type { Listeners } from '../../data/changes.ts'
@@ -15,6 +16,7 @@ import type { SessionUse } from '../auth/session-use.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import type { FileUploads } from '../files/file-uploads.ts'
 import { newestToken } from '../tokens/newest-token.ts'
+import type { SnmpUsers } from '../tokens/snmp-users.ts'
 import { type Alarm, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster } from './alarm-poster.ts'
 import { AlarmQueue, type AlarmQueueOptions } from './alarm-queue.ts'
@@ -33,6 +35,8 @@ export interface ProtocolIntake {
   take(alarm: Alarm, address: string): Promise<boolean>
   /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
   drop(address: string, reason: DropReason, detail: string): void
+  /** The SNMPv3 user of the program with this address. */
+  snmpUserAt(address: string): SnmpUser | null
 }
 
 export interface ProtocolOptions {
@@ -74,6 +78,7 @@ export interface IntakeOptions {
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
+  snmpUsers: Pick<SnmpUsers, 'of'>
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
   /** Replaced in tests. */
@@ -150,7 +155,11 @@ export class Intake implements Part {
       drop(address, 'empty', 'the alarm has no text')
       return false
     }
-    return { knows: (address) => identify(address) !== undefined, take, drop }
+    const snmpUserAt: ProtocolIntake['snmpUserAt'] = (address) => {
+      const entry = this.#entryAt(address)
+      return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)
+    }
+    return { knows: (address) => identify(address) !== undefined, take, drop, snmpUserAt }
   }
 
   #queueOf({ id }: PersonRecord): AlarmQueue {

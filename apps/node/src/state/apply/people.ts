@@ -14,6 +14,7 @@ import { scrubSince } from '../erased.ts'
 import { tell } from '../notices.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { scrubNames } from './erased-names.ts'
+import { dropSnmpUser } from '../snmp-user.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
@@ -226,6 +227,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
   dropGivenPowers(applying, person)
   dropSetAside(applying, id)
+  dropSnmpUser(applying, id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)
   applying.run('DELETE FROM browser WHERE personId = ?', id)
   applying.run('DELETE FROM notice WHERE personId = ?', id)
