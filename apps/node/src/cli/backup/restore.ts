@@ -18,6 +18,7 @@ interface VerifyFlags extends RemoteFlags {
   keyFile?: string
   work?: string
   record: boolean
+  withoutFiles?: boolean
   allowUnsigned?: boolean
 }
 
@@ -35,10 +36,11 @@ export function verifyCommand(): Command {
     .option('--key-file <file>', 'file with the recovery key; - reads standard input')
     .option('--work <dir>', 'folder for the decrypted copy; default: the system’s folder for temporary files')
     .option('--no-record', 'do not record the successful test in the facility')
+    .option('--without-files', 'succeed even if attached files are missing, as in a download without files')
     .option('--allow-unsigned', 'test a backup that is not signed, such as one of version 0.1')
     .addHelpText(
       'after',
-      '\nWithout the key only damage is found: the file may be intact and still not restorable.\nThe decrypted copy is removed at the end. Needs one and a half times the size of the database there.',
+      '\nExits with 1 if a restore would lack anything, unless the schedule excluded the attached files.\nWithout the key only damage is found: the file may be intact and still not restorable.\nThe decrypted copy is removed at the end. Needs one and a half times the size of the database there.',
     )
     .action(verify)
 }
@@ -77,11 +79,34 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
     }),
   )
   const tookMs = Math.round(performance.now() - startedAt)
-  const recorded = flags.record && (await record(proven, { file, flags }))
-  if (flags.json) return printJson({ proven: true, recorded, tookMs, ...summary(proven) })
-  print(`${green('The backup can be restored')}: it was, in ${(tookMs / 1000).toFixed(1)} s.`)
-  tell(proven)
-  if (recorded) print('The facility has recorded the successful test.')
+  const problems = await problemsOf(file, proven)
+  const isComplete = problems.length === 0
+  const recorded = isComplete && flags.record && (await record(proven, { file, flags }))
+  if (flags.json) printJson({ proven: isComplete, recorded, tookMs, ...summary(proven), problems })
+  else {
+    const seconds = (tookMs / 1000).toFixed(1)
+    if (proven.files.missing === 0) print(`${green('The backup can be restored')}: it was, in ${seconds} s.`)
+    else
+      print(
+        `The database was restored in ${seconds} s. A restore lacks ${count(proven.files.missing, 'attached file')}.`,
+      )
+    await tell(proven)
+    if (recorded) print('The facility has recorded the successful test.')
+  }
+  demandComplete(problems, flags)
+}
+
+async function problemsOf(file: string, { head, manifest, lostFiles }: PreparedNode): Promise<string[]> {
+  const { fileProblems } = await import('./file-problems.ts')
+  return fileProblems(file, head, manifest, lostFiles)
+}
+
+/** @throws CommandError when there are problems, unless `--without-files` accepts them */
+function demandComplete(problems: readonly string[], { withoutFiles }: VerifyFlags): void {
+  if (problems.length === 0) return
+  const text = `The backup is incomplete. ${problems.join(' ')}`
+  if (!withoutFiles) throw new CommandError(text)
+  note(text)
 }
 
 async function verifyOuter(file: string, flags: VerifyFlags): Promise<void> {
@@ -90,7 +115,11 @@ async function verifyOuter(file: string, flags: VerifyFlags): Promise<void> {
   const { about, bytes: size, sha256 } = head
   const { contentOf } = await import('../../services/backup/backup-files.ts')
   const files = contentOf(file, head)
-  if (flags.json) return printJson({ proven: false, ...about, files, bytes: size, sha256 })
+  const { outerFileProblems } = await import('./file-problems.ts')
+  const problems = await outerFileProblems(file, head)
+  if (flags.json) printJson({ proven: false, ...about, files, bytes: size, sha256, problems })
+  demandComplete(problems, flags)
+  if (flags.json) return
   print(`The file is undamaged (${bytes(size)}, SHA-256 ${sha256}).`)
   print('NOT tested: only the recovery key can show whether it can be restored. Give --key-file FILE.')
   if (files !== null && files.count > 0) print('Its files of messages are checked with the key only.')
@@ -114,18 +143,30 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       ...(flags.node === undefined ? {} : { nodeName: flags.node }),
     }),
   )
-  if (flags.json) return printJson(summary(restored))
+  const problems = await problemsOf(file, restored)
+  if (flags.json) return printJson({ ...summary(restored), problems })
   print(`${flags.data} is the node ${restored.nodeName} of ${restored.manifest.facility}.`)
-  tell(restored)
+  await tell(restored)
+  for (const problem of problems) print(problem)
   print('Everybody has to sign in again. Repeat what was revoked, suspended or changed after that moment.')
   print(`Run it:  holdfast serve --data ${flags.data}`)
 }
 
-function tell({ manifest, messages, people, files, audit, caFingerprint }: PreparedNode): void {
+async function tell({
+  manifest,
+  messages,
+  people,
+  files,
+  audit,
+  caFingerprint,
+}: PreparedNode): Promise<void> {
+  const { excludesFiles } = await import('./file-problems.ts')
   print(
     `State of ${dateTime(manifest.createdAt)} on ${manifest.node.name}, entry ${manifest.index} of the log: ${count(messages, 'message')}, ${count(people, 'person', 'people')}, ${count(manifest.audit.seq, 'audit event')}, ${count(audit.checkpoints, 'signed checkpoint')}.`,
   )
   print(`The backup came ${contentText(files, bytes)}.`)
+  if (files.missing > 0 && excludesFiles(manifest))
+    print('It was created without attached files. To include them: holdfast backup schedule --files on')
   if (files.missing > 0)
     print(
       'What is missing can be added later: copy it into the folder files of the node, as docs/operating/backup.md says.',
@@ -136,7 +177,17 @@ function tell({ manifest, messages, people, files, audit, caFingerprint }: Prepa
     print('It was made without a quorum: other nodes may have acknowledged more than this one had.')
 }
 
-function summary({ head, manifest, messages, people, files, nodeId, nodeName, audit }: PreparedNode) {
+function summary({
+  head,
+  manifest,
+  messages,
+  people,
+  files,
+  lostFiles,
+  nodeId,
+  nodeName,
+  audit,
+}: PreparedNode) {
   const { facility, createdAt, index, chain, generation, caughtUp, version, signed } = manifest
   return {
     facility,
@@ -155,6 +206,7 @@ function summary({ head, manifest, messages, people, files, nodeId, nodeName, au
     messages,
     people,
     files,
+    lostFiles,
     nodeId,
     nodeName,
   }

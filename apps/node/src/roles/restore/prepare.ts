@@ -25,7 +25,7 @@ import { BackupError } from '../../services/backup/errors.ts'
 import type { Manifest } from '../../services/backup/format.ts'
 import { type BackupHead, checkOuter } from '../../services/backup/read-backup.ts'
 import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
-import { restoreFiles } from '../../services/backup/restore-files.ts'
+import { type LostFiles, restoreFiles } from '../../services/backup/restore-files.ts'
 import { unpack } from '../../services/backup/unpack-backup.ts'
 import { certainTime } from '../../state/agreed-time.ts'
 import { systemActor } from '../../state/commands.ts'
@@ -40,6 +40,8 @@ export interface PreparedNode {
   messages: number
   people: number
   files: BackupContent
+  /** The reasons for `files.missing`. */
+  lostFiles: LostFiles[]
   nodeId: string
   nodeName: string
   caFingerprint: string
@@ -77,7 +79,7 @@ export async function prepareNode(options: {
   say('checking the database')
   const counts = checkCopy(join(folder, 'cluster.db'), { manifest, name })
   if (places !== null) say('copying and checking the files of messages')
-  const files = await restoreFiles(places, { folder, key, isTrial })
+  const { files, lostFiles } = await restoreFiles(places, { folder, key, isTrial })
   say('taking it over')
   const nodeName = options.nodeName ?? manifest.node.name
   const taken = await takeOver(folder, { manifest, nodeName, sha256: head.sha256 })
@@ -90,7 +92,7 @@ export async function prepareNode(options: {
   const audit = await verifyAudit({ folder: join(folder, 'audit'), database: join(folder, 'cluster.db') })
   if (!audit.ok)
     throw new BackupError('unsound', `${name} holds an audit log that does not verify: ${audit.faults[0]}.`)
-  return { head, manifest, ...counts, files, ...taken, nodeName, audit }
+  return { head, manifest, ...counts, files, lostFiles, ...taken, nodeName, audit }
 }
 
 /** Compares the database with what the manifest says of it, and frees it from its cluster. */

@@ -5,10 +5,13 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Volume } from '../../../test/volume.ts'
 import { outgoingFolder } from '../../peer/snapshot-maker.ts'
+import { identityOf } from '../files/age-format.ts'
+import { SegmentFile } from '../files/segment-file.ts'
 import { filesFolder } from './backup-files.ts'
 import { TestFacility } from './backup-fixture.ts'
 import { discard } from './backup-folder.ts'
 import { writeInThread } from './create-backup.ts'
+import { readHead } from './read-backup.ts'
 
 test('a disk that becomes full leaves nothing, and says so', async () => {
   await using facility = await TestFacility.make()
@@ -39,10 +42,18 @@ test('on another disk a file is copied once, and without room the backup is made
   const inodes = names.map((name) => statSync(join(filesFolder(join(folder, name)), first)).ino)
   expect(new Set(inodes).size).toBe(1)
   expect(inodes[0]).not.toBe(statSync(join(facility.dataDir, 'files', first)).ino)
-  for (const name of names) await discard(folder, name, facility.nodeId)
+  // After a key rotation, the earlier copy would still open with the replaced key.
+  const own = identityOf(facility.fileKey.secret)
+  await SegmentFile.rewrap(join(facility.dataDir, 'files', first), [own], [facility.key.recipient])
+  const rotated = (await facility.create({ folder, space })).file
+  expect(
+    [...names, rotated].map((name) => SegmentFile.isFor(join(filesFolder(join(folder, name)), first), [own])),
+  ).toEqual([true, true, false])
+  for (const name of [...names, rotated]) await discard(folder, name, facility.nodeId)
   expect(readdirSync(folder)).toEqual([])
   volume.fill(10 * 1024 ** 2)
   const { files, isShortOfRoom, file } = await facility.create({ folder, space })
   expect({ files, isShortOfRoom }).toEqual({ files: null, isShortOfRoom: true })
   expect(readdirSync(folder)).toEqual([file])
+  expect((await readHead(join(folder, file))).about.filesOmitted).toBe('disk-full')
 })

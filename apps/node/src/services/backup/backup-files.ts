@@ -12,7 +12,7 @@ import type { BackupContent } from '@holdfast/api/contract/backups'
 import * as z from 'zod'
 import { diskSpace } from '../../platform/disk.ts'
 import { syncFolder } from '../../platform/files.ts'
-import { sizeOnDisk } from '../files/age-format.ts'
+import { headBytes, sizeOnDisk } from '../files/age-format.ts'
 import { BackupError } from './errors.ts'
 import { backupBounds, backupSuffix, filesTrailer, trailerBytes } from './format.ts'
 import { type BackupHead, parseJson } from './read-backup.ts'
@@ -67,17 +67,14 @@ export async function gatherFiles(
   const earlier = (await readdir(beside)).filter(
     (name) => name.endsWith(filesSuffix) && name !== basename(to),
   )
-  const places = [
-    from,
-    ...earlier
-      .toSorted()
-      .toReversed()
-      .map((name) => join(beside, name)),
-  ]
+  const places = earlier
+    .toSorted()
+    .toReversed()
+    .map((name) => join(beside, name))
   const has: BackupContent = { count: 0, bytes: 0, missing: 0 }
   const copied: WantedFile[] = []
   for (const file of wanted) {
-    const isLinked = await linked(file.id, places, to)
+    const isLinked = (await linked(file.id, from, to)) || (await linkedToEarlier(file, places, { from, to }))
     const isHere = isLinked || (await isFile(join(from, file.id)))
     if (!isHere) has.missing += 1
     else {
@@ -93,16 +90,45 @@ export async function gatherFiles(
   return has
 }
 
-async function linked(id: string, places: readonly string[], to: string): Promise<boolean> {
-  for (const place of places)
-    try {
-      await link(join(place, id), join(to, id))
-      return true
-    } catch (error) {
-      const code = (error as NodeJS.ErrnoException).code ?? ''
-      if (code !== 'ENOENT' && !notLinked.has(code)) throw asNoRoom(error)
-    }
+async function linked(id: string, place: string, to: string): Promise<boolean> {
+  try {
+    await link(join(place, id), join(to, id))
+    return true
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException).code ?? ''
+    if (code !== 'ENOENT' && !notLinked.has(code)) throw asNoRoom(error)
+    return false
+  }
+}
+
+/**
+ * Reuses the copy in an earlier backup, unless it is truncated or has another header than the node's file. After a key rotation, the
+ * replaced keys must not open a new backup. If the node has lost the file, any complete copy serves.
+ */
+async function linkedToEarlier(
+  { id, size }: WantedFile,
+  places: readonly string[],
+  { from, to }: { from: string; to: string },
+): Promise<boolean> {
+  if (places.length === 0) return false
+  const own = await storedHead(join(from, id))
+  for (const place of places) {
+    const earlier = await storedHead(join(place, id))
+    const isUsable = earlier?.bytes === sizeOnDisk(size) && (own === null || own.head.equals(earlier.head))
+    if (isUsable && (await linked(id, place, to))) return true
+  }
   return false
+}
+
+/** The header and length of a stored file; null: it cannot be read. */
+export async function storedHead(path: string): Promise<{ head: Buffer; bytes: number } | null> {
+  try {
+    await using file = await open(path, 'r')
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(headBytes), 0, headBytes, 0)
+    return { head: buffer.subarray(0, bytesRead), bytes: (await file.stat()).size }
+  } catch {
+    return null
+  }
 }
 
 /** Under its name it is whole: the next backup may link it. */

@@ -1,5 +1,6 @@
 /** A facility in a data folder, and backups of it, for tests. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
@@ -13,6 +14,15 @@ import { SegmentFile } from '../files/segment-file.ts'
 import { type CreatedBackup, type CreateRequest, createBackup } from './create-backup.ts'
 import { newRecoveryKey, type RecoveryKey } from './recovery-key.ts'
 import { writeBackup } from './write-backup.ts'
+
+/** The SHA-256 of every file below a folder, by path. */
+export const hashesIn = (folder: string): Record<string, string> =>
+  Object.fromEntries(
+    readdirSync(folder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => join(entry.parentPath, entry.name))
+      .map((path) => [path, hash('sha256', readFileSync(path))]),
+  )
 
 export class TestFacility implements AsyncDisposable {
   readonly path: string

@@ -114,7 +114,14 @@ export async function discard(folder: string, name: string, nodeId: string): Pro
 async function removeFiles(folder: string, name: string): Promise<void> {
   if (!name.endsWith(backupSuffix)) return
   const files = join(folder, filesFolder(name))
-  for (const each of await namesIn(files)) await removeGently(join(files, each))
+  for (const each of await namesIn(files)) {
+    // Removal truncates the file. Renamed, it cannot be linked by a backup that is being created.
+    const going = join(files, `${each}.deleted`)
+    await rename(join(files, each), going).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error
+    })
+    await removeGently(going)
+  }
   await rm(files, { recursive: true, force: true })
 }
 

@@ -16,6 +16,7 @@ import {
 } from '@holdfast/api/contract/backups'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type Database from 'better-sqlite3'
 import type { Config } from '../../config/config.ts'
 import { readEnvironment } from '../../config/env.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
@@ -41,6 +42,7 @@ import { BackupDisk } from './backup-disk.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
 import { type CreatedBackup, createBackup } from './create-backup.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
+import { type FileKey, RekeyedFiles } from './rekeyed-files.ts'
 import { dueAt } from './schedule.ts'
 import { StickCopies } from './stick-copies.ts'
 
@@ -54,6 +56,7 @@ export interface BackupsOptions {
   folder: DataFolder
   config: Pick<Config, 'backupDir'>
   version: string
+  db: Database.Database
   directory: Directory
   proposer: Proposer
   log: Log
@@ -71,6 +74,9 @@ export class Backups implements BackupsApi {
   private readonly o: BackupsOptions
   private readonly folder: string
   private readonly kept: KeptBackups
+  private readonly rekeyed = new RekeyedFiles(
+    () => this.o.db.prepare('SELECT secret, recipient, at FROM file_key').all() as FileKey[],
+  )
   private readonly disk: BackupDisk
   private readonly sticks: StickCopies
   private readonly abort = new AbortController()
@@ -140,8 +146,9 @@ export class Backups implements BackupsApi {
     }
   }
 
-  list(): Promise<BackupList> {
-    return listBackups(this.folder, this.o.directory.setting<Proofs>(backupSettingKeys.proofs, {}))
+  async list(): Promise<BackupList> {
+    const proofs = this.o.directory.setting<Proofs>(backupSettingKeys.proofs, {})
+    return this.rekeyed.correct(await listBackups(this.folder, proofs))
   }
 
   find(file: string): Promise<KeptBackup> {

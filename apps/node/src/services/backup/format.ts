@@ -51,6 +51,8 @@ export const aboutSchema = z.object({
   signed: z.boolean().default(false),
   /** Files of messages that were put beside it (backup-files.ts); null or absent: it was made without them. */
   files: z.object({ count: z.int().min(0), bytes: z.int().min(0), missing: z.int().min(0) }).nullish(),
+  /** Present when `files` is null because the disk had no space for them, and not by choice. */
+  filesOmitted: z.literal('disk-full').optional(),
 })
 export type About = z.output<typeof aboutSchema>
 

@@ -27,7 +27,7 @@ export interface WriteRequest {
   authorityFile: string
   /** A new file; the caller renames it. */
   target: string
-  about: Omit<About, 'index' | 'files' | 'signed'>
+  about: Omit<About, 'index' | 'files' | 'filesOmitted' | 'signed'>
   /** Hex; null: the backup is not signed. */
   signingKey: string | null
   caughtUp: boolean
@@ -59,7 +59,13 @@ export async function writeBackup(
   const authority = await readFile(authorityFile)
   await using file = await open(target, 'wx', 0o600)
   const files = request.files === null ? null : await gather(place.files, copy.bytes, request.files)
-  const made = { ...request.about, files, signed: signingKey !== null }
+  const isShortOfRoom = files === null && request.files !== null
+  const made = {
+    ...request.about,
+    files,
+    ...(isShortOfRoom && { filesOmitted: 'disk-full' as const }),
+    signed: signingKey !== null,
+  }
   const { recipient, ...facts } = made
   const manifest: Manifest = {
     format: 1,
@@ -111,7 +117,7 @@ export async function writeBackup(
     index: place.index,
     auditSeq: place.audit.seq,
     files,
-    isShortOfRoom: files === null && request.files !== null,
+    isShortOfRoom,
   }
 }
 

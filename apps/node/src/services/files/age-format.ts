@@ -35,6 +35,9 @@ export const segmentsOf = (size: number): number => Math.max(1, Math.ceil(size /
 /** Where a segment begins on the disk. */
 export const positionOf = (segment: number): number => headBytes + segment * sealedBytes
 export const sizeOnDisk = (size: number): number => headBytes + size + segmentsOf(size) * tagBytes
+/** The inverse of `sizeOnDisk`. */
+export const contentSize = (onDisk: number): number =>
+  onDisk - headBytes - Math.max(1, Math.ceil((onDisk - headBytes) / sealedBytes)) * tagBytes
 
 const cipher = 'chacha20-poly1305'
 
@@ -135,6 +138,12 @@ export function rewrap(
 /** Whether a file's key is wrapped for exactly these recipients. */
 export const isWrappedFor = (head: Uint8Array, recipients: readonly string[]): boolean =>
   Buffer.from(head.subarray(0, headerBytes)).includes(fillStart(recipients))
+
+/** Whether a header has the layout that `header` writes, whatever its recipients. */
+export const isWellFormed = (head: Uint8Array): boolean =>
+  /^age-encryption\.org\/v1\n(-> X25519 \S{43}\n\S{43}\n)+-> fill-grease [0-9a-f]{32} \.+\n\n--- \S{43}\n$/.test(
+    Buffer.from(head.subarray(0, headerBytes)).toString('latin1'),
+  )
 
 /** The stanza that fills the header up begins with a hash of all recipients. */
 const fillStart = (recipients: readonly string[]): string =>

@@ -8,6 +8,7 @@ import type { FileStore } from './file-store.ts'
 const rewrapFiles = 100
 /** For whom the keys of all files here are wrapped, as the node remembers it. */
 const wrappedKey = 'files.wrapped-for'
+const alertCode = 'file-key'
 
 export interface FileKeysOptions {
   core: Authority
@@ -23,6 +24,8 @@ export class FileKeys {
   #recipient: string | undefined
   /** For whom all files here are known to be. */
   #wrappedFor: string | null = null
+  /** Recipients of a rotation that ran out of disk space. Only `retry` continues it, not every upload. */
+  #postponedFor: string | null = null
   #isRewrapping = false
   #isStopping = false
 
@@ -61,16 +64,23 @@ export class FileKeys {
     if (now.join() !== recipients.join()) await this.#o.store.ask('rewrap', { ids: [id], recipients: now })
   }
 
+  /** As `rewrap`, and also continues a rotation that ran out of disk space. */
+  retry(): Promise<void> {
+    this.#postponedFor = null
+    return this.rewrap()
+  }
+
   /**
    * Wraps the keys of all files here for the facility's newest key and the recovery key, when one of them was replaced. What a restart
    * cut off goes on: a head says for whom it is.
    */
   async rewrap(): Promise<void> {
     const { core, store } = this.#o
-    const { folder, logger, proposer, values } = core
+    const { alerts, folder, logger, proposer, values } = core
     const recipients = this.recipients()
     const wanted = recipients.join()
     if (this.#isRewrapping || recipients.length === 0 || wanted === this.#wrappedFor) return
+    if (wanted === this.#postponedFor) return
     const before = values.read(wrappedKey)
     if (before?.value === wanted) {
       this.#wrappedFor = wanted
@@ -79,9 +89,22 @@ export class FileKeys {
     this.#isRewrapping = true
     try {
       const { files } = await store.ask('list', null)
-      for (let at = 0; at < files.length && !this.#isStopping; at += rewrapFiles)
-        await store.ask('rewrap', { ids: files.slice(at, at + rewrapFiles), recipients })
+      let postponed = 0
+      for (let at = 0; at < files.length && !this.#isStopping; at += rewrapFiles) {
+        const ids = files.slice(at, at + rewrapFiles)
+        postponed += (await store.ask('rewrap', { ids, recipients })).postponed
+      }
       if (this.#isStopping) return
+      if (postponed > 0) {
+        this.#postponedFor = wanted
+        alerts.raise(
+          'warning',
+          alertCode,
+          `Key rotation is incomplete: the disk has no space to copy ${postponed} ${postponed === 1 ? 'file' : 'files'} shared with backups. Free disk space, or move this node's backups to another disk.`,
+        )
+        return
+      }
+      alerts.clear(alertCode)
       // The first key is no change.
       if (before !== null) {
         const { nodeName: node } = folder.identity

@@ -15,6 +15,7 @@ import {
   ftruncateSync,
   openSync,
   readFileSync,
+  rmSync,
   statSync,
 } from 'node:fs'
 import { join } from 'node:path'
@@ -22,6 +23,7 @@ import { crc32 } from 'node:zlib'
 import { syncFolder } from '../../platform/files.ts'
 import { freeBytes } from '../../platform/free-bytes.ts'
 import { Turns } from '../../platform/turns.ts'
+import { headBytes } from './age-format.ts'
 import { datasync, flushBytes, readExactly, writeAll } from './segment-file.ts'
 
 const logNames = ['first', 'second']
@@ -236,8 +238,12 @@ async function flushFile(path: string): Promise<void> {
   }
 }
 
-/** In place: a backup may have the same file under a name of its own. */
+/**
+ * Rewrites lost content in place, because a backup that links to the file lost the same bytes. A linked file that differs only in its
+ * header is an intact copy from another node: the backup keeps that inode.
+ */
 function putBack(path: string, content: Buffer): void {
+  if (isLinkedWithOtherHead(path, content)) rmSync(path)
   const fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600)
   try {
     const there = readFileSync(fd)
@@ -249,6 +255,14 @@ function putBack(path: string, content: Buffer): void {
   } finally {
     closeSync(fd)
   }
+}
+
+function isLinkedWithOtherHead(path: string, content: Buffer): boolean {
+  if ((statSync(path, { throwIfNoEntry: false })?.nlink ?? 0) < 2) return false
+  const there = readFileSync(path)
+  const isOther = !there.equals(content) && there.subarray(headBytes).equals(content.subarray(headBytes))
+  freeBytes(there)
+  return isOther
 }
 
 const lengthOf = (pieces: readonly Uint8Array[]): number =>

@@ -17,6 +17,7 @@ import {
   readFileSync,
   readSync,
   rmSync,
+  statSync,
   writevSync,
 } from 'node:fs'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -38,6 +39,7 @@ import {
   tagBytes,
   unseal,
 } from './age-format.ts'
+import { replaceWithHead } from './linked-file.ts'
 
 /** Dirty bytes that the system may gather before they are flushed: everybody who stores a message waits until the disk has them. */
 export const flushBytes = 2 * 1024 * 1024
@@ -107,11 +109,16 @@ export class SegmentFile {
     }
   }
 
-  /** Wraps the key for other recipients; the content stays as it is. @returns false when it was wrapped for them already */
+  /**
+   * Wraps the key for other recipients; the content stays as it is. A file that a backup links to is copied.
+   * @returns false when it was wrapped for them already
+   * @throws as `replaceWithHead`
+   */
   static async rewrap(
     path: string,
     identities: readonly KeyObject[],
     recipients: readonly string[],
+    signal?: AbortSignal,
   ): Promise<boolean> {
     const fd = openSync(path, 'r')
     let head: Buffer
@@ -121,18 +128,27 @@ export class SegmentFile {
       closeSync(fd)
     }
     if (isWrappedFor(head, recipients)) return false
-    await atomicWriteFile(path + headEnding, rewrap(head, identities, recipients))
-    await SegmentFile.finishRewrap(path)
+    const newer = rewrap(head, identities, recipients)
+    if (statSync(path).nlink > 1) await replaceWithHead(path, newer, signal)
+    else {
+      await atomicWriteFile(path + headEnding, newer)
+      await SegmentFile.finishRewrap(path, signal)
+    }
     return true
   }
 
   /** A power cut may leave half of a new head; the whole one lies beside the file until it is in place. */
-  static async finishRewrap(path: string): Promise<void> {
+  static async finishRewrap(path: string, signal?: AbortSignal): Promise<void> {
     try {
+      const head = readFileSync(path + headEnding)
       const fd = openSync(path, constants.O_RDWR)
       try {
-        writeAll(fd, [readFileSync(path + headEnding)], 0)
-        await datasync(fd)
+        // A backup may have linked the file since the new head was saved.
+        if (fstatSync(fd).nlink > 1) await replaceWithHead(path, head, signal)
+        else {
+          writeAll(fd, [head], 0)
+          await datasync(fd)
+        }
       } finally {
         closeSync(fd)
       }

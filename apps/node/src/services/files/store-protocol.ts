@@ -58,6 +58,6 @@ export type StoreCalls = {
   sums: { question: null; answer: Sums }
   /** Files that lie here, and how many the log knows besides. */
   compare: { question: null; answer: { files: number; missing: number } }
-  /** Makes files open for these recipients and nobody else. */
-  rewrap: { question: { ids: string[]; recipients: string[] }; answer: null }
+  /** Makes files open for these recipients and nobody else. `postponed`: files that a backup links to, with no space for a copy. */
+  rewrap: { question: { ids: string[]; recipients: string[] }; answer: { postponed: number } }
 }

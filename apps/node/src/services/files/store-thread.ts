@@ -48,8 +48,11 @@ function identities(): KeyObject[] {
 const files = new OpenFiles(identities)
 const log = await FileLog.open(folder, logFolder)
 const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code
-const isFull = (error: unknown) => ['ENOSPC', 'EDQUOT'].includes(codeOf(error) ?? '')
-const filesHere = async () => (await readdir(folder)).filter((name) => !name.endsWith(headEnding))
+const isFull = (error: unknown) => ['ENOSPC', 'EDQUOT', 'disk-full'].includes(codeOf(error) ?? '')
+const filesHere = async () =>
+  (await readdir(folder)).filter((name) => !name.startsWith('.') && !name.endsWith(headEnding))
+/** Stops the copy of a large file at shutdown. */
+const closing = new AbortController()
 
 async function inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
   const before = turns.get(id)
@@ -158,18 +161,23 @@ async function remove(ids: readonly string[]): Promise<null> {
   return null
 }
 
-async function rewrap({ ids, recipients }: StoreCalls['rewrap']['question']): Promise<null> {
+async function rewrap({
+  ids,
+  recipients,
+}: StoreCalls['rewrap']['question']): Promise<StoreCalls['rewrap']['answer']> {
   const own = identities()
+  let postponed = 0
   // What it puts back after a power cut has the former heads.
   await log.settle()
   for (const id of ids)
     try {
-      await inTurn(id, () => SegmentFile.rewrap(join(folder, id), own, recipients))
+      await inTurn(id, () => SegmentFile.rewrap(join(folder, id), own, recipients, closing.signal))
     } catch (error) {
+      if (isFull(error)) postponed += 1
       // One that was deleted meanwhile, or that no key opens, which the next check of all files finds.
-      if (![undefined, 'ENOENT'].includes(codeOf(error))) throw error
+      else if (![undefined, 'ENOENT'].includes(codeOf(error))) throw error
     }
-  return null
+  return { postponed }
 }
 
 /** What a process left that ended while it wrote a new head. */
@@ -177,7 +185,12 @@ async function finishRewraps(): Promise<void> {
   for (const name of await readdir(folder))
     if (name.startsWith('.')) await rm(join(folder, name), { force: true })
     else if (name.endsWith(headEnding))
-      await SegmentFile.finishRewrap(join(folder, name.slice(0, -headEnding.length)))
+      await SegmentFile.finishRewrap(join(folder, name.slice(0, -headEnding.length))).catch(
+        (error: unknown) => {
+          // The other files must stay readable. The next start tries again.
+          if (!isFull(error)) throw error
+        },
+      )
 }
 
 await finishRewraps()
@@ -224,6 +237,7 @@ answerCalls<StoreCalls>({
     rewrap,
   },
   close: () => {
+    closing.abort()
     database.close()
     files.leaveAll()
   },
