@@ -150,13 +150,12 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
         />
         <RadioField
           field={form.field('uncheckedFiles')}
-          label="Files that the malware scanner cannot check"
+          label="Files too large for the malware scanner"
           options={[
             { value: 'send', label: 'are sent as all others' },
             {
               value: 'hold',
               label: 'are held back until somebody decides',
-              description: 'Above all those that are larger than the scanner takes.',
             },
           ]}
         />

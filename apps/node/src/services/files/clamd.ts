@@ -8,8 +8,16 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 
 /** Without a sign of life for so long a connection is given up, ms. clamd itself looks at one file for two minutes at most. */
 const silenceMs = 180_000
-/** What clamd reports of files that it did not look into as a whole. */
-const limitsPattern = /^Heuristics\.Limits\.Exceeded/
+/**
+ * Replies for a file above `StreamMaxLength` or `MaxFileSize`. The other limits (scan time, archive depth, unpacked size) are reported as
+ * findings and lead to quarantine: a small crafted file can reach them.
+ */
+const sizeLimitReplies = [
+  'INSTREAM size limit exceeded. ERROR',
+  'stream: Heuristics.Limits.Exceeded.MaxFileSize FOUND',
+]
+/** A reply is one short line. */
+const replyCharacters = 4096
 /**
  * clamd answers and closes the connection as soon as the length of a part is too much for it. Where that crosses the part, the answer is lost
  * with the connection. The question is asked again then, and from shortly before that place on a part waits behind its length for an answer.
@@ -22,7 +30,7 @@ const underwayBytes = 2 * 1024 ** 2
 /** Longer with each try, for a machine that has much to do. */
 const answerMs = 100
 
-/** `found`: the name of the malware; null: nothing was found · `unchecked`: why nothing can be said about the content. */
+/** `found`: the name of the malware; null: nothing was found · `unchecked`: the file exceeds the size limit. */
 export type Finding = { found: string | null } | { unchecked: string }
 
 export interface ClamdVersion {
@@ -31,7 +39,7 @@ export interface ClamdVersion {
   signaturesAt: number | null
 }
 
-/** @throws Error when clamd cannot be reached, or does not answer */
+/** @throws Error when clamd cannot be reached, does not answer, or answers with anything but a result */
 export async function scan(socketPath: string, content: () => AsyncIterable<Uint8Array>): Promise<Finding> {
   let carefulFrom = Number.POSITIVE_INFINITY
   for (let tried = 1; ; tried += 1) {
@@ -64,10 +72,10 @@ export function parseVersion(text: string): ClamdVersion {
 
 function findingOf(answer: string): Finding {
   if (answer === 'stream: OK') return { found: null }
+  if (sizeLimitReplies.includes(answer)) return { unchecked: 'larger than the scanner takes' }
   const name = /^stream: (.+) FOUND$/.exec(answer)?.[1]
-  if (name !== undefined && !limitsPattern.test(name)) return { found: name }
-  const isLong = name !== undefined || answer.includes('size limit exceeded')
-  return { unchecked: isLong ? 'larger than the scanner takes' : answer.slice(0, 200) }
+  if (name !== undefined) return { found: name.slice(0, 200) }
+  throw new Error(`clamd replied ${JSON.stringify(answer.slice(0, 200))}`)
 }
 
 interface Part {
@@ -84,6 +92,7 @@ async function ask(socketPath: string, command: string, content?: AsyncIterable<
     socket.on('data', (part: Buffer) => {
       answer += part.toString()
       if (answer.endsWith('\0')) resolve()
+      else if (answer.length > replyCharacters) socket.destroy(new Error('the reply of clamd is too long'))
     })
     socket.on('error', reject)
     socket.on('close', resolve)
@@ -109,7 +118,9 @@ async function ask(socketPath: string, command: string, content?: AsyncIterable<
   } finally {
     socket.destroy()
   }
-  if (answer === '')
-    throw Object.assign(new Error('clamd closed the connection without an answer'), { code: cutCodes[0] })
+  if (!answer.endsWith('\0'))
+    throw Object.assign(new Error('clamd closed the connection without a complete reply'), {
+      code: cutCodes[0],
+    })
   return answer.replace(/\0$/, '')
 }

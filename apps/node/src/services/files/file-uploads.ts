@@ -107,17 +107,19 @@ export class FileUploads {
   }
 
   /**
-   * How far an upload has come. One that is whole is finished, should that have been cut off. Whatever hinders that does not make it
-   * less: clients that are not told the offset begin again. `append` of nothing says what it was.
+   * How far an upload has come. One that is whole is finished, should that have been cut off. If that fails, the offset is 1 byte
+   * short: a tus client takes the full length for success, and restarts the upload after an error. It resends that byte, and `append`
+   * reports the obstacle.
    */
   async progress(id: string, caller: Caller): Promise<Progress & Pick<Upload, 'name' | 'type'>> {
     const begun = this.#begun(id, caller)
     const { upload, ...described } = begun
     const { size } = described
-    const offset = await this.#offsetOf(id, begun)
+    let offset = await this.#offsetOf(id, begun)
     if (offset === size && upload !== null)
       await this.#finish(upload, caller).catch((error: unknown) => {
         if (!(error instanceof HoldfastError)) throw error
+        offset = size - 1
       })
     return { offset, ...described }
   }
@@ -131,6 +133,12 @@ export class FileUploads {
     const begun = this.#begun(id, caller)
     const { size, upload } = begun
     const { folder } = this.#o.core
+    if (from === size - 1 && (await this.#offsetOf(id, begun)) === size) {
+      // The byte that `progress` withheld is stored already.
+      if ((await inOne(source, 1)) === null) throw tooLong(size)
+      if (upload !== null) await this.#finish(upload, caller)
+      return { offset: size, size, expiresAt: begun.expiresAt }
+    }
     let given = from
     let unchecked = lookBytes
     // One part is stored while the next one comes.

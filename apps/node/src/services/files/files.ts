@@ -112,6 +112,7 @@ export class Files implements Part, FilesApi {
       alerts,
       clock,
       logger,
+      values,
       socketPath: options.config.clamdSocket,
       uncheckedFiles: () => facilitySettings(core.directory).uncheckedFiles,
     })
@@ -213,7 +214,8 @@ export class Files implements Part, FilesApi {
       const { files, uploads } = await this.store.ask('list', null)
       const unknown = [...files, ...uploads].filter((id) => !this.readable.row(id) && !this.#records.get(id))
       await this.store.ask('remove', { ids: this.#leftovers.due(unknown) })
-      await this.keys.rewrap()
+      // Not awaited: copying the files that backups link to can take hours.
+      void this.keys.retry()
       if (!this.#o.leads()) return
       const unused = db
         .prepare('SELECT id FROM file WHERE at <= ? AND id NOT IN (SELECT fileId FROM file_use) LIMIT ?')

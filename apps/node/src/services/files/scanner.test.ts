@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
-import { Scanner } from './scanner.ts'
+import { Scanner, type ScannerOptions } from './scanner.ts'
 
 const now = Date.UTC(2026, 11, 21)
 const day = 24 * 3600_000
@@ -15,6 +15,7 @@ const day = 24 * 3600_000
 async function withClamd(
   answer: (socket: Socket) => void,
   work: (scanner: Scanner, alerts: Alerts) => Promise<void>,
+  changes: Partial<ScannerOptions> = {},
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-scanner-'))
   const socketPath = join(folder, 'clamd.ctl')
@@ -23,11 +24,19 @@ async function withClamd(
   const clock = { now: () => now }
   const alerts = new Alerts(clock as Clock)
   const logger = createLogger({ level: 'silent' })
-  const scanner = new Scanner({ socketPath, uncheckedFiles: () => 'hold', alerts, clock, logger })
+  const options: ScannerOptions = {
+    socketPath,
+    uncheckedFiles: () => 'hold',
+    alerts,
+    clock,
+    logger,
+    ...changes,
+  }
+  const scanner = new Scanner(options)
   await work(scanner, alerts)
   await new Promise((resolve) => server.close(resolve))
   rmSync(folder, { recursive: true })
-  return { scanner, alerts }
+  return { scanner, alerts, options }
 }
 
 test('old signatures are an alert, until new ones come', async () => {
@@ -78,4 +87,64 @@ test('regression: files wait for a scanner that was stopped, and took its socket
   await expect(scanner.reasonToHold(large)).rejects.toMatchObject({ code: 'busy' })
   await scanner.look()
   expect(alerts.list()).toMatchObject([{ level: 'alert', message: expect.stringContaining('files wait') }])
+})
+
+const sendsUnchecked = { uncheckedFiles: () => 'send' as const }
+async function* small() {
+  yield new Uint8Array(10)
+}
+
+test.each([
+  "Can't allocate memory ERROR\0",
+  "stream: Can't create temporary file ERROR\0",
+  'COMMAND READ TIMED OUT\0',
+  'UNKNOWN COMMAND\0',
+  'stream: size limit exceeded for the disk ERROR\0',
+  'stream: OK',
+  'stream: OK\0stream: failure ERROR\0',
+  '\0',
+  'x'.repeat(5000),
+])('regression: after the failure %#, the file waits and an alert says so', async (reply) => {
+  let next = reply
+  const work = async (scanner: Scanner, alerts: Alerts) => {
+    await expect(scanner.reasonToHold(small)).rejects.toMatchObject({ code: 'busy' })
+    await scanner.look()
+    expect(alerts.list()).toMatchObject([{ level: 'alert', message: expect.stringContaining('files wait') }])
+    next = 'stream: OK\0'
+    expect(await scanner.reasonToHold(small)).toBeNull()
+  }
+  await withClamd((socket) => socket.end(next), work, sendsUnchecked)
+})
+
+test.each([
+  ['INSTREAM size limit exceeded. ERROR', null],
+  ['stream: Heuristics.Limits.Exceeded.MaxFileSize FOUND', null],
+  ['stream: Heuristics.Limits.Exceeded.MaxScanTime FOUND', 'Heuristics.Limits.Exceeded.MaxScanTime'],
+  ['stream: Heuristics.Limits.Exceeded.MaxRecursion FOUND', 'Heuristics.Limits.Exceeded.MaxRecursion'],
+])('only the size limit follows the setting: %s', async (reply, held) => {
+  const work = async (scanner: Scanner) => expect(await scanner.reasonToHold(small)).toBe(held)
+  await withClamd((socket) => socket.end(`${reply}\0`), work, sendsUnchecked)
+})
+
+test('regression: a node that restarts while its scanner is down still waits for it, until scanning is turned off', async () => {
+  const stored = new Map<string, unknown>()
+  const values = {
+    read: (key: string) => (stored.has(key) ? { value: stored.get(key), writtenAt: 0 } : null),
+    note: (key: string, value: unknown) => void stored.set(key, value),
+    forget: (key: string) => void stored.delete(key),
+  }
+  const { options } = await withClamd(
+    (socket) => socket.end('ClamAV 1.4.3\0'),
+    (scanner) => scanner.look(),
+    { values },
+  )
+  const afterRestart = (socketPath: string | null) => {
+    const scanner = new Scanner({ ...options, socketPath })
+    scanner.start()
+    scanner.stop()
+    return scanner.reasonToHold(small)
+  }
+  await expect(afterRestart(options.socketPath)).rejects.toMatchObject({ code: 'busy' })
+  expect(await afterRestart(null)).toBeNull()
+  expect(await afterRestart(options.socketPath)).toBeNull()
 })

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { ScannerState } from '@holdfast/api/contract/stored-files'
+import type { NodeValues } from '../../data/node-values.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -16,6 +17,8 @@ const dayMs = 24 * 3600_000
 const oldMs = 30 * dayMs
 const lookEveryMs = 10 * 60_000
 const alertCode = 'scanner'
+/** The socket at which this node has seen a scanner. */
+const seenKey = 'files.scanner-socket'
 
 export interface ScannerOptions {
   /** Where clamd listens; null: nothing is scanned. */
@@ -24,18 +27,26 @@ export interface ScannerOptions {
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Pick<Clock, 'now'>
   logger: Logger
+  /** Remembers the scanner across restarts. */
+  values?: Pick<NodeValues, 'read' | 'note' | 'forget'>
 }
 
 export class Scanner {
   readonly #o: ScannerOptions
   #timer: NodeJS.Timeout | null = null
   #wasThere = false
+  /** Why the last scan failed; null: it did not. A daemon that cannot scan may still report its version. */
+  #failure: string | null = null
 
   constructor(options: ScannerOptions) {
     this.#o = options
   }
 
   start(): void {
+    const { socketPath, values } = this.#o
+    const seen = values?.read(seenKey) ?? null
+    if (seen !== null && seen.value === socketPath) this.#wasThere = true
+    else if (seen !== null) values?.forget(seenKey)
     this.#timer = setInterval(() => void this.look(), lookEveryMs)
     void this.look()
   }
@@ -46,21 +57,24 @@ export class Scanner {
 
   /**
    * Why a file is to be held back; null: it is not.
-   * @throws HoldfastError `busy` while the scanner does not answer: the upload waits
+   * @throws HoldfastError `busy` after any failure of the scanner: the upload waits
    */
   async reasonToHold(content: () => AsyncIterable<Uint8Array>): Promise<string | null> {
     const socketPath = this.#socketPath()
     if (socketPath === null) return null
     try {
       const finding = await scan(socketPath, content)
+      if (this.#failure !== null) void this.look()
+      this.#failure = null
       if ('found' in finding) return finding.found
       return this.#o.uncheckedFiles() === 'hold' ? finding.unchecked : null
     } catch (error) {
-      this.#o.logger.warn({ err: error }, 'the malware scanner does not answer')
+      this.#o.logger.warn({ err: error }, 'the malware scan failed')
+      this.#failure = (error as Error).message
       void this.look()
       throw new HoldfastError(
         'busy',
-        'The malware scanner does not answer, and the file waits to be checked. If that lasts, tell an administrator.',
+        'The malware scanner is unavailable, so the file cannot be sent yet. If this lasts, tell an administrator.',
       )
     }
   }
@@ -76,12 +90,20 @@ export class Scanner {
   async look(): Promise<void> {
     const { alerts, clock } = this.#o
     const state = await this.state()
+    // After an outage, an answer shows that the scanner is back.
+    if (state?.answers === false) this.#failure = null
     const ageMs = state?.signaturesAt == null ? 0 : clock.now() - state.signaturesAt
     if (state?.answers === false)
       alerts.raise(
         'alert',
         alertCode,
-        'The malware scanner does not answer, and files wait: start clamav-daemon. If it was removed, restart the node.',
+        'The malware scanner does not answer, and files wait: start clamav-daemon. If ClamAV was removed, set clamdSocket to null and restart the node.',
+      )
+    else if (this.#failure !== null)
+      alerts.raise(
+        'alert',
+        alertCode,
+        `The last malware scan failed, and files wait: ${this.#failure}. See the log of clamav-daemon.`,
       )
     else if (ageMs > oldMs)
       alerts.raise(
@@ -94,8 +116,11 @@ export class Scanner {
 
   /** A scanner that was there once is waited for: it takes its socket along when it stops. */
   #socketPath(): string | null {
-    const { socketPath } = this.#o
-    this.#wasThere ||= socketPath !== null && existsSync(socketPath)
+    const { socketPath, values } = this.#o
+    if (!this.#wasThere && socketPath !== null && existsSync(socketPath)) {
+      this.#wasThere = true
+      values?.note(seenKey, socketPath)
+    }
     return this.#wasThere ? socketPath : null
   }
 }
