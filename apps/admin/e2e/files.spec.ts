@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises'
+import { mkdir, readFile, truncate, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
@@ -137,6 +137,45 @@ test('files are chosen, dropped and pasted, and everybody in the channel has the
   await expect(attached(ana.page)).toHaveCount(0)
   await expectAccessible(ben.page)
   expect([...ana.faults, ...ben.faults]).toEqual([])
+})
+
+test('regression: a folder and a file that shrinks are reported, and a proxy’s size limit is met', async ({
+  browser,
+  node,
+}, info) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const channel = await addChannel(node, { members: [ana.id] })
+  const { page } = ana
+  await openChannel(page, node, channel)
+  const [folder, shrinking] = [info.outputPath('plans'), info.outputPath('rotated.log')]
+  await mkdir(folder, { recursive: true })
+  await writeFile(shrinking, longLog.buffer)
+  const devTools = await page.context().newCDPSession(page)
+  for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+    await devTools.send('Input.dispatchDragEvent', {
+      type,
+      x: 600,
+      y: 300,
+      data: { items: [], files: [folder], dragOperationsMask: 1 },
+    })
+  await expect(page.getByText('Not attached: plans.')).toBeVisible()
+
+  let rejected = 0
+  await page.route('**/files/uploads/*', (route) => {
+    if (route.request().method() !== 'PATCH' || rejected === 2) return route.continue()
+    rejected += 1
+    return route.fulfill({ status: 413, body: 'Request Entity Too Large' })
+  })
+  await attach(page, [longLog])
+  await send(page)
+  expect((await downloaded(page.getByRole('link', { name: /pump\.dat/ }))).equals(longLog.buffer)).toBe(true)
+
+  await page.route('**/files/uploads', async (route) => {
+    await truncate(shrinking)
+    await route.continue()
+  })
+  await attach(page, [shrinking])
+  await expect(attached(page)).toContainText('rotated.log changed')
 })
 
 test('a message waits for its files, and what is written after it does not', async ({ browser, node }) => {

@@ -3,7 +3,7 @@
  * the content. The box `meta` lists items, and where the bytes of each lie. Exif and XMP are items; how the picture is turned is not in them.
  * Their bytes become zeros: nothing moves, so all other addresses stay right.
  */
-import { tellsPlace, text, tiffFacts, viewOf } from './place.ts'
+import { tellsPlace, text, tiffFacts, viewOf } from '@holdfast/api/client/photo-place'
 
 interface Item {
   kind: 'exif' | 'xmp'

@@ -3,7 +3,7 @@
  * and cameras write it into XMP, notes of their own and pictures behind the end too. So of a photo with a place only what is needed to
  * draw it is kept, bit for bit: the picture, its colours, and how it is turned.
  */
-import { tellsPlace, text, tiffFacts, viewOf } from './place.ts'
+import { orientationTiff, tellsPlace, text, tiffFacts, viewOf } from '@holdfast/api/client/photo-place'
 
 interface Segment {
   marker: number
@@ -75,8 +75,6 @@ function isNeeded(photo: Uint8Array, { marker, start }: Segment): boolean {
 /** Exif that says how the picture is turned, and nothing else. */
 function orientationSegment(orientation: number): Uint8Array<ArrayBuffer> {
   const name = [...exifName].map((sign) => sign.charCodeAt(0))
-  const header = [0x4d, 0x4d, 0, 42, 0, 0, 0, 8]
-  const entry = [0x01, 0x12, 0, 3, 0, 0, 0, 1, orientation >> 8, orientation & 0xff, 0, 0]
-  const body = [...name, ...header, 0, 1, ...entry, 0, 0, 0, 0]
+  const body = [...name, ...orientationTiff(orientation)]
   return Uint8Array.from([0xff, app1, 0, body.length + 2, ...body])
 }

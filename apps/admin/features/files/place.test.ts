@@ -1,3 +1,5 @@
+import { crc32 } from 'node:zlib'
+import { mayTellPlace, orientationTiff } from '@holdfast/api/client/photo-place'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { withoutPlaceInHeif } from './heif.ts'
@@ -39,6 +41,15 @@ test.each([
 ])('a PNG loses the place that %s tells, and nothing else', (_, about) => {
   const title = chunk('tEXt', letters('Title\0Pump 4'))
   expect(join(...(withoutPlaceInPng(png(about, title)) ?? []))).toEqual(png(title))
+})
+
+test('regression: a PNG that loses its location keeps its orientation', () => {
+  const turned = join(orientationTiff(6).subarray(0, 22), withPlace.subarray(10), number(0, 4))
+  turned[9] = 2
+  const exif = join(letters('eXIf'), orientationTiff(6))
+  const cleaned = join(...(withoutPlaceInPng(png(chunk('eXIf', turned))) ?? []))
+  expect(cleaned).toEqual(png(join(number(26, 4), exif, number(crc32(exif), 4))))
+  expect([png(chunk('eXIf', turned)), cleaned].map(mayTellPlace)).toEqual([true, false])
 })
 
 test('a picture of a screen, which tells only its size, stays as it is', () => {

@@ -2,7 +2,7 @@
  * Takes out of a PNG picture where it was taken. Behind eight bytes the file is a row of chunks (RFC 2083 and its third edition): a length, a
  * name of four letters, so many bytes and a checksum. Exif has a chunk; XMP, and Exif as some programs write it, are texts.
  */
-import { tellsPlace, text, tiffFacts, viewOf } from './place.ts'
+import { orientationTiff, tellsPlace, text, tiffFacts, viewOf } from '@holdfast/api/client/photo-place'
 
 /** The first of the eight bytes is no letter. */
 const signature = 'PNG\r\n\x1a\n'
@@ -24,11 +24,33 @@ export function withoutPlaceInPng(picture: Uint8Array<ArrayBuffer>): Uint8Array<
     const name = text(picture.subarray(at + 4), 4)
     const body = picture.subarray(at + 8, end - 4)
     const isProfile = textChunks.includes(name) && profile.test(text(body, 80))
-    if (name === 'eXIf') hasPlace ||= tiffFacts(body).hasPlace
+    if (name === 'eXIf') {
+      const facts = tiffFacts(body)
+      hasPlace ||= facts.hasPlace
+      if (facts.orientation !== null) kept.push(exifChunk(orientationTiff(facts.orientation)))
+    }
     // What is compressed or written in hexadecimal digits may hold a place: it counts as one.
     else if (isProfile) hasPlace ||= name === 'zTXt' || text(body, 3) === 'Raw' || tellsPlace(body)
     if (name !== 'eXIf' && !isProfile) kept.push(picture.subarray(at, end))
     at = end
   }
   return hasPlace ? kept : null
+}
+
+function exifChunk(tiff: Uint8Array): Uint8Array<ArrayBuffer> {
+  const chunk = new Uint8Array(frameBytes + tiff.length)
+  chunk.set([...new TextEncoder().encode('eXIf'), ...tiff], 4)
+  viewOf(chunk).setUint32(0, tiff.length)
+  viewOf(chunk).setUint32(chunk.length - 4, crc32(chunk.subarray(4, -4)))
+  return chunk
+}
+
+/** RFC 2083, section 3.4. Browsers have no CRC function. */
+function crc32(bytes: Uint8Array): number {
+  let crc = ~0
+  for (const byte of bytes) {
+    crc ^= byte
+    for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0)
+  }
+  return ~crc >>> 0
 }

@@ -1,12 +1,18 @@
 'use client'
 import { useEffect, useRef, useState } from 'react'
+import { useToasts } from '../../components/toasts.tsx'
 
-/** Without folders, which a browser gives as files that cannot be read. */
-const droppedFiles = ({ items }: DataTransfer): File[] =>
-  [...items].flatMap((item) => {
-    const file = item.webkitGetAsEntry()?.isDirectory === true ? null : item.getAsFile()
-    return file === null ? [] : [file]
-  })
+/** A browser presents folders as files that cannot be read. */
+function filesAndFolders({ items }: DataTransfer): { files: File[]; folders: string[] } {
+  const files: File[] = []
+  const folders: string[] = []
+  for (const item of items) {
+    const [entry, file] = [item.webkitGetAsEntry(), item.getAsFile()]
+    if (entry?.isDirectory === true) folders.push(entry.name)
+    else if (file !== null) files.push(file)
+  }
+  return { files, folders }
+}
 
 /** Whether text was copied that only has a picture of itself beside it, as office programs add one. */
 const isText = (data: DataTransfer) =>
@@ -20,7 +26,20 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
   const [isOver, setIsOver] = useState(false)
   const latest = useRef(onFiles)
   latest.current = onFiles
+  const toasts = useToasts()
   useEffect(() => {
+    const take = (data: DataTransfer) => {
+      if (latest.current === null) return
+      const { files, folders } = filesAndFolders(data)
+      if (files.length > 0) latest.current(files)
+      if (folders.length > 0)
+        toasts.failure({
+          code: 'bad-request',
+          title: 'Folders cannot be sent',
+          text: `Not attached: ${folders.join(', ')}. Attach the files inside, or a ZIP archive.`,
+          retryAfterMs: null,
+        })
+    }
     // A page that is left by dragging says so for its innermost element too.
     const drag = (event: DragEvent) => {
       if (event.dataTransfer?.types.includes('Files') !== true) return
@@ -28,14 +47,14 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
       event.preventDefault()
       event.dataTransfer.dropEffect = latest.current === null ? 'none' : 'copy'
       setIsOver(event.type === 'dragover' && latest.current !== null)
-      if (event.type === 'drop') latest.current?.(droppedFiles(event.dataTransfer))
+      if (event.type === 'drop') take(event.dataTransfer)
     }
     const leave = (event: DragEvent) => {
       if (event.relatedTarget === null) setIsOver(false)
     }
     const paste = ({ clipboardData }: ClipboardEvent) => {
       if (clipboardData === null || clipboardData.files.length === 0 || isText(clipboardData)) return
-      latest.current?.([...clipboardData.files])
+      take(clipboardData)
     }
     const ending = new AbortController()
     const { signal } = ending
@@ -44,6 +63,6 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
     window.addEventListener('dragleave', leave, { signal })
     window.addEventListener('paste', paste, { signal })
     return () => ending.abort()
-  }, [])
+  }, [toasts])
   return isOver
 }

@@ -1,3 +1,4 @@
+import { orientationTiff } from '@holdfast/api/client/photo-place'
 import { expect, test } from 'vitest'
 import { withoutAbout } from './webp.ts'
 
@@ -18,6 +19,12 @@ test('regression: the place goes with all that is told about the picture, which 
   const told = [chunk('EXIF', letters('52N 4E')), chunk('XMP ', letters('GPSLatitude'))]
   const cleaned = withoutAbout(file(flags(0b11100), picture, ...told))
   expect(join(...(cleaned ?? []))).toEqual(file(flags(0b10000), picture))
+})
+
+test('the orientation stays', () => {
+  const exif = join(letters('Exif\0\0'), orientationTiff(6), letters('52N 4E'))
+  const cleaned = withoutAbout(file(flags(0b1100), picture, chunk('EXIF', exif)))
+  expect(join(...(cleaned ?? []))).toEqual(file(flags(0b1000), picture, chunk('EXIF', orientationTiff(6))))
 })
 
 test('what tells nothing, or is no WebP, stays as it is', () => {

@@ -20,6 +20,7 @@ import { httpBounds } from './bounds.ts'
 import type { HttpDependencies } from './dependencies.ts'
 import { rangeOf } from './downloads.ts'
 import { notServed } from './errors.ts'
+import { contentDisposition, isNotModified } from './file-headers.ts'
 import { inertPolicy } from './headers.ts'
 import { countForPerson } from './open-connections.ts'
 import { decodePath } from './request.ts'
@@ -208,7 +209,7 @@ export class FileTransfers {
     response.setHeader('ETag', etag)
     // The content never changes; whether somebody may have it does.
     response.setHeader('Cache-Control', 'private, no-cache')
-    if (request.headers['if-none-match'] === etag) return end(response, 304)
+    if (isNotModified(request.headers['if-none-match'], etag)) return end(response, 304)
     const isSame = [undefined, etag].includes(request.headers['if-range']?.toString())
     const range = isSame ? rangeOf(request.headers.range, size) : null
     if (range === 'none') {
@@ -225,10 +226,7 @@ export class FileTransfers {
     // A browser's own viewer, of PDF above all, brings its styles along.
     if (isShown) response.setHeader('Content-Security-Policy', `${inertPolicy}; style-src 'unsafe-inline'`)
     response.setHeader('Content-Type', isShown ? withCharset(type) : 'application/octet-stream')
-    response.setHeader(
-      'Content-Disposition',
-      `${isShown ? 'inline' : 'attachment'}; filename*=UTF-8''${encoded(name)}`,
-    )
+    response.setHeader('Content-Disposition', contentDisposition(isShown ? 'inline' : 'attachment', name))
     response.setHeader('Content-Length', last - start + 1)
     if (request.method === 'HEAD') {
       await content.return(undefined)
@@ -345,7 +343,3 @@ async function checked(request: IncomingMessage): Promise<Readable | null> {
 }
 
 const withCharset = (type: string) => (type.startsWith('text/') ? `${type}; charset=utf-8` : type)
-
-/** RFC 8187, section 3.2: signs outside attr-char are escaped. */
-const encoded = (name: string) =>
-  encodeURIComponent(name).replace(/['()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)

@@ -11,8 +11,16 @@ const rememberedSeconds = 600
 
 /** Of uploads and downloads of files. */
 const fileHeaders = {
-  asked: ['range', 'tus-resumable', 'upload-length', 'upload-metadata', 'upload-offset'],
-  answered: ['content-range', 'holdfast-error', 'location', 'upload-offset'],
+  asked: [
+    ...['if-none-match', 'if-range', 'range', 'want-repr-digest'],
+    ...['tus-resumable', 'upload-checksum', 'upload-length', 'upload-metadata', 'upload-offset'],
+    ...['x-http-method-override', 'x-request-id'],
+  ],
+  answered: [
+    ...['accept-ranges', 'content-disposition', 'content-range', 'etag', 'repr-digest'],
+    ...['holdfast-error', 'location', 'tus-resumable', 'tus-version'],
+    ...['upload-expires', 'upload-length', 'upload-metadata', 'upload-offset'],
+  ],
 }
 
 /** Whether the request comes from a page of another server that is not let in. */

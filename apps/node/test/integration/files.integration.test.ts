@@ -45,7 +45,7 @@ test('a message carries a file to everybody in the channel and to nobody else', 
   expect(whole?.body.equals(content)).toBe(true)
   expect(whole?.headers).toMatchObject({
     'content-type': 'image/jpeg',
-    'content-disposition': "inline; filename*=UTF-8''pump.jpg",
+    'content-disposition': `inline; filename="pump.jpg"; filename*=UTF-8''pump.jpg`,
   })
   const part = await ask(node, ben, `/files/${id}`, { headers: { range: 'bytes=65530-65545' } })
   expect(part).toMatchObject({ status: 206, body: content.subarray(65530, 65546) })
@@ -332,7 +332,7 @@ test('names that could do harm are made plain, and pages are never shown as such
     const answer = await ask(node, owner, `/files/${id}`)
     expect(answer?.headers).toMatchObject({
       'content-type': 'application/octet-stream',
-      'content-disposition': `attachment; filename*=UTF-8''${encodeURIComponent(plain)}`,
+      'content-disposition': `attachment; filename="${plain}"; filename*=UTF-8''${encodeURIComponent(plain)}`,
       'x-content-type-options': 'nosniff',
     })
   }

@@ -1,12 +1,14 @@
 /** Files in Node: what `upload` needs to trust the facility's CA, and downloads that go on where they broke off. */
 import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
+import { Readable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DefaultHttpStack } from 'tus-js-client'
+import { DefaultHttpStack, type HttpRequest } from 'tus-js-client'
 import { HoldfastError } from '../contract/errors.ts'
 import type { DeviceKey } from './device-key.ts'
 import { isErrorCode, UnreachableError } from './errors.ts'
 import { NodeList } from './node-list.ts'
+import { FileChangedError } from './upload-errors.ts'
 
 const stallMs = 20_000
 /** A node needs minutes to read a very large file. */
@@ -17,7 +19,31 @@ const attempts = 8
 const rangeRefused = 416
 
 /** For `UploadOptions.httpStack`. */
-export const uploadStack = (ca: string) => new DefaultHttpStack({ ca, minVersion: 'TLSv1.3' })
+export const uploadStack = (ca: string): DefaultHttpStack =>
+  new FileCheckingStack({ ca, minVersion: 'TLSv1.3' })
+
+/** Fails a request whose file ends early or cannot be read. The library would leave the node waiting for the promised bytes. */
+class FileCheckingStack extends DefaultHttpStack {
+  override createRequest(method: string, url: string): HttpRequest {
+    const request = super.createRequest(method, url)
+    const send = request.send.bind(request)
+    request.send = (body?: unknown) =>
+      new Promise((resolve, reject) => {
+        send(body).then(resolve, reject)
+        if (!(body instanceof Readable && 'size' in body)) return
+        const fail = (cause?: unknown) => {
+          reject(new FileChangedError(undefined, { cause }))
+          void request.abort()
+        }
+        let bytes = 0
+        body.on('data', (chunk: Buffer) => {
+          bytes += chunk.length
+        })
+        body.on('error', fail).on('end', () => bytes < Number(body.size) && fail())
+      })
+    return request
+  }
+}
 
 export interface DownloadOptions {
   urls: readonly string[] | NodeList

@@ -104,3 +104,42 @@ test('regression: an upload that shows no progress on a narrow line goes on whil
   end.abort('enough')
   expect(await sending).toBe('enough')
 })
+
+/** A node behind a proxy that rejects larger bodies than `limitBytes`. */
+function behindProxy(limitBytes: number) {
+  let offset = 0
+  return network((_method, _url, bytes) => {
+    if (bytes > limitBytes) return { status: 413, headers: {} }
+    offset += bytes
+    const headers = {
+      location: '/files/uploads/f_1',
+      'upload-length': '300000',
+      'upload-offset': String(offset),
+    }
+    return { status: 200, headers }
+  })
+}
+
+test('regression: after a 413 of a proxy, the upload continues in smaller parts', async () => {
+  const { asked, httpStack } = behindProxy(200_000)
+  expect(await upload(Buffer.alloc(300_000), { ...about, urls: [first], httpStack })).toBe('f_1')
+  expect(asked.filter(([, , bytes]) => bytes > 0).map(([method, , bytes]) => `${method} ${bytes}`)).toEqual([
+    ...['POST 300000', 'PATCH 262144'],
+    ...['PATCH 131072', 'PATCH 131072', 'PATCH 37856'],
+  ])
+})
+
+test('a proxy that rejects the smallest part is named in the error', async () => {
+  const { httpStack } = behindProxy(1000)
+  await expect(upload(Buffer.alloc(300_000), { ...about, urls: [first], httpStack })).rejects.toMatchObject({
+    code: 'too-large',
+    message: expect.stringContaining('A proxy in front of the node'),
+  })
+})
+
+test('the size limit of the node ends the upload at once', async () => {
+  const { asked, httpStack } = network(() => ({ status: 413, headers: { 'holdfast-error': 'too-large' } }))
+  const sending = upload(Buffer.alloc(300_000), { ...about, urls: [first], httpStack })
+  await expect(sending).rejects.toMatchObject({ name: 'HoldfastError', code: 'too-large' })
+  expect(asked).toHaveLength(1)
+})

@@ -1,6 +1,7 @@
 /**
  * Uploads files by tus 1.0.0 (docs/reference/client-protocol.md, Files), in browsers and in Node. A connection that breaks is taken up
- * where it stopped. A node that stays away is left, and at the next one the upload begins again.
+ * where it stopped. A node that stays away is left, and at the next one the upload begins again. The content is one request, unless
+ * a proxy rejects its size.
  */
 import {
   DefaultHttpStack,
@@ -15,6 +16,7 @@ import { limits } from '../contract/limits.ts'
 import type { DeviceKey } from './device-key.ts'
 import { ConnectionStoppedError, isErrorCode, passes, UnreachableError } from './errors.ts'
 import { NodeList } from './node-list.ts'
+import { FileChangedError, ProxyLimitError, smallerPart } from './upload-errors.ts'
 
 export interface UploadOptions {
   /** Addresses of nodes, the best first; or a list shared with a `Client`. */
@@ -61,7 +63,7 @@ const mostQuestions = 60
 
 /**
  * @returns the file's id, to be named in `send`
- * @throws HoldfastError with the node's code, UnreachableError when no node took it, the signal's reason when it was aborted
+ * @throws HoldfastError with the node's code, FileChangedError, ProxyLimitError, UnreachableError when no node took it, the signal's reason when it was aborted
  */
 export async function upload(content: Content, options: UploadOptions): Promise<string> {
   const nodes = NodeList.of(options.urls)
@@ -73,6 +75,7 @@ export async function upload(content: Content, options: UploadOptions): Promise<
   }
   let furthest = 0
   let failures = 0
+  let partBytes = Number.POSITIVE_INFINITY
   const onProgress = (sent: number, total: number, node: string) => {
     if (sent > furthest) {
       furthest = sent
@@ -84,10 +87,16 @@ export async function upload(content: Content, options: UploadOptions): Promise<
     const node = nodes.best
     try {
       const known = [...begun].findLast((address) => address.startsWith(`${node}/`))
-      const id = await uploadTo(node, content, { ...options, begun: known, onBegun, onProgress })
+      const id = await uploadTo(node, content, { ...options, begun: known, onBegun, onProgress }, partBytes)
       nodes.answered(node)
       return id
     } catch (error) {
+      if (error instanceof ProxyLimitError) {
+        const smaller = smallerPart(Math.min(partBytes, bytesOf(content, options.size)))
+        if (smaller === null) throw error
+        partBytes = smaller
+        continue
+      }
       failures += 1
       if (!passes(error) || failures === attempts || options.signal?.aborted) throw error
       options.onBreak?.(error instanceof HoldfastError ? error.message : undefined)
@@ -131,7 +140,12 @@ class Silence {
   }
 }
 
-function uploadTo(node: string, content: Content, options: UploadOptions): Promise<string> {
+function uploadTo(
+  node: string,
+  content: Content,
+  options: UploadOptions,
+  partBytes: number,
+): Promise<string> {
   const { token, deviceKey, name, type, preview, size, signal, begun, httpStack } = options
   const { onProgress, onBreak, onBegun } = options
   const requests = httpStack ?? new DefaultHttpStack({})
@@ -170,13 +184,19 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
     const isKept = signal?.reason === 'paused' && running.url === known
     void running.abort(!isKept).catch(() => {})
   }
+  /** The node's part of the content is useless now. */
+  const discard = (cause: unknown) => {
+    void running.abort(true).catch(() => {})
+    reject(new FileChangedError(name, { cause }))
+  }
   let known = begun
   // One that breaks off leaves nothing that could be continued, so larger files are announced first.
-  const isWhole = bytesOf(content, size) <= limits.wholeFileBytes
+  const isWhole = bytesOf(content, size) <= Math.min(limits.wholeFileBytes, partBytes)
   const running = new Upload(content, {
     endpoint: `${node}/files/uploads`,
     metadata: { filename: name, filetype: type, ...(preview === undefined ? {} : { preview }) },
     retryDelays: retryDelaysMs,
+    chunkSize: partBytes,
     // An upload is known to this page or process alone; nothing of it stays in the browser's storage.
     storeFingerprintForResuming: false,
     ...(size === undefined ? {} : { uploadSize: size }),
@@ -205,6 +225,9 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
     },
     onShouldRetry: (error) => {
       const refusal = refusalOf(error)
+      // A browser reports a file that changed on the disk as a network error.
+      if (error.originalResponse === null && content instanceof Blob)
+        content.slice(-1).arrayBuffer().catch(discard)
       // After a connection that broke the node may still be writing, and says so.
       const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
       if (isTried) onBreak?.(refusal?.code === 'conflict' ? undefined : refusal?.message)
@@ -217,6 +240,9 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
     onSuccess: () => resolve(running.url?.split('/').at(-1) ?? ''),
     onError: (error) => {
       const refusal = 'originalRequest' in error ? refusalOf(error) : null
+      if (refusal instanceof FileChangedError) return discard(refusal.cause)
+      // The rest of the rejected body would compete with the smaller parts.
+      if (refusal instanceof ProxyLimitError) void running.abort()
       reject(
         refusal ??
           new UnreachableError(`${node} could not take the file: ${error.message}`, { cause: error }),
@@ -237,12 +263,15 @@ function uploadTo(node: string, content: Content, options: UploadOptions): Promi
 /** What the node answered instead of taking it; null: nothing that a node says. */
 function refusalOf({ originalResponse, causingError }: DetailedError): HoldfastError | null {
   if (causingError instanceof HoldfastError) return causingError
+  // The library has no error code for a source that is shorter than `size`.
+  if (causingError?.message.includes('the source is done after'))
+    return new FileChangedError(undefined, { cause: causingError })
   return originalResponse ? refusalIn(originalResponse) : null
 }
 
 function refusalIn(response: HttpResponse): HoldfastError | null {
   const code = response.getHeader('Holdfast-Error')
-  if (!isErrorCode(code)) return null
+  if (!isErrorCode(code)) return response.getStatus() === 413 ? new ProxyLimitError() : null
   // An answer to HEAD has no words.
   return new HoldfastError(
     code,

@@ -40,7 +40,7 @@ test('whatever a name is, what is made of it can be stored anywhere, and made ag
       expect(name).not.toBe('')
       expect(Buffer.byteLength(name)).toBeLessThanOrEqual(240)
       expect(name).not.toMatch(
-        /[/\\<>:"|?*\p{Cc}]|(?![\u200c\u200d])\p{Cf}|^[ .]|[ .]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/iu,
+        /[/\\<>:"|?*\p{Cc}]|(?![\u200c\u200d])\p{Cf}|^( |\.[ .])|[ .]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/iu,
       )
       expect(plainFileName(name)).toBe(name)
     }),
@@ -51,6 +51,11 @@ test('whatever a name is, what is made of it can be stored anywhere, and made ag
 test('a long name keeps its beginning and its ending', () => {
   expect(plainFileName(`${'漢'.repeat(4096)}.jpg`)).toBe(`${'漢'.repeat(78)}.jpg`)
   expect(plainFileName('report.pdf')).toBe('report.pdf')
+})
+
+test('regression: a leading dot stays', () => {
+  const names = ['.env', '.gitignore', '.env.local', ' .env', '..env', '. env', '.', '..', '../.ssh']
+  expect(names.map(plainFileName).join('|')).toBe('.env|.gitignore|.env.local|.env|.env|env|file|file|.ssh')
 })
 
 test('regression: joiners stay where a name is spelt with them, and nowhere else', () => {

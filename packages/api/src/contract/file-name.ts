@@ -34,7 +34,9 @@ export function plainFileName(text: string): string {
   return shortened(deviceNames.test(clean) ? `_${clean}` : clean)
 }
 
-const trimmed = (name: string): string => name.replace(/^[ .]+|[ .\u200c\u200d]+$/g, '')
+/** A leading dot stays if a name follows it directly, as in `.env`. */
+const trimmed = (name: string): string =>
+  name.replace(/[ .\u200c\u200d]+$/, '').replace(/^[ .]+/, (start) => (start.endsWith('.') ? '.' : ''))
 
 function shortened(name: string): string {
   if (bytesOf(name) <= nameBytes) return name

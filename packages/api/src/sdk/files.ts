@@ -3,6 +3,7 @@
  * node does not know, because another one had begun it, begins again there.
  */
 import { isErrorCode, passes } from '../client/errors.ts'
+import { FileChangedError, ProxyLimitError, smallerPart } from '../client/upload-errors.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import { limits } from '../contract/limits.ts'
 import type { DownloadOptions, UploadOptions } from './api.ts'
@@ -42,13 +43,14 @@ export async function uploadFile(
   const { size } = content
   const metadata = `filename ${base64(name)},filetype ${base64(type)}`
   const announcement = { 'upload-length': String(size), 'upload-metadata': metadata }
-  const isWhole = size <= limits.wholeFileBytes
+  let requestBytes = partBytes
   let path: string | null = null
   let at = 0
   /** Whether the node has surely as much as is known here. */
   let isSure = true
   const step = async (): Promise<boolean> => {
     if (path === null) {
+      const isWhole = size <= Math.min(limits.wholeFileBytes, requestBytes)
       const headers = { ...announcement, ...(isWhole && { 'content-type': contentType }) }
       const body = isWhole ? { body: content } : {}
       const answer = await ask(access, uploadsPath, { method: 'POST', headers, signal, ...body })
@@ -59,7 +61,7 @@ export async function uploadFile(
     if (!isSure) at = offsetIn(await ask(access, path, { method: 'HEAD', signal }))
     isSure = false
     const headers = { 'content-type': contentType, 'upload-offset': String(at) }
-    const body = content.slice(at, at + partBytes)
+    const body = content.slice(at, at + requestBytes)
     at = offsetIn(await ask(access, path, { method: 'PATCH', headers, body, signal }))
     isSure = true
     return at === size
@@ -67,6 +69,11 @@ export async function uploadFile(
   try {
     for (let isDone = false; !isDone; onProgress?.(at, size))
       isDone = await again(step, signal, (error) => {
+        if (error instanceof ProxyLimitError) {
+          const smaller = smallerPart(Math.min(requestBytes, size))
+          requestBytes = smaller ?? requestBytes
+          return smaller !== null
+        }
         if (path === null || !(error instanceof HoldfastError)) return false
         if (error.code === 'not-found') path = null
         return error.code === 'not-found' || error.code === 'conflict'
@@ -123,6 +130,9 @@ async function ask(
   { headers, body, signal, ...question }: Question,
 ): Promise<Response> {
   const shown = token()
+  const bytes = await body?.arrayBuffer().catch((cause: unknown) => {
+    throw new FileChangedError(undefined, { cause })
+  })
   const answer = await fetch(`${node()}${path}`, {
     ...question,
     headers: {
@@ -130,12 +140,13 @@ async function ask(
       ...(shown !== undefined && { authorization: `Bearer ${shown}` }),
       ...headers,
     },
-    ...(body !== undefined && { body: await body.arrayBuffer() }),
+    ...(bytes !== undefined && { body: bytes }),
     ...(signal !== undefined && { signal }),
   })
   if (answer.ok || answer.status === rangeRefused) return answer
   const code = answer.headers.get('holdfast-error')
   const text = (await answer.text()).trim()
+  if (answer.status === 413 && !isErrorCode(code)) throw new ProxyLimitError()
   throw new HoldfastError(
     isErrorCode(code) ? code : 'internal',
     text || `The node answered ${answer.status}.`,

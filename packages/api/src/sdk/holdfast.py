@@ -20,6 +20,7 @@ log = logging.getLogger("holdfast")
 PASSING = {"busy", "rate-limited", "too-many", "shutting-down", "no-quorum", "disk-full"}
 ANSWER_SECONDS = 20  # for a call
 PART_BYTES = 4 * 1024 * 1024  # of a file in one request
+SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
 PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help
 
@@ -30,6 +31,10 @@ class Refused(Exception):
     def __init__(self, message, code):
         super().__init__(message)
         self.code = code
+
+
+class _ProxyLimit(Refused):
+    """A proxy limits the size of request bodies."""
 
 
 class Message:
@@ -88,7 +93,8 @@ class Client:
         """Uploads a file and returns its id, for `files` of `send`. What breaks off goes on where it was."""
         places = {}
         with open(path, "rb") as file:
-            return self._insist(lambda node: self._upload(node, file, places), timeout)
+            size = os.fstat(file.fileno()).st_size
+            return self._insist(lambda node: self._upload(node, file, size, places), timeout)
 
     def _insist(self, work, timeout):
         """Does it at whichever node can."""
@@ -152,9 +158,9 @@ class Client:
                 refused = _strange(refusal)
             raise refused from None
 
-    def _upload(self, node, file, places):
+    def _upload(self, node, file, size, places):
         """By tus 1.0.0. `places` has the path of the upload at each node that has begun it."""
-        size, name = os.fstat(file.fileno()).st_size, os.path.basename(file.name)
+        name, part_bytes = os.path.basename(file.name), PART_BYTES
         if node not in places:
             kind = mimetypes.guess_type(name)[0] or "application/octet-stream"
             about = {"Upload-Length": size, "Upload-Metadata": f"filename {_base64(name)},filetype {_base64(kind)}"}
@@ -167,7 +173,17 @@ class Client:
         while True:
             file.seek(offset)
             headers = {"Upload-Offset": offset, "Content-Type": "application/offset+octet-stream"}
-            offset = int(self._transfer(node, "PATCH", places[node], headers, file.read(PART_BYTES))["Upload-Offset"])
+            wanted = min(part_bytes, size - offset)
+            part = file.read(wanted)
+            if len(part) < wanted:
+                self._transfer(node, "DELETE", places.pop(node), {})
+                raise Refused(f"{name} changed during the upload, and was not sent.", "bad-request")
+            try:
+                offset = int(self._transfer(node, "PATCH", places[node], headers, part)["Upload-Offset"])
+            except _ProxyLimit:
+                if part_bytes <= SMALLEST_PART_BYTES:
+                    raise
+                part_bytes //= 2
             if offset >= size:
                 return places[node].split("/")[-1]
 
@@ -179,6 +195,8 @@ class Client:
                 return answer.headers
         except urllib.error.HTTPError as refusal:
             code = refusal.headers.get("Holdfast-Error")
+            if refusal.code == 413 and not code:
+                raise _ProxyLimit("A proxy in front of the node rejects uploads as too large (HTTP 413).", "too-large") from None
             raise (Refused(refusal.read().decode().strip(), code) if code else _strange(refusal)) from None
 
     def _follow(self, node, all):

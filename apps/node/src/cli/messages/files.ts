@@ -1,20 +1,20 @@
 import { createHash } from 'node:crypto'
-import { constants, createReadStream, createWriteStream, type Stats } from 'node:fs'
-import { access as demandAccess, open, realpath, rename, rm, stat } from 'node:fs/promises'
+import { constants, createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { open, realpath, rename, rm, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { plainFileName } from '@holdfast/api/contract/file-name'
 import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import type { SentFile } from '@holdfast/api/contract/files'
 import { idSchema } from '@holdfast/api/contract/names'
 import { Command } from 'commander'
 import { matching, sequence } from '../arguments.ts'
 import { CommandError, type EndingSignal, InterruptedError, signalCodes, UsageError } from '../errors.ts'
-import { age, bytes as bytesText, print, printBytes, printJson, printRows } from '../output.ts'
+import { age, bytes as bytesText, note, print, printBytes, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findChannel } from '../resolve.ts'
 import { TransferLine } from '../transfer-line.ts'
 import { BegunUpload } from './begun-upload.ts'
+import { hasLocation, partialPath, rawPath, readableFile, uploadName } from './local-file.ts'
 
 export function filesCommand(): Command {
   const byId = (name: string, summary: string) =>
@@ -52,7 +52,7 @@ const cancelMs = 3000
 /**
  * Uploads a file and shows how far it is. A signal cancels it at the node too; after any other end the next call goes on with it.
  * @returns its id
- * @throws CommandError when it cannot be read, InterruptedError
+ * @throws CommandError when it cannot be read, FileChangedError when it shrinks, InterruptedError
  */
 export async function uploadFile({ access }: Remote, path: string): Promise<string> {
   const file = await readableFile(path)
@@ -61,7 +61,13 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
     import('@holdfast/api/client/upload'),
     import('@holdfast/api/client/node-files'),
   ])
-  const name = plainFileName(basename(path))
+  const name = uploadName(path)
+  const type = mediaTypeOf(name)
+  await using handle = await open(rawPath(path), 'r')
+  // The library opens the path again for each request. This one survives a rename, and needs no encoding.
+  const source = [`/proc/self/fd/${handle.fd}`].find((each) => existsSync(each)) ?? path
+  if (type.startsWith('image/') && (await hasLocation(handle, file.size)))
+    note(`${name} is sent unchanged, including its GPS location. The browser removes locations.`)
   using line = new TransferLine(name)
   const interrupted = new AbortController()
   const onSignal = (signal: EndingSignal) => {
@@ -74,11 +80,16 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
   process.once('SIGTERM', onSignal)
   try {
     // The library cannot cut a part out of an empty file.
-    const id = await upload(file.size === 0 ? Buffer.alloc(0) : createReadStream(path), {
+    // It takes only the path and the range from the stream, and reports read errors itself.
+    const content =
+      file.size === 0
+        ? Buffer.alloc(0)
+        : createReadStream(source, { end: file.size - 1 }).on('error', () => {})
+    const id = await upload(content, {
       ...access,
       httpStack: uploadStack(access.ca),
       name,
-      type: mediaTypeOf(name),
+      type,
       size: file.size,
       begun: begun.address,
       onBegun: (address) => begun.keep(address),
@@ -95,17 +106,6 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
     process.off('SIGINT', onSignal)
     process.off('SIGTERM', onSignal)
   }
-}
-
-/** @throws CommandError when it is none */
-export async function readableFile(path: string): Promise<Stats> {
-  const found = await demandAccess(path, constants.R_OK)
-    .then(() => stat(path))
-    .catch((cause: Error) => {
-      throw new CommandError(`The file ${path} cannot be read: ${cause.message}.`, { cause })
-    })
-  if (!found.isFile()) throw new CommandError(`${path} is no file.`)
-  return found
 }
 
 async function list(name: string, { json, ...flags }: RemoteFlags & { before?: number }): Promise<void> {
@@ -157,7 +157,7 @@ async function get(id: string, flags: RemoteFlags & { out: string }): Promise<vo
 /** What is there of a file lies beside its place, under a name that no other file has. */
 async function save(remote: Remote, id: string, path: string): Promise<void> {
   const { download } = await import('@holdfast/api/client/node-files')
-  const part = `${path}.${id}.part`
+  const part = partialPath(path, id)
   const from = await stat(part).then(
     ({ size }) => size,
     () => 0,

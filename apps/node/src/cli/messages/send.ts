@@ -1,9 +1,8 @@
-import { basename } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
 import { ConnectionStoppedError } from '@holdfast/api/client/errors'
 import { faultOf } from '@holdfast/api/client/outgoing'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { fileNames, plainFileName } from '@holdfast/api/contract/file-name'
+import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
@@ -14,7 +13,8 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
 import { channelId, demandStore, submitAndTell } from './conversation.ts'
-import { readableFile, uploadFile } from './files.ts'
+import { uploadFile } from './files.ts'
+import { readableFile, uploadName } from './local-file.ts'
 
 interface SendFlags extends RemoteFlags {
   id?: string
@@ -49,7 +49,7 @@ export function sendCommand(): Command {
 
 async function send(channel: string, text: string | undefined, flags: SendFlags): Promise<void> {
   const paths = flags.file ?? []
-  const names = fileNames(paths.map((path) => ({ name: plainFileName(basename(path)) })))
+  const names = fileNames(paths.map((path) => ({ name: uploadName(path) })))
   const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : (text ?? names)
   const fault = faultOf({ t: 'send', channel: '', id: flags.id ?? '-', body })
   if (fault !== null) throw new UsageError(fault)

@@ -25,6 +25,24 @@ export function tiffFacts(tiff: Uint8Array): { hasPlace: boolean; orientation: n
 /** Whether XMP names a latitude or a longitude. */
 export const tellsPlace = (xmp: Uint8Array) => text(xmp).includes('GPSL')
 
+/** Whether bytes of an image of any format contain Exif or XMP with a location. It searches instead of parsing, so it suits warnings only. */
+export function mayTellPlace(bytes: Uint8Array): boolean {
+  const letters = text(bytes)
+  if (letters.includes('GPSLatitude')) return true
+  return ['MM\0*', 'II*\0'].some((header) => {
+    for (let at = letters.indexOf(header); at >= 0; at = letters.indexOf(header, at + 1))
+      if (tiffFacts(bytes.subarray(at)).hasPlace) return true
+    return false
+  })
+}
+
+/** Exif with only an orientation, as a TIFF file. */
+export function orientationTiff(orientation: number): Uint8Array<ArrayBuffer> {
+  const header = [0x4d, 0x4d, 0, 42, 0, 0, 0, 8]
+  const entry = [0x01, 0x12, 0, 3, 0, 0, 0, 1, orientation >> 8, orientation & 0xff, 0, 0]
+  return Uint8Array.from([...header, 0, 1, ...entry, 0, 0, 0, 0])
+}
+
 export const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array) =>
   new DataView(buffer, byteOffset, byteLength)
 
