@@ -1,13 +1,14 @@
 import type { Api } from '@holdfast/api/client/api'
 import { ConnectionStoppedError } from '@holdfast/api/client/errors'
 import { faultOf } from '@holdfast/api/client/outgoing'
+import { FileChangedError } from '@holdfast/api/client/upload-errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
 import { integer, oneOf, sequence } from '../arguments.ts'
-import { UsageError } from '../errors.ts'
+import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
@@ -73,7 +74,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     for (const path of paths) files.push(await uploadFile(remote, path))
   } catch (error) {
     if (error instanceof HoldfastError) await withdraw()
-    throw error
+    // Its code would make it a usage error.
+    throw error instanceof FileChangedError ? new CommandError(error.message, { cause: error }) : error
   }
   const signal = AbortSignal.timeout((flags.timeout ?? seconds) * 1000)
   const onDelayed = tellOnce()

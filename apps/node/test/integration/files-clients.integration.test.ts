@@ -1,0 +1,65 @@
+/** Transfers by the command and by pages of other origins. */
+import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setImmediate as turn } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { runCommand } from '../command.ts'
+import { ask } from '../file-client.ts'
+import { eventually, ownerName, sharedNode, testPassword } from '../harness.ts'
+import { folder } from './backup-steps.ts'
+
+const shared = sharedNode()
+
+test('a page of an allowed origin may read and send the headers that resume an upload', async () => {
+  const { node } = shared
+  const origin = 'https://wall.internal'
+  const { version } = await node.owner.api.settings.get.query()
+  await node.owner.api.settings.update.mutate({ version, allowedOrigins: origin })
+  const answer = await ask(node, node.owner, '/files/uploads', { method: 'OPTIONS', headers: { origin } })
+  expect(answer?.headers['access-control-allow-headers']?.split(',')).toContain('upload-checksum')
+  expect(answer?.headers['access-control-expose-headers']?.split(',')).toEqual(
+    expect.arrayContaining(['upload-length', 'upload-expires', 'tus-resumable']),
+  )
+})
+
+test('regression: the command copes with unusual names, a GPS location and a file that shrinks', async () => {
+  const { node } = shared
+  const home = folder()
+  const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
+  const file = (name: string, content: string) => {
+    const path = Buffer.from(join(home, name), 'latin1')
+    writeFileSync(path, content, { mode: 0o600 })
+    return path.toString()
+  }
+  const access = ['--password-file', file('password', testPassword), '--ca', file('ca.pem', node.ca)]
+  expect(await holdfast('login', '--url', node.url, '--user', ownerName, ...access)).toMatchObject({
+    code: 0,
+  })
+  const channel = await node.newChannel([node.owner])
+  const paths = [
+    file('Prüfung.txt', 'passed'),
+    file('.env', 'A=1'),
+    file('pump.jpg', '<x exif:GPSLatitude="52N"/>'),
+  ]
+  expect(await holdfast('send', channel, '--file', ...paths)).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('pump.jpg is sent unchanged, including its GPS location'),
+  })
+  const { files } = await node.owner.api.files.list.query({ channel })
+  expect(files.map(({ name }) => name)).toEqual(['Prüfung.txt', '.env', 'pump.jpg'])
+  const out = join(home, '水'.repeat(85))
+  expect(await holdfast('files', 'get', files[0]?.id ?? '', '--out', out)).toMatchObject({ code: 0 })
+  expect(readFileSync(out, 'utf8')).toBe('passed')
+
+  const log = file('pump.log', '')
+  truncateSync(log, 200_000_000)
+  const uploads = () => readdirSync(join(node.dataDir, 'uploads'))
+  let isOver = false
+  const sending = holdfast('send', channel, '--file', log).finally(() => {
+    isOver = true
+  })
+  while (!isOver && uploads().length === 0) await turn()
+  truncateSync(log, 0)
+  expect(await sending).toMatchObject({ code: 1, err: expect.stringContaining('pump.log changed') })
+  await eventually('the upload is removed', async () => uploads().length === 0)
+})
