@@ -67,6 +67,8 @@ const mostQuestions = 60
  */
 export async function upload(content: Content, options: UploadOptions): Promise<string> {
   const nodes = NodeList.of(options.urls)
+  // A file's size is fixed here, because a browser may look it up again.
+  const sized = content instanceof Blob ? { size: content.size, ...options } : options
   // A node that is asked again goes on with what it has.
   const begun = new Set(options.begun === undefined ? [] : [options.begun])
   const onBegun = (address: string) => {
@@ -87,7 +89,7 @@ export async function upload(content: Content, options: UploadOptions): Promise<
     const node = nodes.best
     try {
       const known = [...begun].findLast((address) => address.startsWith(`${node}/`))
-      const id = await uploadTo(node, content, { ...options, begun: known, onBegun, onProgress }, partBytes)
+      const id = await uploadTo(node, content, { ...sized, begun: known, onBegun, onProgress }, partBytes)
       nodes.answered(node)
       return id
     } catch (error) {
@@ -109,6 +111,16 @@ const bytesOf = (content: Content, size?: number): number => {
   if (size !== undefined) return size
   if (content instanceof Blob) return content.size
   return ArrayBuffer.isView(content) ? content.byteLength : Number.POSITIVE_INFINITY
+}
+
+/** A browser sends a file that shrank as a short body or fails with a network error, so its last byte is read first. */
+async function demandUnchanged(content: Content, size = 0): Promise<void> {
+  if (!(content instanceof Blob) || size === 0) return
+  const last = await content
+    .slice(size - 1, size)
+    .arrayBuffer()
+    .catch(() => null)
+  if (last?.byteLength !== 1) throw new FileChangedError()
 }
 
 /** Calls `onSilence` when nothing was heard for the time that was given last, and `ask` does not resolve either. */
@@ -172,6 +184,7 @@ function uploadTo(
   }
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const isThere = async () => {
+    await demandUnchanged(content, options.size).catch(discard)
     const answer = await requests.createRequest('GET', `${node}/healthz`).send(null)
     if (answer.getStatus() !== 200) throw new Error(`status ${answer.getStatus()}`)
   }
@@ -209,8 +222,9 @@ function uploadTo(
     },
     ...(httpStack === undefined ? {} : { httpStack }),
     uploadDataDuringCreation: isWhole,
-    onBeforeRequest: (request) => {
+    onBeforeRequest: async (request) => {
       silence.heard(silenceMs)
+      if (request.getMethod() !== 'DELETE') await demandUnchanged(content, size)
       return sign(request)
     },
     // The library begins a new upload after any refusal of HEAD, and takes a whole one for finished. What is thrown here is tried again.
@@ -225,9 +239,6 @@ function uploadTo(
     },
     onShouldRetry: (error) => {
       const refusal = refusalOf(error)
-      // A browser reports a file that changed on the disk as a network error.
-      if (error.originalResponse === null && content instanceof Blob)
-        content.slice(-1).arrayBuffer().catch(discard)
       // After a connection that broke the node may still be writing, and says so.
       const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
       if (isTried) onBreak?.(refusal?.code === 'conflict' ? undefined : refusal?.message)
