@@ -8,10 +8,14 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { uploadStack } from '../client/node-files.ts'
 import { upload } from '../client/upload.ts'
 import { uploadFile } from './files.ts'
+
+// Removed at the end, because tus-js-client may open a file after its upload has failed.
+const root = mkdtempSync(join(tmpdir(), 'holdfast-upload-'))
+afterAll(() => rmSync(root, { recursive: true }))
 
 const content = randomBytes(3_000_000)
 const about = { name: 'pump.log', type: 'text/plain' }
@@ -36,7 +40,7 @@ const clients: Record<string, (url: string, path: string) => Promise<string>> = 
 }
 
 async function standIn(onCreated: (path: string) => void = () => {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-upload-'))
+  const folder = mkdtempSync(join(root, 'case-'))
   const path = join(folder, about.name)
   writeFileSync(path, content)
   const parts: Buffer[] = []
@@ -59,10 +63,7 @@ async function standIn(onCreated: (path: string) => void = () => {}) {
     response.writeHead(204, headers).end()
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => {
-    server.close().closeAllConnections()
-    rmSync(folder, { recursive: true })
-  })
+  onTestFinished(() => void server.close().closeAllConnections())
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   return { url, path, parts, deleted: deleted.promise }
 }
