@@ -1,4 +1,10 @@
-import { tokenCreate, tokenRevoke, tokenRotate, tokenSetPushCa, tokenSetSnmpUser } from '../contract/tokens.ts'
+import {
+  tokenCreate,
+  tokenRevoke,
+  tokenRotate,
+  tokenSetPushCa,
+  tokenSetSnmpUser,
+} from '../contract/tokens.ts'
 import { procedure, router } from './trpc.ts'
 
 export const tokens = router({

@@ -154,6 +154,19 @@ export class TokensService implements Part, TokensApi {
         usedAt: usedAt || null,
       }))
     const snmpUser = snmpUserOf(this.#directory, id)?.view ?? null
-    return { id, name, displayName, status, can, networks, channels, pushTo, pushCa, waiting, snmpUser, tokens }
+    return {
+      id,
+      name,
+      displayName,
+      status,
+      can,
+      networks,
+      channels,
+      pushTo,
+      pushCa,
+      waiting,
+      snmpUser,
+      tokens,
+    }
   }
 }
