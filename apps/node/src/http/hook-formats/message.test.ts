@@ -50,13 +50,21 @@ describe("Holdfast's own format", () => {
   })
 
   test('unknown fields and parameters are ignored, and an id may be a number of any size', async () => {
-    expect(await json({ text: 'hot', id: 1714, host: 'a' }, 'source=plc')).toEqual({
+    expect(await json({ text: 'hot', id: 1714 }, 'source=plc')).toEqual({
       text: 'hot',
       id: '1714',
     })
     expect(await json({ text: 'hot', id: 'a b', priority: 7, files: 2, host: 'a' })).toEqual({ text: 'hot' })
     expect(await json({ text: 41, id: null, priority: 'URGENT' })).toEqual({ text: '41', priority: 'urgent' })
     expect((await raw('{"text":"a","id":9007199254740993}', 'application/json')).id).toBe('9007199254740993')
+  })
+
+  test('beside unknown fields, an id drops a retry but not the recovery of the same event', async () => {
+    const problem = { id: 55, text: 'Pump 4 is down', status: 'PROBLEM' }
+    const first = await json(problem)
+    expect(first).toEqual({ text: problem.text, id: expect.any(String) })
+    expect(await json(problem)).toEqual(first)
+    expect((await json({ id: 55, text: 'Pump 4 is up', status: 'RESOLVED' })).id).not.toBe(first.id)
   })
 
   test.each([

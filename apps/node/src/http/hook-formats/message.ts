@@ -1,4 +1,5 @@
 /** Turns a webhook request into a message: 1. decode the body · 2. render its format · 3. apply the options · 4. validate. */
+import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
@@ -35,7 +36,7 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   }
   const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value
   const { text, level } = render(value, body.isSlack === true)
-  const inBody = bodyOptions(fieldsIn(value))
+  const inBody = bodyOptions(fieldsIn(value), bytes)
   const options = { ...optionsOf(inQuery), ...inBody }
   // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
   const priority = level === 'resolved' ? inBody.priority : (options.priority ?? level)
@@ -74,11 +75,16 @@ function optionsOf({ priority, id, reply, files }: Fields): Fields {
 }
 
 /** A mistake in Holdfast's own format is refused. Other formats may use the same names differently, so theirs is ignored. */
-function bodyOptions(body: Fields): Fields {
+function bodyOptions(body: Fields, bytes: Buffer): Fields {
   // Without `text`, an `id` usually names a host or a check. As an idempotency key it would drop every later alarm.
   if (!('text' in body))
     return isFields(body.priority) || hasSlackFields(body) ? validOnly({ priority: body.priority }) : {}
-  return isNative(body) ? optionsOf(body) : validOnly(body)
+  if (isNative(body)) return optionsOf(body)
+  const options = validOnly(body)
+  // A monitor sends a problem and its recovery under one event id, so only an identical body is a retry.
+  return 'id' in options
+    ? { ...options, id: createHash('sha256').update(bytes).digest('base64url') }
+    : options
 }
 
 function validOnly(body: Fields): Fields {
