@@ -300,3 +300,17 @@ test('any JSON gives a message or a refusal', async () => {
   })
   await fc.assert(property, { seed: 1, numRuns: cases(300) })
 })
+
+test('regression: a severity beside `text` sets the priority, and a Teams card keeps its facts', async () => {
+  expect(await json({ text: 'Pump 4 down', severity: 'disaster' })).toMatchObject({
+    text: 'Pump 4 down',
+    priority: 'urgent',
+  })
+  const card = {
+    '@type': 'MessageCard',
+    title: 'Pump 4',
+    text: 'down',
+    sections: [{ facts: [{ name: 'Hall', value: 'B' }] }],
+  }
+  expect((await json(card)).text).toMatch(/^Pump 4\ndown\n.*Hall.*: B$/s)
+})

@@ -7,7 +7,7 @@ import { decodeBody } from './body.ts'
 import { alertGroup, grafanaLegacy, uptimeKuma } from './monitors.ts'
 import { type Fields, fieldsIn, isFields, type Notification, priorityOf, textIn } from './notification.ts'
 import { hasSlackFields, slackMessage } from './slack.ts'
-import { unknownJson } from './unknown-json.ts'
+import { levelOf, unknownJson } from './unknown-json.ts'
 
 export interface HookRequest {
   channel: string
@@ -51,8 +51,10 @@ function render(value: unknown, isSlack: boolean): Notification {
   const slack = isSlack || hasSlackFields(value) ? slackMessage(value) : null
   if (slack !== null) return slack
   const monitor = alertGroup(value) ?? grafanaLegacy(value) ?? uptimeKuma(value)
+  // A Microsoft Teams card keeps its title and facts outside `text`.
+  if (value['@type'] === 'MessageCard') return unknownJson(value)
   if (typeof value.text === 'string' && (textIn(value.text) !== '' || isNative(value)))
-    return { text: value.text, level: monitor?.level }
+    return { text: value.text, level: monitor?.level ?? (isNative(value) ? undefined : levelOf(value)) }
   if (typeof value.text === 'number') return { text: String(value.text) }
   return monitor ?? unknownJson(value)
 }

@@ -53,7 +53,7 @@ function* lines(path: string, value: unknown, depth: number): Generator<string> 
   else for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1)
 }
 
-function levelOf(item: unknown): Notification['level'] {
+export function levelOf(item: unknown): Notification['level'] {
   const fields = fieldsIn(item)
   const isRecovery = [fields.status, fields.state].some((each) =>
     recovered.includes(textIn(each).toLowerCase()),

@@ -7,6 +7,8 @@ const contentLimits = {
   linesPerTurn: 500,
   /** Characters of HTML that are converted to text. Longer HTML is also attached. */
   htmlLength: 256 * 1024,
+  /** A plain part that refers to the HTML part is shorter than this. */
+  stubLength: 300,
   /** A mail up to this size is parsed again if its declared charset is wrong. */
   reparseBytes: 1024 * 1024,
 } as const
@@ -36,8 +38,10 @@ export async function alarmOfMail(raw: Buffer, envelopeSender: string): Promise<
     }),
   )
   let body = plain.trim()
-  if (body === '' && html !== '') {
-    body = await textOfHtml(html.slice(0, contentLimits.htmlLength))
+  // Some senders write only a note such as "Please use an HTML viewer" into the plain part.
+  const mayBeStub = body.length < contentLimits.stubLength && /\bhtml\b/i.test(body)
+  if ((body === '' || mayBeStub) && html !== '') {
+    body = (await textOfHtml(html.slice(0, contentLimits.htmlLength))) || body
     if (html.length > contentLimits.htmlLength)
       files.unshift({ name: 'full-text.html', type: 'text/html', content: Buffer.from(html) })
   }

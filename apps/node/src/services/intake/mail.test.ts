@@ -18,6 +18,11 @@ test.each([
     'NAS: Volume 1 is degraded',
   ],
   [
+    'a plain part that only refers to the HTML part',
+    multipart('alternative', '\nUse an HTML viewer.', 'Content-Type: text/html\n\n<p>Disk 3 FAILED</p>'),
+    'NAS: Disk 3 FAILED',
+  ],
+  [
     'text behind an attachment',
     multipart('mixed', image(`${'a'.repeat(76)}\n`.repeat(6000)), '\nfirst\nsecond'),
     'NAS: first\nsecond',
