@@ -11,7 +11,7 @@
 import { decodeHex, isActive } from './people-import/accounts.ts'
 import { type ColumnChoice, type Field, mapColumns } from './people-import/columns.ts'
 import { readCsv } from './people-import/csv.ts'
-import { layOut, misplacedPerson, swallowsRows } from './people-import/layout.ts'
+import { groupHeadings, layOut, misplacedPerson, swallowsRows } from './people-import/layout.ts'
 import { type PersonRow, personOf, type RowFormat, sheetIdOf } from './people-import/person-row.ts'
 import type { PeopleSource } from './people-import/source.ts'
 import {
@@ -142,9 +142,11 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
   file.skipped = skipped
   file.ignored = unusedTitles(header, format, file.isSheet === true)
 
+  const headings = groupHeadings(rows, header, mapping)
+  const listed = rows.filter((row) => !headings.has(row))
   // Where other login names have spaces too, a row with nothing but a name is a person.
-  const areNotesPeople = rows.length === 0 || rows.some((row) => /\s/.test(cellOf(row, columns.name)))
-  const people = areNotesPeople ? [...rows, ...notes].sort((a, b) => a.line - b.line) : rows
+  const areNotesPeople = listed.length === 0 || listed.some((row) => /\s/.test(cellOf(row, columns.name)))
+  const people = areNotesPeople ? [...listed, ...notes].sort((a, b) => a.line - b.line) : listed
   const misplaced = headerLine === undefined ? misplacedPerson(table, header, mapping) : undefined
   const all = [
     ...mapping.problems.map((problem) => ({ ...problem, line: Math.max(problem.line, first.line) })),
@@ -153,9 +155,8 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
     ...people.flatMap((row) => cellProblem(row, header, table, format) ?? []),
   ]
   if (all.length > 0) return reject(file, all)
-  if (!areNotesPeople)
-    for (const { line, cells } of notes)
-      file.refused.push({ line, why: `${excerpt(cells.join(' '))} looks like a note, not a person` })
+  for (const { line, cells } of areNotesPeople ? headings : [...notes, ...headings])
+    file.refused.push({ line, why: `${excerpt(cells.join(' '))} looks like a note, not a person` })
   readPeople(people, format, file)
   file.refused.sort(byLine)
   file.skipped.sort(byLine)

@@ -53,7 +53,8 @@ export function otherObject(row: Row, kinds: Kinds): string | undefined {
  */
 export function isActive(cell: string, kind: Kind | undefined): boolean | undefined {
   const key = keyOf(cell)
-  if (inactive.test(key)) return false
+  // Also with a remark: "Inactive (since May)".
+  if (inactive.test(key) || inactive.test(keyOf(cell.split(/[^\p{L}]/u, 1)[0] ?? ''))) return false
   if (active.test(key)) return true
   if (kind === 'disabled') return yes.test(key) ? false : no.test(key) || cell === '' ? true : undefined
   if (kind === 'status') return !no.test(key) || key === '0' || key === 'n'

@@ -44,7 +44,7 @@ const preferred: Record<Exclude<Field, 'name'>, readonly Kind[]> = {
 
 const hasSpace = (value: string): boolean => /\s/.test(value)
 /** `aberg` and `1041`, but not `Berg` or a name in a script without capitals. */
-const looksLikeLogin = (value: string): boolean => !/[\s\p{Lu}\p{Lo}]/u.test(value)
+export const looksLikeLogin = (value: string): boolean => !/[\s\p{Lu}\p{Lo}]/u.test(value)
 
 /** @param rows those of people, without skipped ones */
 export function mapColumns(header: Row, rows: readonly Row[], choice: ColumnChoice): Mapping {
@@ -140,8 +140,7 @@ class Mapper {
     const account = this.unused('samAccountName')
     if (account !== undefined) return account
     const name = this.unused('name')
-    const isLogin =
-      name !== undefined && this.values(name).some(Boolean) && this.values(name).every(looksLikeLogin)
+    const isLogin = name !== undefined && this.hasLoginNames(name)
     const either = (other: number) =>
       this.doubt(`both ${this.title(name!)} and ${this.title(other)} could be the login name; choose one`)
 
@@ -163,6 +162,17 @@ class Mapper {
       `${this.title(name)} has personal names such as ${excerpt(decodeHex(cellOf(row ?? this.header, name)))}, and no column has login names; add a column "username", or choose their source`,
       row?.line,
     )
+  }
+
+  /** Beside display names, as in Holdfast's own format, `ABerg` is a login name too. */
+  private hasLoginNames(name: number): boolean {
+    const values = this.values(name)
+    if (values.every(looksLikeLogin)) return values.length > 0
+    if (values.some(hasSpace) || isDirectoryExport(this.kinds)) return false
+    const pairs = this.rows
+      .map((row) => ({ login: cellOf(row, name), shown: cellOf(row, this.columns.displayName) }))
+      .filter(({ login, shown }) => login !== '' && shown !== '')
+    return pairs.length > 0 && !pairs.some(({ login, shown }) => shown.includes(login))
   }
 
   /** Whether the column "Name" has last names or full names, rather than login names. */

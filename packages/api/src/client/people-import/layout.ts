@@ -1,6 +1,6 @@
 /** Separates the people of a table from its other rows, and finds rows whose cells are out of place. */
 import { otherObject } from './accounts.ts'
-import type { Mapping } from './columns.ts'
+import { looksLikeLogin, type Mapping } from './columns.ts'
 import { cellOf, excerpt, filledCells, type Problem, type Row, type RowReport, type Table } from './table.ts'
 import { headerScore, keyOf, kindOf } from './titles.ts'
 
@@ -76,6 +76,16 @@ function surplusCells(row: Row, header: Row): string | undefined {
     row.cells.slice(1).filter(isPadded).length === 1 && !header.cells.some(isPadded) && width > 2
   if (!isShifted && row.cells.slice(width).every((cell) => cell.trim() === '')) return undefined
   return `the row has ${row.cells.length} cells, but the header has ${width}; put quotes around a value that contains the separator`
+}
+
+/** Rows such as `Cranes,,` that head a group of people: a lone capitalised word, where all complete rows have login names in lower case. */
+export function groupHeadings(rows: readonly Row[], header: Row, { columns }: Mapping): Set<Row> {
+  const complete = rows.filter((row) => filledCells(row) > 1)
+  const hasLogin = (row: Row) => looksLikeLogin(cellOf(row, columns.name))
+  // In Holdfast's own format, a name alone is a person.
+  const isOwnFormat = kindOf(cellOf(header, columns.name)) === 'name'
+  if (isOwnFormat || complete.length === 0 || !complete.every(hasLogin)) return new Set()
+  return new Set(rows.filter((row) => !hasLogin(row)))
 }
 
 /** A person above the header, as after sorting a sheet together with its header. */

@@ -24,7 +24,8 @@ const titles = {
   fullName:
     'Full name; Real name; Employee name; Staff name; First and last name; Last name, first name; Vollständiger Name; Voller Name; Vor- und Nachname; Name, Vorname; Nachname, Vorname; Vorname Name; Vorname Nachname; Mitarbeitername',
   commonName: 'cn',
-  firstName: 'First name; Given name; Forename; Vorname',
+  firstName:
+    'First name; First names; Given name; Given names; Forename; Forenames; Vorname; Vornamen; Rufname',
   lastName: 'Last name; Surname; Family name; sn; Nachname; Familienname; Zuname',
   email: 'E-mail; E-mail address; Mail; E-Mail-Adresse; Mailadresse',
   role: 'Role',
@@ -34,7 +35,7 @@ const titles = {
   id: 'ID',
   enabled: 'Enabled; Account enabled; Active; Is active; Aktiv; Aktiviert',
   disabled: 'Disabled; Account disabled; Inactive; Block credential; Deaktiviert; Inaktiv; Gesperrt',
-  status: 'Status; Account status; Kontostatus',
+  status: 'Status; Account status; User status; Employee status; Employment status; Kontostatus',
   distinguishedName: 'DN; distinguishedName',
   objectClass: 'objectClass',
   objectCategory: 'objectCategory',
@@ -54,7 +55,7 @@ const kinds = new Map(
 )
 
 export const kindOf = (title: string): Kind | undefined =>
-  kinds.get(keyOf(title).replace(/(required|optional|pflichtfeld)$/, ''))
+  kinds.get(keyOf(title).replace(/(required|optional|readonly|pflichtfeld)$/, ''))
 
 const nameKinds: readonly Kind[] = [
   'name',
@@ -81,6 +82,10 @@ export function headerScore(row: Row, chosen: readonly string[] = []): number {
   const keys = chosen.map(keyOf).filter((key) => key !== '')
   const named = keys.length === 0 ? [] : row.cells.filter((cell) => keys.includes(keyOf(cell)))
   if (named.length === 0 && !nameKinds.some((kind) => found.has(kind))) return 0
+  // In `anna,Anna Berg,User` the only known word is a role.
+  const [, ...later] = row.cells.filter((cell) => cell.trim() !== '')
+  const isRole = found.size === 1 && later.some((cell) => /^(user|benutzer|nutzer)$/.test(keyOf(cell)))
+  if (named.length === 0 && isRole) return 0
   return found.size + named.filter((cell) => kindOf(cell) === undefined).length
 }
 
