@@ -79,7 +79,7 @@ test('a list of people is imported, with what was refused by line', async ({ pag
   const download = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Download a template' }).click()
   const template = await readFile(await (await download).path(), 'utf8')
-  expect(template.split('\r\n')[0]).toBe('name,displayName,role,password')
+  expect(template.split('\r\n')[0]).toBe('\uFEFFname,displayName,role,password')
   const name = unique('import')
   await page
     .getByRole('textbox', { name: 'CSV' })

@@ -140,6 +140,8 @@ test.describe('keyboard', () => {
     await expect(advice).toBeFocused()
     await page.keyboard.press('Tab')
     await page.keyboard.press('Tab')
+    await expect(page.getByRole('link', { name: 'Help', exact: true })).toBeFocused()
+    await page.keyboard.press('Tab')
     await expect(page.getByRole('tab', { name: 'Facility policy' })).toBeFocused()
   })
 
