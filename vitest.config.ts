@@ -2,6 +2,7 @@ import './scripts/lib/test-environment.ts'
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { expandMacros } from './apps/admin/locales/macros.ts'
 
 // Hang guards, not expectations: a loaded two-core machine may be slow, but a test that takes so long is stuck.
 const unitTimeoutMs = 180_000
@@ -52,6 +53,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+const expandUiMacros = (source: string, path: string): string | null =>
+  /\/apps\/admin\/.*\.tsx?$/.test(path) ? expandMacros(source, path) : null
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
@@ -70,6 +74,8 @@ export default defineConfig({
         },
       },
       {
+        plugins: [{ name: 'lingui-macros', enforce: 'pre', transform: expandUiMacros }],
+        oxc: { jsx: { runtime: 'automatic' } },
         test: {
           name: 'unit',
           include: files('test.ts'),

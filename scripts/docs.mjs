@@ -1,4 +1,4 @@
-// `npm run docs`: writes the pages and tables of docs/reference that are made from code.
+// `npm run docs`: writes the pages and tables of docs/reference that are made from code, and the UI's message catalogue.
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { usePinnedNode } from './lib/pinned-node.mjs'
@@ -11,6 +11,7 @@ for (const maker of [
   'apps/node/src/services/budgets/budgets-doc.ts',
   'apps/node/src/services/topology/ports-doc.ts',
   'packages/api/src/client/protocol-doc.ts',
+  'apps/admin/locales/catalogue.ts',
 ]) {
   const { status } = spawnSync(process.execPath, [join(root, maker)], { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)

@@ -9,6 +9,14 @@ const config: NextConfig = {
   // npm run typecheck does it, with the compiler of the other parts.
   typescript: { ignoreBuildErrors: true },
   images: { unoptimized: true },
+  turbopack: {
+    rules: {
+      '*.{ts,tsx}': {
+        condition: { all: [{ not: 'foreign' }, { content: /@lingui\/(core|react)\/macro/ }] },
+        loaders: ['./locales/macros.ts'],
+      },
+    },
+  },
   transpilePackages: [
     '@holdfast/api',
     '@patternfly/react-core',

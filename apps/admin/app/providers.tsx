@@ -4,6 +4,7 @@ import { QueryClientProvider } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { useIsDark } from '../components/theme-toggle.tsx'
 import { ToastProvider } from '../components/toasts.tsx'
+import { TranslationProvider } from '../components/trans.tsx'
 import { queryClient } from '../lib/api.ts'
 
 /** What every page stands in, signed in or not. */
@@ -11,8 +12,10 @@ export function Providers({ children }: { children: ReactNode }) {
   // A subscriber keeps the theme applied, also on pages without the theme buttons.
   useIsDark()
   return (
-    <QueryClientProvider client={queryClient}>
-      <ToastProvider>{children}</ToastProvider>
-    </QueryClientProvider>
+    <TranslationProvider>
+      <QueryClientProvider client={queryClient}>
+        <ToastProvider>{children}</ToastProvider>
+      </QueryClientProvider>
+    </TranslationProvider>
   )
 }

@@ -1,4 +1,6 @@
 'use client'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Bullseye,
   Button,
@@ -132,12 +134,14 @@ function Talk() {
 
   return (
     <div className={css.layout} data-open={id !== null}>
-      <h1 className="pf-v6-screen-reader">Messages</h1>
+      <h1 className="pf-v6-screen-reader">
+        <Trans>Messages</Trans>
+      </h1>
       <div className={css.sidebar}>
         <div className={css.sidebarTop}>
           <SearchInput
             ref={search}
-            aria-label="Search channels and messages"
+            aria-label={t`Search channels and messages`}
             placeholder="Search  ( / )"
             value={text}
             onChange={(_event, value) => setText(value)}
