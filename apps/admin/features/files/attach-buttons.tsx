@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { Button, Tooltip } from '@patternfly/react-core'
 import { CameraIcon } from '@patternfly/react-icons/dist/esm/icons/camera-icon'
 import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-icon'
@@ -44,9 +45,9 @@ function Picker({ label, icon, className, onFiles, ...input }: PickerProps) {
 export function AttachButtons({ onFiles }: { onFiles: (files: File[]) => void }) {
   return (
     <>
-      <Picker label="Attach files" icon={<PaperclipIcon />} multiple onFiles={onFiles} />
+      <Picker label={t`Attach files`} icon={<PaperclipIcon />} multiple onFiles={onFiles} />
       <Picker
-        label="Take a photo"
+        label={t`Take a photo`}
         icon={<CameraIcon />}
         className={css.camera}
         accept="image/*"

@@ -1,4 +1,5 @@
 'use client'
+import { Trans } from '@lingui/react/macro'
 import css from './files.module.css'
 import { useIncomingFiles } from './use-incoming-files.ts'
 
@@ -12,5 +13,9 @@ interface DropPlaceProps {
 /** Takes files that are dropped or pasted, and says so while they are held over the page. */
 export function DropPlace({ title, onFiles }: DropPlaceProps) {
   const isOver = useIncomingFiles(onFiles)
-  return isOver ? <div className={css.drop}>Drop files to send them to {title}</div> : null
+  return isOver ? (
+    <div className={css.drop}>
+      <Trans>Drop files to send them to {title}</Trans>
+    </div>
+  ) : null
 }

@@ -1,6 +1,8 @@
 'use client'
 import { type FileKind, kindOfFile } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { AngleLeftIcon } from '@patternfly/react-icons/dist/esm/icons/angle-left-icon'
 import { AngleRightIcon } from '@patternfly/react-icons/dist/esm/icons/angle-right-icon'
@@ -30,6 +32,7 @@ interface FileViewerProps {
 /** A file on the whole page. Arrow keys go to the next one, plus and minus zoom. */
 export function FileViewer({ file, files, onOpen, onClose }: FileViewerProps) {
   const at = files.findIndex(({ id }) => id === file.id)
+  const position = t`${{ number: at + 1 }} of ${{ total: files.length }}`
   const [zoom, setZoom] = useState(0)
   const isPicture = kindOfFile(file.type) === 'picture'
   const go = (step: number) => {
@@ -62,22 +65,22 @@ export function FileViewer({ file, files, onOpen, onClose }: FileViewerProps) {
         />
       </ModalBody>
       <ModalFooter className={css.viewerTools}>
-        {tool('Previous file', <AngleLeftIcon />, { isOver: at <= 0, run: () => go(-1) })}
-        {tool('Next file', <AngleRightIcon />, {
+        {tool(t`Previous file`, <AngleLeftIcon />, { isOver: at <= 0, run: () => go(-1) })}
+        {tool(t`Next file`, <AngleRightIcon />, {
           isOver: at < 0 || at === files.length - 1,
           run: () => go(1),
         })}
         {isPicture && (
           <>
-            {tool('Smaller', <SearchMinusIcon />, { isOver: zoom === 0, run: () => zoomTo(zoom - 1) })}
-            {tool('Larger', <SearchPlusIcon />, {
+            {tool(t`Zoom out`, <SearchMinusIcon />, { isOver: zoom === 0, run: () => zoomTo(zoom - 1) })}
+            {tool(t`Zoom in`, <SearchPlusIcon />, {
               isOver: zoom === scales.length - 1,
               run: () => zoomTo(zoom + 1),
             })}
           </>
         )}
         <span className={css.facts}>
-          {at >= 0 && `${at + 1} of ${files.length} · `}
+          {at >= 0 && `${position} · `}
           {formatBytes(file.size)}
         </span>
         <Button
@@ -87,7 +90,7 @@ export function FileViewer({ file, files, onOpen, onClose }: FileViewerProps) {
           download={file.name}
           icon={<DownloadIcon />}
         >
-          Download
+          <Trans>Download</Trans>
         </Button>
       </ModalFooter>
     </Dialog>
@@ -119,8 +122,8 @@ function NotShown({ src }: { src: string }) {
   return (
     <Content component="p">
       {file.data === false
-        ? 'This file is missing: no node that can be reached has its content.'
-        : 'This browser cannot show the file. Download it.'}
+        ? t`This file is unavailable: no reachable node has its content.`
+        : t`This browser cannot show the file. Download it to open it.`}
     </Content>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState } from 'react'
@@ -33,7 +35,7 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
   const [removing, setRemoving] = useState<FileView | null>(null)
   return (
     <>
-      <ul className={css.files} aria-label="Files">
+      <ul className={css.files} aria-label={t`Files`}>
         {files.map((file) => (
           <li key={file.id} className={css.file}>
             <CarriedFile file={file} {...props} />
@@ -43,7 +45,7 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
                 size="sm"
                 className={css.remove}
                 icon={<TimesIcon />}
-                aria-label={`Take ${file.name} out of the message`}
+                aria-label={t`Remove ${{ name: file.name }} from the message`}
                 tabIndex={props.tabIndex}
                 onClick={() => setRemoving(file)}
               />
@@ -54,13 +56,16 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
       {removing !== null && (
         <ConfirmDialog
           isDanger
-          title={`Take “${removing.name}” out of the message?`}
-          confirm="Take out"
+          title={t`Remove “${{ name: removing.name }}” from the message?`}
+          confirm={t`Remove`}
           run={() => api.files.remove.mutate({ id: removing.id })}
           onClose={() => setRemoving(null)}
         >
           <Content component="p">
-            The file is deleted for everybody, in every message that carries it, and cannot be brought back.
+            <Trans>
+              The file is deleted for everyone, from every message that it is attached to. This cannot be
+              undone.
+            </Trans>
           </Content>
         </ConfirmDialog>
       )}
@@ -79,7 +84,7 @@ function CarriedFile(props: FileProps) {
       type="button"
       className={css.picture}
       tabIndex={tabIndex}
-      aria-label={`Show ${file.name}`}
+      aria-label={t`Show ${{ name: file.name }}`}
       onClick={() => onOpen(file)}
     >
       <SentPicture
@@ -94,7 +99,7 @@ function CarriedFile(props: FileProps) {
 
 function FileCard({ file, tabIndex, onOpen }: FileProps) {
   const { id, name, size, type } = file
-  const closed = file.expired ? 'no longer kept' : file.held && 'held back: it may hold malware'
+  const closed = file.expired ? t`no longer available` : file.held && t`quarantined: may contain malware`
   const content = (
     <>
       <span className={css.mark}>

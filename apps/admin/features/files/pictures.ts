@@ -1,5 +1,6 @@
 /** Smaller copies of pictures, drawn by this browser, so that a talk loads little. */
 import { kindOfFile } from '@holdfast/api/contract/file-types'
+import { t } from '@lingui/core/macro'
 
 /** Smaller pictures need no preview: they are loaded as they are. */
 export const smallPictureBytes = 128 * 1024
@@ -53,7 +54,7 @@ function loaded(url: string): Promise<HTMLImageElement> {
   const image = new Image()
   return new Promise((resolve, reject) => {
     image.onload = () => resolve(image)
-    image.onerror = () => reject(new Error('This is no picture that the browser knows.'))
+    image.onerror = () => reject(new Error(t`This browser does not support the image format.`))
     image.src = url
   })
 }

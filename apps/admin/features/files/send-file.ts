@@ -1,6 +1,7 @@
 import { UnreachableError } from '@holdfast/api/client/errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
+import { t } from '@lingui/core/macro'
 import { api, noteFailure } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import type { SendFile } from './file-upload.ts'
@@ -43,7 +44,7 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
     })
   } catch (error) {
     if (error instanceof UnreachableError)
-      throw new Error('The node does not answer. The upload goes on when it does.', { cause: error })
+      throw new Error(t`The node is not responding. The upload resumes when it is back.`, { cause: error })
     noteFailure(error)
     throw new Error(failureOf(error).text, { cause: error })
   }

@@ -1,6 +1,8 @@
 'use client'
 import { decodeText } from '@holdfast/api/client/text-file'
 import type { FileView } from '@holdfast/api/contract/files'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -24,7 +26,9 @@ export function TextContent({ file: { id, size } }: { file: FileView }) {
     },
   })
   if (text.error !== null) return <FailureAlert error={text.error} onRetry={() => void text.refetch()} />
-  if (text.data === undefined) return <Spinner aria-label="Loading the text" />
+  if (text.data === undefined) return <Spinner aria-label={t`Loading the text`} />
+  const shown = formatBytes(shownBytes)
+  const total = formatBytes(size)
   return (
     <div className={css.text}>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached by the keyboard */}
@@ -33,7 +37,7 @@ export function TextContent({ file: { id, size } }: { file: FileView }) {
       </pre>
       {isCut && (
         <Content component="small">
-          This is the beginning, {formatBytes(shownBytes)} of {formatBytes(size)}.
+          <Trans>Showing the first {shown} of {total}.</Trans>
         </Content>
       )}
     </div>

@@ -1,5 +1,7 @@
 'use client'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Progress } from '@patternfly/react-core'
 import { PauseIcon } from '@patternfly/react-icons/dist/esm/icons/pause-icon'
 import { PlayIcon } from '@patternfly/react-icons/dist/esm/icons/play-icon'
@@ -30,7 +32,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
   const files = useUploads(uploads, place)
   if (files.length === 0) return null
   return (
-    <ul className={css.uploads} aria-label="Attached files">
+    <ul className={css.uploads} aria-label={t`Attached files`}>
       {files.map((file) => (
         <li key={file.key} className={css.upload}>
           <Mark key={file.picture} file={file} />
@@ -44,7 +46,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
               <span className={css.failure} role="alert">
                 {file.failure}{' '}
                 <Button variant="link" isInline size="sm" onClick={() => uploads.retry(place)}>
-                  Try again
+                  <Trans>Try again</Trans>
                 </Button>
               </span>
             )}
@@ -55,7 +57,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
               <Progress
                 size="sm"
                 measureLocation="none"
-                aria-label={`Upload of ${file.name}`}
+                aria-label={t`Upload of ${{ name: file.name }}`}
                 value={file.size === 0 ? 0 : (file.sent / file.size) * 100}
               />
             )}
@@ -65,7 +67,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
               variant="plain"
               size="sm"
               icon={file.isPaused ? <PlayIcon /> : <PauseIcon />}
-              aria-label={`${file.isPaused ? 'Continue' : 'Pause'} ${file.name}`}
+              aria-label={file.isPaused ? t`Resume ${{ name: file.name }}` : t`Pause ${{ name: file.name }}`}
               onClick={() => uploads.pause(file.key, !file.isPaused)}
             />
           )}
@@ -74,7 +76,7 @@ export function UploadList({ uploads, place, isDraft }: UploadListProps) {
               variant="plain"
               size="sm"
               icon={<TimesIcon />}
-              aria-label={`Remove ${file.name}`}
+              aria-label={t`Remove ${{ name: file.name }}`}
               onClick={() => uploads.remove(place, file.key)}
             />
           )}
@@ -106,9 +108,9 @@ function PhotoPlace({ file, onKeep }: { file: FileUpload; onKeep: (keeps: boolea
   const isKept = file.photoPlace === 'kept'
   return (
     <span className={css.facts}>
-      {isKept ? 'Says where it was taken.' : 'Sent without its location.'}{' '}
+      {isKept ? t`Sent with its location.` : t`Sent without its location.`}{' '}
       <Button variant="link" isInline size="sm" onClick={() => onKeep(!isKept)}>
-        {isKept ? 'Remove the location' : 'Keep the location'}
+        {isKept ? t`Remove the location` : t`Keep the location`}
       </Button>
     </span>
   )

@@ -1,3 +1,4 @@
+import { t } from '@lingui/core/macro'
 import { formatBytes, formatDuration } from '../../lib/format.ts'
 import type { FileUpload } from './file-upload.ts'
 
@@ -9,8 +10,10 @@ export function uploadText({
   id,
 }: Pick<FileUpload, 'size' | 'sent' | 'rate' | 'id'>): string {
   if (id !== null) return formatBytes(size)
-  const done = sent === 0 ? formatBytes(size) : `${formatBytes(sent)} of ${formatBytes(size)}`
+  const total = formatBytes(size)
+  const done = sent === 0 ? total : t`${{ sent: formatBytes(sent) }} of ${total}`
   if (rate === null || rate === 0) return done
   const leftMs = ((size - sent) / rate) * 1000
-  return `${done} · ${formatBytes(rate)}/s · ${formatDuration(Math.max(1000, leftMs))} left`
+  const remaining = t`${{ duration: formatDuration(Math.max(1000, leftMs)) }} left`
+  return `${done} · ${formatBytes(rate)}/s · ${remaining}`
 }

@@ -6,6 +6,7 @@ import { Speed } from '@holdfast/api/client/speed'
 import { plainFileName, plainMediaType } from '@holdfast/api/contract/file-name'
 import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
+import { t } from '@lingui/core/macro'
 import { type FileUpload, type SendFile, type SendOptions, viewOf } from './file-upload.ts'
 import type { KeptUpload, UploadShelf } from './upload-shelf.ts'
 
@@ -151,7 +152,7 @@ export class Uploads {
         if (views.length < files.length) return
         end()
         if (views.length > 0) resolve(views)
-        else reject(new Error('The browser has not kept the files of this message. Attach them again.'))
+        else reject(new Error(t`The browser no longer has the files of this message. Attach them again.`))
       }
       const end = this.subscribe(look)
       look()
@@ -210,7 +211,7 @@ export class Uploads {
     }
     try {
       const content = await this.#shelf.content(key)
-      if (content === null) throw new Error('The browser has not kept this file. Attach it again.')
+      if (content === null) throw new Error(t`The browser no longer has this file. Attach it again.`)
       change({ id: await this.#send(content, options), sent: size, rate: null })
     } catch (error) {
       change({ failure: error instanceof Error ? error.message : String(error), rate: null })

@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 
@@ -35,8 +36,8 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
       if (folders.length > 0)
         toasts.failure({
           code: 'bad-request',
-          title: 'Folders cannot be sent',
-          text: `Not attached: ${folders.join(', ')}. Attach the files inside, or a ZIP archive.`,
+          title: t`Folders cannot be sent`,
+          text: t`Not attached: ${{ folders: folders.join(', ') }}. Attach the files inside, or a ZIP archive.`,
           retryAfterMs: null,
         })
     }

@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { Spinner } from '@patternfly/react-core'
 import { useLayoutEffect, useRef } from 'react'
 import css from './files.module.css'
@@ -28,7 +29,7 @@ export function ZoomedPicture({ src, alt, scale, onZoom, onRefused }: ZoomedPict
   return (
     <section
       ref={stage}
-      aria-label="Picture"
+      aria-label={t`Image`}
       // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls can be scrolled by keys
       tabIndex={0}
       className={css.stage}
@@ -50,7 +51,7 @@ export function ZoomedPicture({ src, alt, scale, onZoom, onRefused }: ZoomedPict
           maxWidth: 'none',
           objectFit: scale === 1 ? 'scale-down' : 'contain',
         }}
-        placeholder={<Spinner className={css.loading} aria-label="Loading the picture" />}
+        placeholder={<Spinner className={css.loading} aria-label={t`Loading the image`} />}
         onRefused={onRefused}
       />
     </section>

@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { Badge, Button } from '@patternfly/react-core'
 import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
 import { allUnread, unreadText } from './live-state.ts'
@@ -13,7 +14,7 @@ export function BackButton({ channel, onClick }: { channel: string; onClick: () 
   const unread = useLive((state) => allUnread(state, channel))
   // Messages queued at an edge node are not in the unread count.
   const count = unreadText(Math.max(unread, urgent))
-  const label = ['Back to the channels', count && `${count} unread`, urgent > 0 && `${urgent} urgent`]
+  const label = [t`Back to channels`, count && t`${count} unread`, urgent > 0 && t`${urgent} urgent`]
   return (
     <Button
       variant="plain"

@@ -3,6 +3,8 @@ import { createBrowserKey, loadBrowserKey, removeBrowserKey } from '@holdfast/ap
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { enrol } from '@holdfast/api/client/login'
 import { deviceEnrol } from '@holdfast/api/contract/devices'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Content, ModalBody, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { useMutation } from '@tanstack/react-query'
@@ -23,18 +25,25 @@ import { browserKeyOptions } from '../../lib/browser-proof.ts'
 import { browserName, platformName } from './browser-name.ts'
 import css from './messages.module.css'
 import { useBrowserDevice } from './use-browser-device.ts'
+import { useLive } from './use-messaging.tsx'
 
 /** Whether this browser is one of the person's devices, with the way to make it one. */
 export function BrowserDeviceButton() {
   const [isOpen, setIsOpen] = useState(false)
   const { device, isLoaded } = useBrowserDevice()
+  // Members cannot read the device policy, but the node rejects the connection when it requires enrolment.
+  const isRequired = useLive((state) => state.link.reason?.code === 'device-required')
   return (
     <div className={css.device}>
       <Button variant="link" isInline icon={<LaptopIcon />} onClick={() => setIsOpen(true)}>
-        This browser
+        <Trans>This browser</Trans>
       </Button>
-      {isLoaded &&
-        (device ? <StatusLabel status={device.status} /> : <span className={css.subtle}>not enrolled</span>)}
+      {isLoaded && device && <StatusLabel status={device.status} />}
+      {isLoaded && !device && isRequired && (
+        <span className={css.subtle}>
+          <Trans>not enrolled</Trans>
+        </span>
+      )}
       {isOpen && <BrowserDeviceDialog onClose={() => setIsOpen(false)} />}
     </div>
   )
@@ -45,14 +54,14 @@ export function BrowserDeviceDialog({ onClose }: { onClose: () => void }) {
   return (
     <Dialog variant="small" isOpen onClose={onClose} aria-labelledby="device-title">
       <ModalHeader
-        title="This browser as a device"
+        title={t`This browser as a device`}
         labelId="device-title"
-        description="An enrolled browser proves a key of its own, so that a stolen password or cookie is of no use elsewhere."
+        description={t`An enrolled browser authenticates with its own key. Where approved devices are required, a stolen password or cookie is useless elsewhere.`}
       />
       <ModalBody>
         <FailureAlert error={key.error ?? mine.error} />
         {!isLoaded ? (
-          key.error === null && mine.error === null && <Spinner aria-label="Loading" />
+          key.error === null && mine.error === null && <Spinner aria-label={t`Loading`} />
         ) : device === undefined ? (
           <EnrolForm />
         ) : (
@@ -61,7 +70,7 @@ export function BrowserDeviceDialog({ onClose }: { onClose: () => void }) {
       </ModalBody>
       <ModalFooter>
         <Button variant="secondary" onClick={onClose}>
-          Close
+          <Trans>Close</Trans>
         </Button>
       </ModalFooter>
     </Dialog>
@@ -80,8 +89,8 @@ function EnrolForm() {
       const platform = platformName(navigator.userAgent)
       const device = await enrol(api, { deviceKey, device: { name, platform } })
       toasts.success(
-        `${device.name} is enrolled`,
-        device.status === 'approved' ? 'It is approved.' : 'It waits for approval.',
+        t`${{ name: device.name }} is enrolled`,
+        device.status === 'approved' ? t`It is approved.` : t`It is waiting for approval.`,
       )
       await Promise.all([
         queryClient.invalidateQueries({ queryKey: browserKeyOptions.queryKey }),
@@ -90,11 +99,11 @@ function EnrolForm() {
     },
   })
   return (
-    <SchemaForm form={form} submit="Enrol this browser">
+    <SchemaForm form={form} submit={t`Enrol this browser`}>
       <TextField
         field={form.field('name')}
-        label="Name of this browser"
-        help="The key is created in this browser and cannot be copied out of it. The person who approves devices sees this name."
+        label={t`Name of this browser`}
+        help={t`The key is created in this browser and cannot be copied out of it. The person who approves devices sees this name.`}
         isRequired
       />
     </SchemaForm>
@@ -111,31 +120,35 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
   return (
     <>
       {device.status === 'pending' && (
-        <Alert variant="info" isInline title="Waiting for approval">
-          Read the key thumbprint to the person who approves devices, so that they approve yours and no other.
+        <Alert variant="info" isInline title={t`Waiting for approval`}>
+          <Trans>
+            Read the key thumbprint to the person who approves devices, so that they approve the right one.
+          </Trans>
         </Alert>
       )}
       {device.status === 'revoked' && (
-        <Alert variant="danger" isInline title="This device was revoked">
-          Its key is refused for good. Forget the key here to enrol this browser again with a new one.
+        <Alert variant="danger" isInline title={t`This device was revoked`}>
+          <Trans>
+            Its key is permanently rejected. Forget the key to enrol this browser again with a new one.
+          </Trans>
         </Alert>
       )}
       <Facts
-        label="This browser"
+        label={t`This browser`}
         facts={[
-          { term: 'Name', value: device.name },
-          { term: 'Status', value: <StatusLabel status={device.status} /> },
+          { term: t`Name`, value: device.name },
+          { term: t`Status`, value: <StatusLabel status={device.status} /> },
           {
-            term: 'In use',
-            value: device.status === 'approved' && 'The connection of this page is proved with this key.',
+            term: t`In use`,
+            value: device.status === 'approved' && t`This page authenticates its connection with this key.`,
           },
           {
-            term: 'Key thumbprint (RFC 7638)',
-            value: deviceKey && <CopyableText text={deviceKey.thumbprint} label="key thumbprint" isWrapped />,
+            term: t`Key thumbprint (RFC 7638)`,
+            value: deviceKey && <CopyableText text={deviceKey.thumbprint} label={t`key thumbprint`} isWrapped />,
           },
-          { term: 'Enrolled', value: <RelativeTime at={device.enrolledAt} /> },
+          { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
           {
-            term: 'Certificate expires',
+            term: t`Certificate expires`,
             value: device.expiresAt !== null && <RelativeTime at={device.expiresAt} />,
           },
         ]}
@@ -144,7 +157,7 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
       {device.status === 'revoked' && (
         <Content>
           <BusyButton variant="secondary" isBusy={forget.isPending} onClick={() => forget.mutate()}>
-            Forget this key
+            <Trans>Forget this key</Trans>
           </BusyButton>
         </Content>
       )}

@@ -1,4 +1,5 @@
 /** Names for this browser that a person recognizes in the list of devices; they may change them. */
+import { t } from '@lingui/core/macro'
 
 const browsers: [mark: RegExp, name: string][] = [
   [/\bEdg\//, 'Edge'],
@@ -21,7 +22,7 @@ const find = (list: [RegExp, string][], userAgent: string) => list.find(([mark])
 export const platformName = (userAgent: string): string => find(platforms, userAgent) ?? ''
 
 export function browserName(userAgent: string): string {
-  const browser = find(browsers, userAgent) ?? 'Browser'
+  const browser = find(browsers, userAgent) ?? t`Browser`
   const platform = platformName(userAgent)
-  return platform === '' ? browser : `${browser} on ${platform}`
+  return platform === '' ? browser : t`${browser} on ${platform}`
 }

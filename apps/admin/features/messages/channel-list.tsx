@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
 import { Badge } from '@patternfly/react-core'
 import type { KeyboardEvent } from 'react'
 import { ChannelMark, channelTitle } from './channel-looks.tsx'
@@ -16,9 +17,9 @@ interface ChannelListProps {
 }
 
 const sections: { title: string; has: (channel: ChannelState) => boolean }[] = [
-  { title: 'Channels', has: (channel) => channel.kind !== 'direct' && !channel.archived },
-  { title: 'Direct messages', has: (channel) => channel.kind === 'direct' },
-  { title: 'Archived', has: (channel) => channel.kind !== 'direct' && channel.archived },
+  { title: t`Channels`, has: (channel) => channel.kind !== 'direct' && !channel.archived },
+  { title: t`Direct messages`, has: (channel) => channel.kind === 'direct' },
+  { title: t`Archived`, has: (channel) => channel.kind !== 'direct' && channel.archived },
 ]
 
 function ChannelRow({
@@ -34,6 +35,7 @@ function ChannelRow({
   const unread = unreadText(channel.unread)
   const hasUrgent = useUrgentCount((id) => id === channel.id) > 0
   const title = channelTitle(channel)
+  const noun = plural(channel.unread, { one: 'unread message', other: 'unread messages' })
   return (
     <li>
       <button
@@ -53,12 +55,8 @@ function ChannelRow({
             <bdi>{title}</bdi>
           </span>
         </span>
-        {hasUrgent && <UrgentMark>Urgent</UrgentMark>}
-        {unread !== null && (
-          <Badge screenReaderText={channel.unread === 1 ? ' unread message' : ' unread messages'}>
-            {unread}
-          </Badge>
-        )}
+        {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
+        {unread !== null && <Badge screenReaderText={` ${noun}`}>{unread}</Badge>}
       </button>
     </li>
   )

@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelState, PresenceState } from '@holdfast/api/contract/frames'
 import type { ChannelKind } from '@holdfast/api/contract/names'
+import { t } from '@lingui/core/macro'
 import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
@@ -17,15 +18,15 @@ export const kindIcons: Record<ChannelKind, ComponentType> = {
 
 /** What each kind of channel is for, in one sentence. */
 export const kindTexts: Record<ChannelKind, { title: string; text: string }> = {
-  direct: { title: 'Direct', text: 'Two people, nobody else.' },
-  group: { title: 'Group', text: 'Only its members see it. Managers add people and groups.' },
-  open: { title: 'Open', text: 'Anyone can find and join it.' },
-  announcement: { title: 'Announcement', text: 'Its members read; only posters and managers write.' },
+  direct: { title: t`Direct`, text: t`A conversation between 2 people.` },
+  group: { title: t`Private`, text: t`Only its members can see it. Managers add people and groups.` },
+  open: { title: t({ message: 'Open', context: 'channel kind' }), text: t`Anyone can find and join it.` },
+  announcement: { title: t`Announcement`, text: t`All members can read it. Only posters and managers can post.` },
 }
 
-export const channelTitle = (channel: ChannelState) => channel.peer?.displayName ?? channel.name ?? 'Channel'
+export const channelTitle = (channel: ChannelState) => channel.peer?.displayName ?? channel.name ?? t`Channel`
 
-const stateWords = { online: 'online', away: 'away', offline: 'offline' } as const
+export const stateWords = { online: t`online`, away: t`away`, offline: t`offline` }
 
 export function PresenceDot({ state }: { state: PresenceState['state'] }) {
   return (

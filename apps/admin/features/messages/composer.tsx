@@ -1,6 +1,7 @@
 'use client'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
+import { plural, t } from '@lingui/core/macro'
 import { Button, MenuToggle, Select, SelectList, SelectOption } from '@patternfly/react-core'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
@@ -34,11 +35,12 @@ interface ComposerProps {
 }
 
 const priorityTexts: Record<Priority, { label: string; description: string }> = {
-  normal: { label: 'Normal', description: 'Delivered as it comes.' },
-  high: { label: 'High', description: 'Stands out in the channel.' },
-  urgent: { label: 'Urgent', description: 'Alerts every recipient with a banner and sound.' },
+  normal: { label: t`Normal`, description: t`Standard delivery.` },
+  high: { label: t`High`, description: t`Highlighted in the channel.` },
+  urgent: { label: t`Urgent`, description: t`Alerts every recipient with a banner and sound.` },
 }
 
+const limitKb = limits.bodyBytes / 1024
 const encoder = new TextEncoder()
 const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
 
@@ -66,11 +68,11 @@ function PrioritySelect({
           variant={priority === 'normal' ? 'plainText' : 'default'}
           isExpanded={open}
           onClick={() => setOpen(!open)}
-          aria-label={`Priority: ${priorityTexts[priority].label}`}
+          aria-label={t`Priority: ${{ priority: priorityTexts[priority].label }}`}
           {...(priority === 'urgent' ? { status: 'danger' as const } : {})}
           {...(priority === 'high' ? { status: 'warning' as const } : {})}
         >
-          {priority === 'normal' ? 'Priority' : priorityTexts[priority].label}
+          {priority === 'normal' ? t`Priority` : priorityTexts[priority].label}
         </MenuToggle>
       )}
     >
@@ -89,8 +91,8 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
   if (mode.kind === 'new') return null
   const quoted =
     mode.kind === 'reply'
-      ? { seq: mode.seq, author: `Reply to ${mode.author}`, text: mode.text }
-      : { seq: mode.seq, author: 'Edit your message', text: mode.text }
+      ? { seq: mode.seq, author: t`Reply to ${{ author: mode.author }}`, text: mode.text }
+      : { seq: mode.seq, author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>
       <Quote quoted={quoted} />
@@ -98,7 +100,7 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
         variant="plain"
         size="sm"
         icon={<TimesIcon />}
-        aria-label={mode.kind === 'reply' ? 'Do not reply to this message' : 'Stop editing'}
+        aria-label={mode.kind === 'reply' ? t`Cancel reply` : t`Stop editing`}
         onClick={onCancel}
       />
     </div>
@@ -111,7 +113,8 @@ export function Composer(props: ComposerProps) {
   const [priority, setPriority] = useState<Priority>('normal')
   const lastTyping = useRef(0)
   const bytes = bytesOf(text)
-  const isTooLong = bytes > limits.bodyBytes
+  const excessBytes = bytes - limits.bodyBytes
+  const isTooLong = excessBytes > 0
   const hasFiles = props.attached !== null && mode.kind !== 'edit'
   const maySend = (text.trim() !== '' || hasFiles) && !isTooLong
 
@@ -159,8 +162,8 @@ export function Composer(props: ComposerProps) {
           dir="auto"
           rows={1}
           value={text}
-          placeholder={`Message ${props.title}`}
-          aria-label={`Message ${props.title}`}
+          placeholder={t`Message ${{ channel: props.title }}`}
+          aria-label={t`Message ${{ channel: props.title }}`}
           aria-invalid={isTooLong}
           onChange={(event) => onChange(event.target.value)}
           onKeyDown={onKeyDown}
@@ -171,11 +174,14 @@ export function Composer(props: ComposerProps) {
           {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}
           <span className={`${css.subtle} ${css.hint}`}>
             {isTooLong
-              ? `${(bytes - limits.bodyBytes).toLocaleString()} bytes too long; a message holds ${limits.bodyBytes / 1024} KB.`
-              : 'Enter sends, Shift+Enter begins a new line'}
+              ? plural(excessBytes, {
+                  one: `The message is # byte over the limit of ${limitKb} KB.`,
+                  other: `The message is # bytes over the limit of ${limitKb} KB.`,
+                })
+              : t`Enter to send, Shift+Enter for a new line`}
           </span>
           <Button size="sm" icon={<PaperPlaneIcon />} isDisabled={!maySend} onClick={send}>
-            {mode.kind === 'edit' ? 'Save' : 'Send'}
+            {mode.kind === 'edit' ? t`Save` : t`Send`}
           </Button>
         </div>
       </div>

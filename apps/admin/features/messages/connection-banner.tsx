@@ -1,10 +1,12 @@
 'use client'
 import type { HomeLine } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, AlertActionLink } from '@patternfly/react-core'
 import { useNow } from '../../components/use-now.ts'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { errorTitles } from '../../lib/errors.ts'
-import { count, formatDateTime, formatDuration, formatTime } from '../../lib/format.ts'
+import { formatDateTime, formatDuration, formatTime } from '../../lib/format.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** A connection that comes back within this is not worth a banner. */
@@ -15,24 +17,42 @@ const dayMs = 86_400_000
 function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: HomeLine }) {
   const nodeTime = useNow()
   const time = (at: number) => (nodeTime - at < dayMs ? formatTime(at) : formatDateTime(at))
+  const queued = plural(waiting, { one: '# message queued', other: '# messages queued' })
   // Why nothing is stored here any more stands above every page.
   if (refused !== undefined)
     return waiting === 0 ? null : (
-      <Alert variant="warning" isInline title={`${count(waiting, 'message')} waiting at this site`}>
-        Home takes nothing from here any more, unless an administrator carries it there.
+      <Alert
+        variant="warning"
+        isInline
+        title={plural(waiting, {
+          one: '# message queued at this site',
+          other: '# messages queued at this site',
+        })}
+      >
+        <Trans>
+          The core no longer accepts this edge node. Queued messages are delivered only if an administrator
+          transfers them by courier file.
+        </Trans>
       </Alert>
     )
   return (
     <Alert
       variant="warning"
       isInline
-      title={`Disconnected from home${since === undefined ? '' : ` since ${time(since)}`}; ${count(waiting, 'message')} waiting`}
+      title={
+        since === undefined
+          ? t`Link to the core is down; ${queued}`
+          : t`Link to the core is down (since ${{ time: time(since) }}); ${queued}`
+      }
     >
-      People here see what you write at once, everybody else when the line is back.
+      <Trans>
+        People at this site see your messages immediately. Everyone else receives them when the link is
+        restored.
+      </Trans>{' '}
       {signInUntil !== undefined &&
         (signInUntil > nodeTime
-          ? ` Members can sign in here until ${formatDateTime(signInUntil)}.`
-          : ' Nobody can sign in here until then.')}
+          ? t`Members can sign in here until ${{ time: formatDateTime(signInUntil) }}.`
+          : t`No one can sign in here until then.`)}
     </Alert>
   )
 }
@@ -49,21 +69,24 @@ export function ConnectionBanner() {
     const code = link.reason?.code ?? ''
     const title = Object.entries(errorTitles).find(([known]) => known === code)?.[1]
     return (
-      <Alert variant="danger" isInline title={title ?? 'The connection has ended'}>
+      <Alert variant="danger" isInline title={title ?? t`Connection closed`}>
         {link.reason?.message}
       </Alert>
     )
   }
   if (now - link.since < quietMs) return null
-  if (link.state === 'connecting') return <Alert variant="info" isInline isPlain title="Connecting…" />
+  if (link.state === 'connecting') return <Alert variant="info" isInline isPlain title={t`Connecting…`} />
   return (
     <Alert
       variant="warning"
       isInline
-      title={`Not connected for ${formatDuration(now - link.since)}; trying again`}
-      actionLinks={<AlertActionLink onClick={() => messaging.retryNow()}>Try now</AlertActionLink>}
+      title={t`Not connected for ${{ duration: formatDuration(now - link.since) }}; retrying`}
+      actionLinks={<AlertActionLink onClick={() => messaging.retryNow()}>{t`Retry now`}</AlertActionLink>}
     >
-      What you write is kept here and sent when the connection is back. Do not close this page before.
+      <Trans>
+        Your messages are queued in this tab and sent when the connection is restored. Keep the tab open until
+        then.
+      </Trans>
     </Alert>
   )
 }

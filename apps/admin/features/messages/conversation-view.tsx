@@ -4,20 +4,21 @@ import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Bullseye, Content, HelperText, HelperTextItem, Label, Spinner } from '@patternfly/react-core'
 import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
-import { count } from '../../lib/format.ts'
 import { AttachButtons } from '../files/attach-buttons.tsx'
 import { DropPlace } from '../files/drop-place.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { isViewable } from '../files/viewable.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
-import { ChannelMark, channelTitle, kindTexts } from './channel-looks.tsx'
+import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
@@ -168,13 +169,16 @@ export function ConversationView(props: ConversationViewProps) {
     messaging.uploads.add(id, files.slice(0, room))
     if (files.length > room)
       toasts.info(
-        `A message carries at most ${limits.messageFiles} files`,
-        `${count(files.length - room, 'file')} left out. Send them with another message.`,
+        t`A message can have at most ${{ limit: limits.messageFiles }} files`,
+        plural(files.length - room, {
+          one: '# file was not attached. Send it in another message.',
+          other: '# files were not attached. Send them in another message.',
+        }),
       )
     input.current?.focus()
   }
   const told = {
-    onWait: () => toasts.info('This site is cut off', 'The message changes when the line is back.'),
+    onWait: () => toasts.info(t`Link to the core is down`, t`Your change is queued until the link is restored.`),
     onRefused: (error: Error) => toasts.failure(failureOf(error)),
   }
   const change = async (edited: Extract<ComposerMode, { kind: 'edit' }>, text: string) => {
@@ -242,13 +246,13 @@ export function ConversationView(props: ConversationViewProps) {
             <span dir="auto" title={title}>
               {title}
             </span>
-            {channel.archived && <Label isCompact>Archived</Label>}
-            {isSuspended && <Label isCompact>Suspended</Label>}
+            {channel.archived && <Label isCompact>{t`Archived`}</Label>}
+            {isSuspended && <Label isCompact>{t`Suspended`}</Label>}
           </h2>
           <div className={css.topic} dir="auto" title={channel.topic}>
             {isSuspended
-              ? 'Cannot sign in to read this.'
-              : channel.topic || (channel.kind === 'direct' ? presence : kindTexts[channel.kind].text)}
+              ? t`This person cannot sign in to read your messages.`
+              : channel.topic || (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
           </div>
         </div>
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
@@ -257,7 +261,7 @@ export function ConversationView(props: ConversationViewProps) {
       <LostBanner />
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
       {conversation === undefined || isGoingBack ? (
-        <Bullseye>{failure === null && <Spinner aria-label="Loading the messages" />}</Bullseye>
+        <Bullseye>{failure === null && <Spinner aria-label={t`Loading the messages`} />}</Bullseye>
       ) : (
         <TimelineView
           channel={id}
@@ -299,8 +303,8 @@ export function ConversationView(props: ConversationViewProps) {
         <HelperText className={css.composer}>
           <HelperTextItem variant="indeterminate">
             {channel.archived
-              ? 'This channel is archived: it can be read and searched, and nobody writes in it.'
-              : 'Only posters and managers write in this channel.'}
+              ? t`This channel is archived. You can read and search it, but no one can post.`
+              : t`Only posters and managers can post in this channel.`}
           </HelperTextItem>
         </HelperText>
       )}
@@ -317,8 +321,8 @@ export function ConversationView(props: ConversationViewProps) {
       {removing !== null && (
         <ConfirmDialog
           isDanger
-          title="Delete this message?"
-          confirm="Delete"
+          title={t`Delete this message?`}
+          confirm={t`Delete`}
           run={() => messaging.remove(id, removing.seq, told)}
           onClose={() => {
             setRemoving(null)
@@ -326,9 +330,10 @@ export function ConversationView(props: ConversationViewProps) {
           }}
         >
           <Content component="p">
-            {removing.files?.some(({ expired }) => !expired) ? 'Its text and its files are' : 'Its text is'}{' '}
-            removed for everybody and cannot be brought back. That there was a message, and that you deleted
-            it, stays visible.
+            {removing.files?.some(({ expired }) => !expired)
+              ? t`The text and its files are deleted for everyone. This cannot be undone.`
+              : t`The text is deleted for everyone. This cannot be undone.`}{' '}
+            <Trans>Others can still see that you deleted a message.</Trans>
           </Content>
           <blockquote className={css.removing} dir="auto">
             {removing.body}

@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
 import { Content } from '@patternfly/react-core'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { useState } from 'react'
@@ -22,22 +23,22 @@ export function LeaveButton({ detail, onLeft }: { detail: ChannelDetail; onLeft:
   return (
     <>
       <ToolButton
-        label="Leave this channel"
+        label={t`Leave this channel`}
         icon={<SignOutAltIcon />}
         tabIndex={0}
         onClick={() => setIsAsking(true)}
       />
       {isAsking && (
         <ConfirmDialog
-          title={`Leave ${detail.title}?`}
-          confirm="Leave"
+          title={t`Leave ${{ channel: detail.title }}?`}
+          confirm={t`Leave`}
           run={leave}
           onClose={() => setIsAsking(false)}
         >
           <Content component="p">
             {detail.kind === 'open'
-              ? 'You can join it again at any time.'
-              : 'Only a manager of the channel can bring you back.'}
+              ? t`You can join it again at any time.`
+              : t`Only a channel manager can add you again.`}
           </Content>
         </ConfirmDialog>
       )}

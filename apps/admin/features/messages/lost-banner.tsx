@@ -1,4 +1,6 @@
 'use client'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, AlertActionCloseButton } from '@patternfly/react-core'
 import { channelTitle } from './channel-looks.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
@@ -11,10 +13,12 @@ export function LostBanner() {
   const texts = lost.flatMap(({ channel: id, from, to }) => {
     const channel = channels.get(id)
     if (channel === undefined) return []
-    return [`${channelTitle(channel)}: ${from === to ? `message ${from}` : `messages ${from} to ${to}`}`]
+    const name = channelTitle(channel)
+    return [from === to ? t`${name}: message ${from}` : t`${name}: messages ${from} to ${to}`]
   })
   if (texts.length === 0) return null
-  const title = 'Some messages are gone'
+  const missing = texts.join('; ')
+  const title = t`Some messages were lost`
   return (
     <Alert
       variant="warning"
@@ -22,7 +26,10 @@ export function LostBanner() {
       title={title}
       actionClose={<AlertActionCloseButton title={title} onClose={() => messaging.forgetLost()} />}
     >
-      The node was set back to an earlier state. Missing: {texts.join('; ')}. Send again what is still needed.
+      <Trans>
+        The node was rolled back to an earlier state. Missing: {missing}. Resend any messages that are still
+        needed.
+      </Trans>
     </Alert>
   )
 }

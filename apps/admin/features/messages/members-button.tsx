@@ -1,16 +1,16 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { plural, t } from '@lingui/core/macro'
 import { Button, Label, List, ListItem, Popover, SearchInput } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { useState } from 'react'
-import { count } from '../../lib/format.ts'
 import { PresenceDot } from './channel-looks.tsx'
 import css from './messages.module.css'
 import { useLive } from './use-messaging.tsx'
 
 /** From so many on, the list can be searched. */
 const searchFrom = 12
-const roleWords = { member: '', poster: 'Poster', manager: 'Manager' } as const
+const roleWords = { member: '', poster: t`Poster`, manager: t`Manager` }
 
 function Members({ members }: { members: ChannelDetail['members'] }) {
   const presence = useLive((state) => state.presence)
@@ -23,14 +23,14 @@ function Members({ members }: { members: ChannelDetail['members'] }) {
     <>
       {members.length >= searchFrom && (
         <SearchInput
-          aria-label="Search members"
-          placeholder="Name"
+          aria-label={t`Search members`}
+          placeholder={t`Name`}
           value={text}
           onChange={(_event, value) => setText(value)}
           onClear={() => setText('')}
         />
       )}
-      <List isPlain className={css.members} tabIndex={0} aria-label="Members">
+      <List isPlain className={css.members} tabIndex={0} aria-label={t`Members`}>
         {shown.map((member) => (
           <ListItem
             key={member.id}
@@ -51,15 +51,15 @@ export function MembersButton({ detail }: { detail: ChannelDetail }) {
   return (
     <Popover
       position="bottom-end"
-      aria-label="Members"
-      headerContent={count(detail.members.length, 'member')}
+      aria-label={t`Members`}
+      headerContent={plural(detail.members.length, { one: '# member', other: '# members' })}
       minWidth="18rem"
       bodyContent={<Members members={detail.members} />}
     >
       <Button
         variant="plain"
         icon={<UsersIcon />}
-        aria-label={`Show ${count(detail.members.length, 'member')}`}
+        aria-label={plural(detail.members.length, { one: 'Show # member', other: 'Show # members' })}
       >
         {detail.members.length}
       </Button>

@@ -1,4 +1,5 @@
 'use client'
+import { plural, t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useState } from 'react'
 import css from './messages.module.css'
@@ -36,7 +37,7 @@ export function MessageBody({ text }: { text: string }) {
       </div>
       {isLong && (
         <Button variant="link" isInline size="sm" aria-expanded={open} onClick={() => setOpen(!open)}>
-          {open ? 'Show less' : `Show all (${text.length.toLocaleString()} characters)`}
+          {open ? t`Show less` : plural(text.length, { one: 'Show all (# character)', other: 'Show all (# characters)' })}
         </Button>
       )}
     </>

@@ -1,11 +1,13 @@
 'use client'
 import type { SearchHit } from '@holdfast/api/contract/messages'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, Spinner } from '@patternfly/react-core'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { trpc } from '../../lib/api.ts'
-import { count, formatDateTime } from '../../lib/format.ts'
+import { formatDateTime } from '../../lib/format.ts'
 import list from './message-search.module.css'
 import css from './messages.module.css'
 import { snippetParts } from './text-parts.ts'
@@ -37,13 +39,13 @@ export function MessageSearch({ text, onOpen }: MessageSearchProps) {
   )
   if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
   return (
-    <section aria-label="Messages found" aria-busy={query.isFetching}>
+    <section aria-label={t`Messages found`} aria-busy={query.isFetching}>
       <h2 className={css.channelsTitle}>
-        Messages {query.isFetching && <Spinner size="sm" aria-label="Searching" />}
+        <Trans>Messages</Trans> {query.isFetching && <Spinner size="sm" aria-label={t`Searching`} />}
       </h2>
       {query.data?.hits.length === 0 && (
         <Content component="small" className={css.nothing}>
-          No message contains “{text}”.
+          <Trans>No message contains “{text}”.</Trans>
         </Content>
       )}
       <ul className={list.hits}>
@@ -51,12 +53,15 @@ export function MessageSearch({ text, onOpen }: MessageSearchProps) {
           <li key={`${hit.channel} ${hit.seq} ${hit.id}`}>
             <button type="button" className={list.hit} onClick={() => onOpen(hit.channel, hit.seq)}>
               <span className={css.subtle}>
-                <span dir="auto">{hit.fromName}</span> in <span dir="auto">{hit.channelTitle}</span>
+                <Trans>
+                  <span dir="auto">{ph({ sender: hit.fromName })}</span> in{' '}
+                  <span dir="auto">{ph({ channel: hit.channelTitle })}</span>
+                </Trans>
               </span>
               <Snippet text={hit.snippet} />
               <span className={css.subtle}>
                 {formatDateTime(hit.at)}
-                {hit.seq === 0 && ' · waits at this site'}
+                {hit.seq === 0 && ` · ${t`queued at this site`}`}
               </span>
             </button>
           </li>
@@ -64,12 +69,15 @@ export function MessageSearch({ text, onOpen }: MessageSearchProps) {
       </ul>
       {query.data?.more === true && limit < hitsMax && (
         <Button variant="link" onClick={() => setLimit((now) => Math.min(hitsMax, now + pageHits))}>
-          Show more
+          <Trans>Show more</Trans>
         </Button>
       )}
       {(query.data?.lag ?? 0) > 0 && (
         <Content component="small" className={css.nothing}>
-          {count(query.data?.lag ?? 0, 'newer message')} not searchable yet.
+          {plural(query.data?.lag ?? 0, {
+            one: '# newer message is not searchable yet.',
+            other: '# newer messages are not searchable yet.',
+          })}
         </Content>
       )}
     </section>

@@ -1,6 +1,8 @@
 'use client'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { Entry } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { HelperText, HelperTextItem, Label } from '@patternfly/react-core'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { memo } from 'react'
@@ -27,7 +29,7 @@ export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
   if (priority === undefined || priority === 'normal') return null
   return (
     <Label isCompact color={priority === 'urgent' ? 'red' : 'orange'} icon={<ExclamationCircleIcon />}>
-      {priority === 'urgent' ? 'Urgent' : 'High priority'}
+      {priority === 'urgent' ? t`Urgent` : t`High priority`}
     </Label>
   )
 }
@@ -38,7 +40,7 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
   return (
     <HelperText>
       <HelperTextItem variant="warning">
-        Came through {lostNode} after it was lost; not certain who wrote it
+        <Trans>Sender not verified: sent through edge node {lostNode} after it was lost</Trans>
       </HelperTextItem>
     </HelperText>
   )
@@ -49,7 +51,9 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
   if (entry.deleted === true)
     return (
       <>
-        <p className={css.tombstone}>This message was deleted.</p>
+        <p className={css.tombstone}>
+          <Trans>This message was deleted.</Trans>
+        </p>
         <Doubt entry={entry} />
       </>
     )
@@ -63,11 +67,9 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
       {files.length > 0 && (
         <MessageFiles files={files} tabIndex={active ? 0 : -1} mayRemove={mayChange} onOpen={actions.open} />
       )}
-      {entry.revision !== undefined && <span className={css.edited}>(edited)</span>}
+      {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       {entry.writtenAt !== undefined && (
-        <span className={css.edited}>
-          (written at a site that was cut off, {writtenText(entry.writtenAt, entry.at)})
-        </span>
+        <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
     </>
@@ -89,7 +91,7 @@ export const Message = memo(function Message(props: MessageProps) {
       data-seq={entry.seq}
       className={classes.join(' ')}
       tabIndex={active ? 0 : -1}
-      aria-label={`${mine ? 'You' : author.displayName}, ${clockTime(entry.at)}`}
+      aria-label={`${mine ? t`You` : author.displayName}, ${clockTime(entry.at)}`}
       onFocus={() => props.actions.activate(entry.seq)}
     >
       <div className={css.gutter}>
@@ -107,7 +109,7 @@ export const Message = memo(function Message(props: MessageProps) {
             <strong dir="auto" title={author.name}>
               {author.displayName}
             </strong>
-            {mine && <span className={css.subtle}>you</span>}
+            {mine && <span className={css.subtle}>{t`you`}</span>}
             <time dateTime={new Date(entry.at).toISOString()} title={fullTime(entry.at)}>
               {clockTime(entry.at)}
             </time>

@@ -1,5 +1,5 @@
 'use client'
-import { t } from '@lingui/core/macro'
+import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
   Bullseye,
@@ -45,7 +45,7 @@ export function MessagesPage() {
   if (messaging === null)
     return (
       <Bullseye>
-        <Spinner aria-label="Connecting" />
+        <Spinner aria-label={t`Connecting`} />
       </Bullseye>
     )
   return <Talk />
@@ -142,7 +142,7 @@ function Talk() {
           <SearchInput
             ref={search}
             aria-label={t`Search channels and messages`}
-            placeholder="Search  ( / )"
+            placeholder={t`Search  ( / )`}
             value={text}
             onChange={(_event, value) => setText(value)}
             onClear={() => setText('')}
@@ -155,14 +155,18 @@ function Talk() {
           <NoticesButton />
           <StartMenu onOpen={open} />
         </div>
-        <nav ref={found} className={css.channels} aria-label="Channels">
+        <nav ref={found} className={css.channels} aria-label={t`Channels`}>
           <ChannelList channels={shown} selectedId={id} onOpen={open} />
           {/* All that a phone shows then. */}
           {isConnected && channels.size === 0 && (
-            <p className={css.nothing}>Write to somebody or join an open channel with the plus above.</p>
+            <p className={css.nothing}>
+              <Trans>Select + above to send a direct message or join an open channel.</Trans>
+            </p>
           )}
           {wanted !== '' && shown.length === 0 && (
-            <p className={css.nothing}>No channel is called “{text.trim()}”.</p>
+            <p className={css.nothing}>
+              <Trans>No channel matches “{ph({ text: text.trim() })}”.</Trans>
+            </p>
           )}
           {settled !== '' && wanted !== '' && (
             <MessageSearch
@@ -175,7 +179,7 @@ function Talk() {
         <SetAsideBanner />
         <BrowserDeviceButton />
       </div>
-      <section className={css.conversation} aria-label={channel ? channelTitle(channel) : 'Conversation'}>
+      <section className={css.conversation} aria-label={channel ? channelTitle(channel) : t`Conversation`}>
         {channel !== undefined ? (
           <ConversationView
             key={channel.id}
@@ -218,14 +222,17 @@ function NothingOpen({ isConnected, isMissing, isNew, onOpen, onBack }: NothingO
   if (!isConnected)
     return (
       <Bullseye>
-        <Spinner aria-label="Connecting" />
+        <Spinner aria-label={t`Connecting`} />
       </Bullseye>
     )
   if (isNew && !isMissing)
     return (
-      <EmptyState isFullHeight headingLevel="h2" icon={CommentsIcon} titleText="You are in no channel yet">
+      <EmptyState isFullHeight headingLevel="h2" icon={CommentsIcon} titleText={t`You are not in any channels yet`}>
         <EmptyStateBody>
-          Somebody can add you to one, or you begin by yourself. Whatever is new shows here at once.
+          <Trans>
+            Join an open channel or send a direct message. Channels that you are added to appear here
+            immediately.
+          </Trans>
         </EmptyStateBody>
         <EmptyStateFooter>
           <EmptyStateActions>
@@ -239,16 +246,16 @@ function NothingOpen({ isConnected, isMissing, isNew, onOpen, onBack }: NothingO
       isFullHeight
       headingLevel="h2"
       icon={CommentsIcon}
-      titleText={isMissing ? 'You are not in this channel' : 'Choose a channel'}
+      titleText={isMissing ? t`You are not in this channel` : t`Choose a channel`}
     >
       <EmptyStateBody>
         {isMissing
-          ? 'It may have been left, or removed for you. What is open to you stands at the side.'
-          : 'Or press / to search everything that was said, or the plus to write to somebody.'}
+          ? t`You may have left it or been removed from it. Choose another channel from the list.`
+          : t`Press / to search all messages, or select + to start a conversation.`}
       </EmptyStateBody>
       {isMissing && (
         <Button variant="link" onClick={onBack}>
-          Show my channels
+          <Trans>Show my channels</Trans>
         </Button>
       )}
     </EmptyState>

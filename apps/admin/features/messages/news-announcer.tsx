@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { channelTitle } from './channel-looks.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive } from './use-messaging.tsx'
@@ -16,7 +17,7 @@ export function NewsAnnouncer({ openChannel }: { openChannel: string | null }) {
       ? ''
       : news.channel === openChannel
         ? `${authorOf(news.from).displayName}: ${news.body.slice(0, spokenCharacters)}`
-        : `New message in ${channelTitle(channel)}`
+        : t`New message in ${{ channel: channelTitle(channel) }}`
   return (
     <div className="pf-v6-screen-reader" aria-live="polite" aria-atomic="true">
       {text}

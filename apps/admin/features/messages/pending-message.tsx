@@ -1,5 +1,7 @@
 'use client'
 import { fileNames } from '@holdfast/api/contract/file-name'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Spinner } from '@patternfly/react-core'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
@@ -11,12 +13,12 @@ import type { PendingSend } from './sends.ts'
 import { messageKey } from './urgent/urgent-inbox.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
-const waitsOnDevice = 'On this device, until the connection is back'
+const waitsOnDevice = t`Queued on this device until the connection is restored`
 /** Where a message is that the node keeps. */
 const useWaitsHere = () =>
   useLive((state) => state.home?.refused) === undefined
-    ? 'At this site, until the line is back'
-    : 'At this site, until somebody carries it home'
+    ? t`Queued at this site until the link is restored`
+    : t`Queued at this site until an administrator transfers it to the core`
 
 interface PendingMessageProps {
   send: PendingSend
@@ -34,7 +36,7 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
   const isConnected = useLive((state) => state.link.state === 'live')
   const waitsHere = useWaitsHere()
   const hasFiles = files.length > 0 && send.isKept !== true
-  const onItsWay = hasFiles ? (send.delay ?? 'Copying its files…') : 'Sending…'
+  const onItsWay = hasFiles ? (send.delay ?? t`Copying files…`) : t`Sending…`
   const place = send.isKept === true ? waitsHere : isConnected ? onItsWay : waitsOnDevice
   return (
     <div className={`${css.message} ${css.opens}`}>
@@ -49,21 +51,21 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
         <UploadList uploads={uploads} place={send.id} isDraft={false} />
         {isFailed ? (
           <div className={css.failed} role="alert">
-            Not sent. {send.failure}
+            <Trans>Not sent.</Trans> {send.failure}
             <Button variant="link" isInline size="sm" onClick={onRetry}>
-              Send again
+              <Trans>Send again</Trans>
             </Button>
             <Button variant="link" isInline size="sm" onClick={onDiscard}>
-              Discard
+              <Trans>Discard</Trans>
             </Button>
           </div>
         ) : (
           <span className={css.subtle}>
             {send.isKept !== true && <Spinner isInline size="sm" aria-hidden="true" />}{' '}
-            {isUploading ? 'It goes when its files are there.' : place}{' '}
+            {isUploading ? t`Waiting for files to upload…` : place}{' '}
             {hasFiles && (
               <Button variant="link" isInline size="sm" onClick={onDiscard}>
-                Cancel
+                <Trans>Cancel</Trans>
               </Button>
             )}
           </span>

@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
 import { Button, List, ListItem, Popover } from '@patternfly/react-core'
 import { ThumbtackIcon } from '@patternfly/react-icons/dist/esm/icons/thumbtack-icon'
 import { useMutation } from '@tanstack/react-query'
@@ -7,7 +8,6 @@ import { useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
-import { count } from '../../lib/format.ts'
 import css from './messages.module.css'
 import { ReplyQuote } from './quote.tsx'
 import { ToolButton } from './tool-button.tsx'
@@ -25,7 +25,7 @@ export function PinTool({ entry, tabIndex }: { entry: Entry; tabIndex: number })
   if (!mayPin) return null
   return (
     <ToolButton
-      label={isPinned ? 'Unpin' : 'Pin'}
+      label={isPinned ? t`Unpin` : t`Pin`}
       icon={<ThumbtackIcon />}
       tabIndex={tabIndex}
       isDisabled={pin.isPending}
@@ -47,16 +47,17 @@ export function PinsButton({ channel, onJump }: { channel: ChannelState; onJump:
     onJump(target)
   }, [target, onJump])
   if (pins.length === 0) return null
-  const title = count(pins.length, 'pinned message')
+  const title = plural(pins.length, { one: '# pinned message', other: '# pinned messages' })
+  const label = plural(pins.length, { one: 'Show # pinned message', other: 'Show # pinned messages' })
   return (
     <Popover
       position="bottom-end"
-      aria-label="Pinned messages"
+      aria-label={t`Pinned messages`}
       headerContent={title}
       minWidth="18rem"
       onHidden={() => setTarget(chosen.current)}
       bodyContent={(hide) => (
-        <List isPlain className={css.members} aria-label="Pinned messages">
+        <List isPlain className={css.members} aria-label={t`Pinned messages`}>
           {pins.toReversed().map((seq) => (
             <ListItem key={seq}>
               <ReplyQuote
@@ -73,7 +74,7 @@ export function PinsButton({ channel, onJump }: { channel: ChannelState; onJump:
         </List>
       )}
     >
-      <Button variant="plain" icon={<ThumbtackIcon />} aria-label={`Show ${title}`}>
+      <Button variant="plain" icon={<ThumbtackIcon />} aria-label={label}>
         {pins.length}
       </Button>
     </Popover>

@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import css from './messages.module.css'
 import { useAuthorOf } from './use-authors.tsx'
@@ -56,12 +57,12 @@ export function ReplyQuote({ channel, seq, tabIndex = -1, onJump }: ReplyQuotePr
   if (entry === undefined)
     return (
       <Quote
-        quoted={{ author: 'Reply', text: far.isError ? 'The message could not be loaded.' : 'Loading…' }}
+        quoted={{ author: t`Reply`, text: far.isError ? t`The message could not be loaded.` : t`Loading…` }}
       />
     )
   if (entry === null)
-    return <Quote quoted={{ author: 'Reply', text: 'The message is older than what is kept.' }} />
-  const text = entry.deleted === true ? 'This message was deleted.' : entry.body
+    return <Quote quoted={{ author: t`Reply`, text: t`This message is no longer available.` }} />
+  const text = entry.deleted === true ? t`This message was deleted.` : entry.body
   const quoted = { author: authorOf(entry.from).displayName, text }
   return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(seq)} />
 }

@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { Button, Popover } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { CheckDoubleIcon } from '@patternfly/react-icons/dist/esm/icons/check-double-icon'
@@ -34,18 +35,18 @@ export function ReceiptMark({ receipts, tabIndex }: { receipts: Receipts; tabInd
     receipts.read.length > 0 ? CheckCircleIcon : receipts.delivered.length > 0 ? CheckDoubleIcon : CheckIcon
   return (
     <Popover
-      aria-label="Who has this message"
-      headerContent="Who has this message"
+      aria-label={t`Delivery and read receipts`}
+      headerContent={t`Delivery and read receipts`}
       minWidth="14rem"
       bodyContent={
         receipts.audience === 0 ? (
-          'Nobody else is in this channel.'
+          t`No one else is in this channel.`
         ) : (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
           <div className={css.members} tabIndex={0}>
-            <Names title="Not delivered yet" people={receipts.waiting} />
-            <Names title="Delivered, not read" people={receipts.delivered} />
-            <Names title="Read" people={receipts.read} />
+            <Names title={t`Not delivered yet`} people={receipts.waiting} />
+            <Names title={t`Delivered, not read`} people={receipts.delivered} />
+            <Names title={t`Read`} people={receipts.read} />
           </div>
         )
       }

@@ -1,3 +1,5 @@
+import { t } from '@lingui/core/macro'
+
 /** Who has received and who has read an entry, from the members' high-water marks. */
 export interface MemberMark {
   person: string
@@ -28,10 +30,10 @@ export function receipts(marks: readonly MemberMark[], seq: number, sender: stri
 
 /** One line for under the message. At an edge node it says that the message has left the site. */
 export function receiptText({ read, delivered, audience }: Receipts, isAtEdge = false): string {
-  if (audience === 0) return 'Stored'
-  if (read.length === audience) return audience === 1 ? 'Read' : `Read by all ${audience}`
-  if (read.length > 0) return `Read by ${read.length} of ${audience}`
-  if (delivered.length === audience) return audience === 1 ? 'Delivered' : `Delivered to all ${audience}`
-  if (delivered.length > 0) return `Delivered to ${delivered.length} of ${audience}`
-  return isAtEdge ? 'At home' : 'Sent'
+  if (audience === 0) return t`Stored`
+  if (read.length === audience) return audience === 1 ? t`Read` : t`Read by all ${audience}`
+  if (read.length > 0) return t`Read by ${{ count: read.length }} of ${audience}`
+  if (delivered.length === audience) return audience === 1 ? t`Delivered` : t`Delivered to all ${audience}`
+  if (delivered.length > 0) return t`Delivered to ${{ count: delivered.length }} of ${audience}`
+  return isAtEdge ? t`Sent to the core` : t`Sent`
 }

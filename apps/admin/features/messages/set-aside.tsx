@@ -1,5 +1,7 @@
 'use client'
 import type { SetAsideView } from '@holdfast/api/contract/messages'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Alert,
   AlertActionLink,
@@ -22,10 +24,10 @@ import { useOverlay } from '../../components/overlays.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
-import { count, formatDateTime } from '../../lib/format.ts'
+import { formatDateTime } from '../../lib/format.ts'
 import css from './messages.module.css'
 
-const lostReason = 'The facility continued without this node, which had confirmed it.'
+const lostReason = t`A node accepted this message, but the facility continued without that node.`
 
 /** Says that the facility does not have messages of this person that a node had confirmed, and lets them decide. */
 export function SetAsideBanner() {
@@ -37,8 +39,11 @@ export function SetAsideBanner() {
       <Alert
         variant="warning"
         isInline
-        title={`${count(messages.length, 'message')} of yours ${messages.length === 1 ? 'was' : 'were'} not stored`}
-        actionLinks={<AlertActionLink onClick={() => setOpen(true)}>Look at them</AlertActionLink>}
+        title={plural(messages.length, {
+          one: '# of your messages was not delivered',
+          other: '# of your messages were not delivered',
+        })}
+        actionLinks={<AlertActionLink onClick={() => setOpen(true)}>{t`Review`}</AlertActionLink>}
       />
       {isOpen && <SetAsideDialog messages={messages} onClose={() => setOpen(false)} />}
     </>
@@ -54,9 +59,14 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
     trpc.messages.settle.mutationOptions({
       onSuccess: async ({ refused }, { post }) => {
         for (const { reason } of refused)
-          toasts.failure({ code: 'conflict', title: 'Not posted again', text: reason, retryAfterMs: null })
+          toasts.failure({ code: 'conflict', title: t`Not posted again`, text: reason, retryAfterMs: null })
         const done = chosen.length - refused.length
-        if (done > 0) toasts.success(`${count(done, 'message')} ${post ? 'posted again' : 'discarded'}`)
+        if (done > 0)
+          toasts.success(
+            post
+              ? plural(done, { one: '# message posted again', other: '# messages posted again' })
+              : plural(done, { one: '# message discarded', other: '# messages discarded' }),
+          )
         await queries.invalidateQueries({ queryKey: trpc.messages.setAside.queryKey() })
         if (done === messages.length) onClose()
       },
@@ -74,12 +84,12 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
   return (
     <Modal isOpen variant="medium" onClose={onClose} aria-labelledby="set-aside-title">
       <ModalHeader
-        title="Messages not stored"
+        title={t`Undelivered messages`}
         labelId="set-aside-title"
-        description="Nobody else sees them until you post them again."
+        description={t`No one else can see these messages until you post them again.`}
       />
       <ModalBody>
-        <DataList aria-label="Messages not stored" isCompact>
+        <DataList aria-label={t`Undelivered messages`} isCompact>
           {messages.map((message) => (
             <DataListItem key={message.id} aria-labelledby={`aside-${message.id}`}>
               <DataListItemRow>
@@ -95,7 +105,7 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
                         {message.body}
                       </div>
                       <small>
-                        {message.channelTitle ?? 'A channel that you are not in'} ·{' '}
+                        {message.channelTitle ?? t`A channel that you are not in`} ·{' '}
                         {formatDateTime(message.at)} · {message.node}
                       </small>
                       <div>{message.reason ?? lostReason}</div>
@@ -109,7 +119,7 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
       </ModalBody>
       <ModalFooter>
         <BusyButton isDisabled={chosen.length === 0} isBusy={settle.isPending} onClick={() => decide(true)}>
-          Post again
+          <Trans>Post again</Trans>
         </BusyButton>
         <Button
           variant="secondary"
@@ -117,10 +127,10 @@ function SetAsideDialog({ messages, onClose }: { messages: readonly SetAsideView
           isDisabled={chosen.length === 0 || settle.isPending}
           onClick={() => decide(false)}
         >
-          Discard
+          <Trans>Discard</Trans>
         </Button>
         <Button variant="link" onClick={onClose}>
-          Decide later
+          <Trans>Decide later</Trans>
         </Button>
       </ModalFooter>
     </Modal>

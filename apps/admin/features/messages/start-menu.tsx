@@ -1,6 +1,8 @@
 'use client'
 import type { ChannelView } from '@holdfast/api/contract/channels'
 import { limits } from '@holdfast/api/contract/limits'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Content,
@@ -23,7 +25,6 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api, queryClient, trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
 import { useSession } from '../session/use-session.ts'
 
@@ -53,9 +54,11 @@ export function StartButtons({ onOpen }: StartProps) {
   const { dialog, write, join } = useStart(onOpen)
   return (
     <>
-      <Button onClick={join}>Join an open channel</Button>
+      <Button onClick={join}>
+        <Trans>Join an open channel</Trans>
+      </Button>
       <Button variant="secondary" onClick={write}>
-        Write to a person
+        <Trans>Send a direct message</Trans>
       </Button>
       {dialog}
     </>
@@ -77,15 +80,19 @@ export function StartMenu({ onOpen }: StartProps) {
             ref={ref}
             variant="plain"
             isExpanded={isOpen}
-            aria-label="New conversation"
+            aria-label={t`New conversation`}
             icon={<PlusIcon />}
             onClick={() => setIsOpen(!isOpen)}
           />
         )}
       >
         <DropdownList>
-          <DropdownItem onClick={write}>Write to a person…</DropdownItem>
-          <DropdownItem onClick={join}>Join an open channel…</DropdownItem>
+          <DropdownItem onClick={write}>
+            <Trans>Send a direct message…</Trans>
+          </DropdownItem>
+          <DropdownItem onClick={join}>
+            <Trans>Join an open channel…</Trans>
+          </DropdownItem>
         </DropdownList>
       </Dropdown>
       {dialog}
@@ -106,16 +113,21 @@ function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => void })
     },
   })
   return (
-    <FormDialog form={form} title="Write to a person" confirm="Open" onClose={onClose}>
-      <PeopleField field={form.field('person')} label="Person" isSingle without={[{ id: personId }]} />
+    <FormDialog form={form} title={t`Send a direct message`} confirm={t`Open`} onClose={onClose}>
+      <PeopleField field={form.field('person')} label={t`Person`} isSingle without={[{ id: personId }]} />
     </FormDialog>
   )
 }
 
 const openColumns: Column<ChannelView>[] = [
-  { key: 'title', title: 'Channel', cell: (row) => <span dir="auto">{row.title}</span>, width: 40 },
-  { key: 'topic', title: 'Topic', cell: (row) => <span dir="auto">{row.topic}</span>, modifier: 'truncate' },
-  { key: 'members', title: 'Members', cell: (row) => count(row.memberCount, 'member'), modifier: 'nowrap' },
+  { key: 'title', title: t`Channel`, cell: (row) => <span dir="auto">{row.title}</span>, width: 40 },
+  { key: 'topic', title: t`Topic`, cell: (row) => <span dir="auto">{row.topic}</span>, modifier: 'truncate' },
+  {
+    key: 'members',
+    title: t`Members`,
+    cell: (row) => plural(row.memberCount, { one: '# member', other: '# members' }),
+    modifier: 'nowrap',
+  },
 ]
 
 function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
@@ -133,29 +145,31 @@ function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
   const rows = list.data?.rows.filter((row) => row.kind === 'open' && !row.joined && !row.archived)
   return (
     <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="join-title">
-      <ModalHeader title="Join an open channel" labelId="join-title" />
+      <ModalHeader title={t`Join an open channel`} labelId="join-title" />
       <ModalBody>
-        <Content component="p">Everybody may join these. You can read what was said before you came.</Content>
+        <Content component="p">
+          <Trans>Anyone can join these channels and read their earlier messages.</Trans>
+        </Content>
         <FailureAlert error={join.error} />
         <DataTable
-          label="Open channels"
+          label={t`Open channels`}
           columns={[
             ...openColumns,
             {
               key: 'join',
-              title: 'Join',
+              title: t`Join`,
               isTitleHidden: true,
               modifier: 'fitContent',
               cell: (row) => (
                 <BusyButton
                   size="sm"
                   variant="secondary"
-                  aria-label={`Join ${row.title}`}
+                  aria-label={t`Join ${{ channel: row.title }}`}
                   isDisabled={join.isPending}
                   isBusy={join.isPending && join.variables.id === row.id}
                   onClick={() => join.mutate({ id: row.id })}
                 >
-                  Join
+                  <Trans>Join</Trans>
                 </BusyButton>
               ),
             },
@@ -165,14 +179,14 @@ function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
           error={list.error}
           onRetry={() => void list.refetch()}
           empty={{
-            title: 'No open channel to join',
-            body: 'You are in all of them. Owners, security officers and operators make new ones under Channels.',
+            title: t`No open channels to join`,
+            body: t`You have joined every open channel. Owners, security officers and operators can create more under Channels.`,
           }}
         />
       </ModalBody>
       <ModalFooter>
         <Button variant="link" onClick={onClose}>
-          Close
+          <Trans>Close</Trans>
         </Button>
       </ModalFooter>
     </Dialog>

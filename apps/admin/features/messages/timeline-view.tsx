@@ -1,5 +1,7 @@
 'use client'
 import type { Entry } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Spinner } from '@patternfly/react-core'
 import { ArrowDownIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-down-icon'
 import { ArrowUpIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-up-icon'
@@ -152,10 +154,10 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
       {endFrom !== null && props.unread > 0 && props.read + 1 < endFrom && (
         <div className={css.above}>
           <Button variant="link" size="sm" icon={<ArrowUpIcon />} onClick={handlers.onFirstUnread}>
-            {newMessagesText(props.unread)} above
+            {newMessagesAboveText(props.unread)}
           </Button>
           <Button variant="link" size="sm" onClick={handlers.onAllRead}>
-            Mark as read
+            <Trans>Mark as read</Trans>
           </Button>
         </div>
       )}
@@ -163,13 +165,13 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
       <div ref={scroller} className={css.scroller} onScroll={onScroll} onKeyDown={onKeyDown}>
         {hasOlder(conversation) ? (
           <div className={css.notice}>
-            <Spinner size="md" aria-label="Loading older messages" />
+            <Spinner size="md" aria-label={t`Loading older messages`} />
           </div>
         ) : (
           <p className={css.notice}>
             {conversation.floor > 1
-              ? 'Older messages were removed by retention or are closed to you: from before you joined, or before somebody else set your password.'
-              : 'This is the start of the conversation.'}
+              ? t`Older messages are unavailable. They were deleted by the retention policy, or were sent before you joined or before someone else set your password.`
+              : t`This is the start of the conversation.`}
           </p>
         )}
         {items.map((item, index) => {
@@ -182,7 +184,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
           if (item.kind === 'unread')
             return (
               <div key={item.key} className={css.unread} data-unread-line>
-                Unread
+                <Trans>Unread</Trans>
               </div>
             )
           if (item.kind === 'notice')
@@ -230,7 +232,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
             icon={<ArrowDownIcon />}
             onClick={onNewest}
           >
-            {props.unread > 0 ? newMessagesText(props.unread) : 'Newest'}
+            {props.unread > 0 ? newMessagesText(props.unread) : t`Jump to latest`}
           </Button>
         </div>
       )}
@@ -239,5 +241,11 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
 })
 
 function newMessagesText(unread: number): string {
-  return `${unreadText(unread)} new ${unread === 1 ? 'message' : 'messages'}`
+  const count = unreadText(unread) ?? '0'
+  return plural(unread, { one: `${count} new message`, other: `${count} new messages` })
+}
+
+function newMessagesAboveText(unread: number): string {
+  const count = unreadText(unread) ?? '0'
+  return plural(unread, { one: `${count} new message above`, other: `${count} new messages above` })
 }

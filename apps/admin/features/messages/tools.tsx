@@ -3,6 +3,7 @@
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
 import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
 import { ReplyIcon } from '@patternfly/react-icons/dist/esm/icons/reply-icon'
 import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
@@ -37,7 +38,7 @@ export function MessageTools({ entry, active, mayReply, mayChange, actions }: Me
     <div className={css.tools}>
       {mayReply && (
         <ToolButton
-          label="Reply"
+          label={t`Reply`}
           icon={<ReplyIcon />}
           tabIndex={tabIndex}
           onClick={() => actions.reply(entry)}
@@ -47,13 +48,13 @@ export function MessageTools({ entry, active, mayReply, mayChange, actions }: Me
       {mayChange && (
         <>
           <ToolButton
-            label="Edit"
+            label={t`Edit`}
             icon={<PencilAltIcon />}
             tabIndex={tabIndex}
             onClick={() => actions.edit(entry)}
           />
           <ToolButton
-            label="Delete"
+            label={t`Delete`}
             icon={<TrashIcon />}
             tabIndex={tabIndex}
             onClick={() => actions.remove(entry)}

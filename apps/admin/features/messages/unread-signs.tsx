@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
 import { Badge, Button } from '@patternfly/react-core'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { BellSlashIcon } from '@patternfly/react-icons/dist/esm/icons/bell-slash-icon'
@@ -27,7 +28,13 @@ const settleMs = 1_000
 
 const useUnread = () => {
   const unread = useLiveOr(0, allUnread)
-  return { text: unreadText(unread), noun: unread === 1 ? 'unread message' : 'unread messages' }
+  const text = unreadText(unread)
+  const count = text ?? '0'
+  return {
+    text,
+    noun: plural(unread, { one: 'unread message', other: 'unread messages' }),
+    label: plural(unread, { one: `${count} unread message`, other: `${count} unread messages` }),
+  }
 }
 
 /** How many messages are unread, beside the entry of the menu. */
@@ -39,14 +46,14 @@ export function UnreadBadge() {
 /** The same in the masthead, where the menu is folded away. */
 export function UnreadButton() {
   const router = useRouter()
-  const { text, noun } = useUnread()
+  const { text, label } = useUnread()
   if (text === null) return null
   return (
     <Button
       variant="plain"
       className="hf-unread"
       icon={<CommentsIcon />}
-      aria-label={`${text} ${noun}`}
+      aria-label={label}
       onClick={() => confirmLeave(() => router.push(paths.messages()))}
     >
       {text}
@@ -62,7 +69,7 @@ export function NewsSignal() {
   const messaging = useContext(MessagingContext)
   const { text } = useUnread()
   const news = useLiveOr(null, (state) => state.news)
-  const mark = useUrgentCount() > 0 ? 'Urgent' : text
+  const mark = useUrgentCount() > 0 ? t`Urgent` : text
   useEffect(() => markTitle(mark), [mark])
   // biome-ignore lint/correctness/useExhaustiveDependencies: told once, when it comes
   useEffect(() => {
@@ -88,9 +95,10 @@ export function NewsSignal() {
 
 /** Without what was said: others may see the screen. */
 function newsText(channel: ChannelState) {
+  const name = channelTitle(channel)
   return {
-    title: 'New message',
-    text: `${channel.kind === 'direct' ? 'From' : 'In'} ${channelTitle(channel)}`,
+    title: t`New message`,
+    text: channel.kind === 'direct' ? t`From ${name}` : t`In ${name}`,
   }
 }
 
@@ -103,13 +111,13 @@ export function NoticesButton() {
   const turn = async () => {
     if (await setDesktopNotices(!isOn)) return
     toasts.info(
-      'The browser does not allow notices',
-      'Allow them for this address in the browser’s settings, then turn them on here.',
+      t`The browser is blocking notifications`,
+      t`Allow notifications for this address in the browser’s settings, then turn them on here.`,
     )
   }
   return (
     <ToolButton
-      label={isOn ? 'Stop desktop notices of new messages' : 'Show desktop notices of new messages'}
+      label={isOn ? t`Turn off desktop notifications` : t`Turn on desktop notifications`}
       icon={isOn ? <BellIcon /> : <BellSlashIcon />}
       tabIndex={0}
       onClick={() => void turn()}

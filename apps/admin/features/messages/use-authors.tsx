@@ -1,4 +1,5 @@
 'use client'
+import { t } from '@lingui/core/macro'
 import { useMemo } from 'react'
 import { useDirectory } from '../people/use-directory.ts'
 import type { Author } from './author.tsx'
@@ -11,7 +12,7 @@ export function useAuthorOf(): (id: string) => Author {
     return (id: string) => {
       const known = byId.get(id) ?? strangers.get(id)
       if (known !== undefined) return known
-      const stranger = { id, name: id, displayName: isLoaded ? 'Somebody no longer here' : '…' }
+      const stranger = { id, name: id, displayName: isLoaded ? t`Unknown user` : '…' }
       strangers.set(id, stranger)
       return stranger
     }

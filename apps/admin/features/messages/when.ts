@@ -1,4 +1,5 @@
 /** Times as the talk shows them, in the reader's own zone. */
+import { t } from '@lingui/core/macro'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
 import { dayKey } from './timeline.ts'
 
@@ -13,12 +14,14 @@ export const clockTime = formatTime
 export const fullTime = formatDateTime
 
 export function dayTitle(at: number, now: number): string {
-  if (dayKey(at) === dayKey(now)) return 'Today'
+  if (dayKey(at) === dayKey(now)) return t`Today`
   const yesterday = new Date(now)
   yesterday.setDate(yesterday.getDate() - 1)
-  return dayKey(at) === dayKey(yesterday.getTime()) ? 'Yesterday' : date.format(at)
+  return dayKey(at) === dayKey(yesterday.getTime()) ? t`Yesterday` : date.format(at)
 }
 
 /** When a message was written that was stored later. */
 export const writtenText = (writtenAt: number, storedAt: number): string =>
-  dayKey(writtenAt) === dayKey(storedAt) ? `at ${clockTime(writtenAt)}` : fullTime(writtenAt)
+  dayKey(writtenAt) === dayKey(storedAt)
+    ? t`(written at ${{ time: clockTime(writtenAt) }}, during a link outage)`
+    : t`(written on ${{ date: fullTime(writtenAt) }}, during a link outage)`

@@ -1,5 +1,6 @@
 /** What people are told about their own account, in words. */
 import type { NoticeDetail, NoticeKind, NoticeView } from '@holdfast/api/contract/notices'
+import { plural, t } from '@lingui/core/macro'
 import { describeUserAgent } from '../../lib/user-agent.ts'
 
 interface NoticeText {
@@ -9,53 +10,59 @@ interface NoticeText {
 
 const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
   'sign-in': ({ userAgent, remote }) => ({
-    title: 'New sign-in',
-    text: `${describeUserAgent(userAgent)} at ${remote}, where you had not signed in before.`,
+    title: t`New sign-in`,
+    text: t`Your account was signed in from a new location: ${{ client: describeUserAgent(userAgent) }} at ${remote}.`,
   }),
   device: ({ name, remote }) => ({
-    title: 'New device',
-    text: `“${name}” was enrolled as yours, from ${remote}.`,
+    title: t`New device`,
+    text: t`“${name}” was enrolled for your account from ${remote}.`,
   }),
   password: ({ by }) => ({
-    title: 'Your password was set',
-    text: `${by} gave you a new password. All your sessions were ended. Older messages are closed until you choose a password with a device or second factor that you had before, or an owner confirms that you chose it.`,
+    title: t`Your password was reset`,
+    text: t`${by} set a new password for you, and all your sessions were ended. You cannot read older messages until you choose a password using a device or second factor that you already had, or an owner confirms that you chose it.`,
   }),
   'factor-added': ({ name, remote }) => ({
-    title: 'New second factor',
-    text: `“${name}” was added from ${remote}, and signs in as you.`,
+    title: t`New second factor`,
+    text: t`“${name}” was added from ${remote} and can be used to sign in to your account.`,
   }),
   'factor-removed': ({ name, remote }) => ({
-    title: 'A second factor was removed',
-    text: `“${name}” was removed from ${remote}, and does not sign in as you any more.`,
+    title: t`A second factor was removed`,
+    text: t`“${name}” was removed by a request from ${remote} and can no longer be used to sign in.`,
   }),
   'factors-reset': ({ by, isDone }) => ({
-    title: isDone ? 'Your second factors were removed' : 'Somebody asks to remove your second factors',
+    title: isDone ? t`Your second factors were removed` : t`Someone requested the removal of your second factors`,
     text: isDone
-      ? `${by} removed them; the password alone signs in as you. Add a new one.`
-      : `${by} says that you lost them. If you did not, tell an owner or security officer; showing one at a sign-in ends the request.`,
+      ? t`${by} removed them, so your password alone is enough to sign in. Add a new second factor.`
+      : t`${by} reported that you lost them. If you did not, tell an owner or security officer. Signing in with a second factor cancels the request.`,
   }),
-  'ways-in-ended': ({ devices, factors, recoveryCodes }) => ({
-    title: 'Other ways into your account have ended',
-    text: `A new password ended what was added after somebody else had set one: ${[
-      devices > 0 && 'devices',
-      factors > 0 && 'second factors',
-      recoveryCodes > 0 && 'recovery codes',
+  'ways-in-ended': ({ devices, factors, recoveryCodes }) => {
+    const removed = [
+      devices > 0 && t`devices`,
+      factors > 0 && t`second factors`,
+      recoveryCodes > 0 && t`recovery codes`,
     ]
       .filter(Boolean)
-      .join(', ')}. If you added them, add them again. If not, tell an owner or security officer.`,
-  }),
+      .join(', ')
+    return {
+      title: t`Other sign-in methods were removed`,
+      text: t`The password change removed sign-in methods that were added after someone else set your password: ${removed}. If you added them, add them again. If not, tell an owner or security officer.`,
+    }
+  },
   recovery: ({ remote, codesLeft }) => ({
-    title: 'A recovery code was used',
-    text: `Somebody at ${remote} signed in with it and chose a new password. ${codesLeft} codes are left.`,
+    title: t`A recovery code was used`,
+    text: t`Someone at ${remote} signed in with it and chose a new password. ${plural(codesLeft, { one: '# code is left.', other: '# codes are left.' })}`,
   }),
   'recovery-codes': ({ remote }) => ({
-    title: 'New recovery codes',
-    text: `They were made ${remote === '' ? 'on the machine of a node' : `from ${remote}`}, and those before do not work any more. If it was not you, change your password and make others.`,
+    title: t`New recovery codes`,
+    text:
+      remote === ''
+        ? t`New codes were created locally on a node, and the previous codes no longer work. If this was not you, change your password and create new codes.`
+        : t`New codes were created from ${remote}, and the previous codes no longer work. If this was not you, change your password and create new codes.`,
   }),
 }
 
 /** A node of a newer version may tell what this page does not know. */
 export function noticeText({ kind, detail }: NoticeView): NoticeText {
   const text = (texts as Record<string, ((detail: unknown) => NoticeText) | undefined>)[kind]
-  return text?.(detail) ?? { title: kind, text: 'Open this page again to read more.' }
+  return text?.(detail) ?? { title: kind, text: t`Reload this page to see the details.` }
 }

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   EmptyState,
@@ -53,14 +55,14 @@ export function useNotices(options: { isSignedIn: boolean; onSessions: () => voi
       variant={unseen > 0 ? 'unread' : 'read'}
       count={unseen}
       isExpanded={isOpen}
-      aria-label={unseen > 0 ? `Notices, ${unseen} new` : 'Notices'}
+      aria-label={unseen > 0 ? t`Notifications, ${unseen} new` : t`Notifications`}
       onClick={() => (isOpen ? close() : setIsOpen(true))}
     />
   )
   if (!isOpen) return { badge, drawer: null }
   const drawer = (
     <NotificationDrawer>
-      <NotificationDrawerHeader title="Your account" onClose={close}>
+      <NotificationDrawerHeader title={t`Your account`} onClose={close}>
         <Button
           variant="link"
           isInline
@@ -69,16 +71,16 @@ export function useNotices(options: { isSignedIn: boolean; onSessions: () => voi
             options.onSessions()
           }}
         >
-          Sessions and password
+          <Trans>Sessions and password</Trans>
         </Button>
       </NotificationDrawerHeader>
       <NotificationDrawerBody>
         {notices.length === 0 && (
-          <EmptyState headingLevel="h2" titleText="Nothing new" variant="sm">
-            A sign-in from a new place, a new device or a new password is told here.
+          <EmptyState headingLevel="h2" titleText={t`No notifications`} variant="sm">
+            <Trans>Sign-ins from new locations, new devices and password resets appear here.</Trans>
           </EmptyState>
         )}
-        <NotificationDrawerList aria-label="Notices about your account">
+        <NotificationDrawerList aria-label={t`Account notifications`}>
           {notices.map((notice) => {
             const { title, text } = noticeText(notice)
             return (

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Label, LabelGroup, Tooltip } from '@patternfly/react-core'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import type { PresentPerson } from './summary.ts'
@@ -8,15 +10,15 @@ const shown = 3
 
 /** What a connection is called that is no enrolled device: by its program, as far as people know it. */
 function nameOf({ id, name }: PresentPerson['devices'][number]): string {
-  if (id === null && name.startsWith('holdfast-browser')) return 'Browser'
-  return name || 'Browser or terminal'
+  if (id === null && name.startsWith('holdfast-browser')) return t`Browser`
+  return name || t`Browser or terminal`
 }
 
 /** The devices that somebody is here with, each with its own state. */
 export function PresenceDevices({ person }: { person: PresentPerson }) {
-  if (person.devices.length === 0) return <span className="hf-subtle">none connected</span>
+  if (person.devices.length === 0) return <span className="hf-subtle">{t`none connected`}</span>
   return (
-    <LabelGroup numLabels={shown} aria-label={`Devices of ${person.displayName}`}>
+    <LabelGroup numLabels={shown} aria-label={t`Devices of ${{ name: person.displayName }}`}>
       {person.devices.map((device, index) => (
         <Tooltip
           // A browser session has no device id; two of them differ only by their place.
@@ -25,7 +27,15 @@ export function PresenceDevices({ person }: { person: PresentPerson }) {
             <>
               {[device.platform, device.site].filter((part) => part !== '').join(' · ')}
               {device.platform !== '' || device.site !== '' ? ', ' : ''}
-              {device.state} since <RelativeTime at={device.since} />
+              {device.state === 'online' ? (
+                <Trans>
+                  online since <RelativeTime at={device.since} />
+                </Trans>
+              ) : (
+                <Trans>
+                  away since <RelativeTime at={device.since} />
+                </Trans>
+              )}
             </>
           }
         >

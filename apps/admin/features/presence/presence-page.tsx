@@ -1,5 +1,6 @@
 'use client'
 
+import { plural, t } from '@lingui/core/macro'
 import { PageSection, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
 import Link from 'next/link'
@@ -11,7 +12,7 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
-import { count, formatNumber } from '../../lib/format.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { useAllowed } from '../session/use-session.ts'
@@ -20,15 +21,15 @@ import { countPresence, type PresenceFilter, type PresentPerson, selectPresence 
 import { useLivePresence } from './use-live-presence.ts'
 
 const filters: { filter: PresenceFilter; word: string }[] = [
-  { filter: 'all', word: 'All' },
-  { filter: 'online', word: 'Online' },
-  { filter: 'away', word: 'Away' },
-  { filter: 'offline', word: 'Offline' },
+  { filter: 'all', word: t`All` },
+  { filter: 'online', word: t`Online` },
+  { filter: 'away', word: t`Away` },
+  { filter: 'offline', word: t`Offline` },
 ]
 
 function LiveMark({ status, isLoaded }: { status: string; isLoaded: boolean }) {
   if (status === 'pending') return <StatusLabel status="live" />
-  return <StatusLabel status="stale">{isLoaded ? 'Not live, reconnecting' : 'Connecting'}</StatusLabel>
+  return <StatusLabel status="stale">{isLoaded ? t`Not live, reconnecting` : t`Connecting`}</StatusLabel>
 }
 
 /** Where a person was seen: the sites of their devices, each once. */
@@ -40,7 +41,7 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean): Column<PresentPer
   return [
     {
       key: 'person',
-      title: 'Person',
+      title: t`Person`,
       cell: (row) =>
         maySeePeople ? (
           <Link href={paths.people(row.person)}>
@@ -52,29 +53,29 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean): Column<PresentPer
       modifier: 'truncate',
       width: 25,
     },
-    { key: 'state', title: 'State', cell: (row) => <StatusLabel status={row.state} />, modifier: 'nowrap' },
-    { key: 'devices', title: 'Devices', cell: (row) => <PresenceDevices person={row} /> },
+    { key: 'state', title: t`State`, cell: (row) => <StatusLabel status={row.state} />, modifier: 'nowrap' },
+    { key: 'devices', title: t`Devices`, cell: (row) => <PresenceDevices person={row} /> },
     {
       key: 'site',
-      title: 'Site',
+      title: t`Site`,
       cell: (row) => <Ellipsis text={sitesOf(row)} />,
       modifier: 'truncate',
       width: 20,
     },
     {
       key: 'seen',
-      title: 'Last seen',
-      cell: (row) => (row.state === 'offline' ? <RelativeTime at={row.lastSeenAt} /> : 'now'),
+      title: t`Last seen`,
+      cell: (row) => (row.state === 'offline' ? <RelativeTime at={row.lastSeenAt} /> : t`now`),
       modifier: 'nowrap',
     },
     ...(mayWrite
       ? [
           {
             key: 'write',
-            title: 'Write',
+            title: t`Message`,
             isTitleHidden: true,
             modifier: 'nowrap' as const,
-            cell: (row: PresentPerson) => <Link href={paths.direct(row.person)}>Message</Link>,
+            cell: (row: PresentPerson) => <Link href={paths.direct(row.person)}>{t`Message`}</Link>,
           },
         ]
       : []),
@@ -100,6 +101,9 @@ export function PresencePage() {
           return [{ ...state, name: person.name, displayName: person.displayName }]
         })
   const counts = countPresence(everybody ?? [])
+  const { online } = counts
+  const away = formatNumber(counts.away)
+  const offline = formatNumber(counts.offline)
   const selected = everybody && selectPresence(everybody, filter, text)
   const offset = selected !== undefined && paging.offset >= selected.length ? 0 : paging.offset
   const isFiltered = filter !== 'all' || text.trim() !== ''
@@ -112,17 +116,17 @@ export function PresencePage() {
   return (
     <>
       <PageHeader
-        title="Presence"
+        title={t`Presence`}
         description={
           everybody === undefined
-            ? 'Who is here right now, and when everybody else was.'
-            : `${count(counts.online, 'person', 'people')} online, ${formatNumber(counts.away)} away, ${formatNumber(counts.offline)} offline.`
+            ? t`People who are online now, and when the others were last seen.`
+            : t`${plural(online, { one: '# person', other: '# people' })} online, ${away} away, ${offline} offline.`
         }
         status={<LiveMark status={live.status} isLoaded={live.people !== null} />}
       />
       <PageSection hasBodyWrapper={false}>
         <DataTable
-          label="Presence"
+          label={t`Presence`}
           columns={columnsFor(may('channels.direct'), may('people.get'))}
           rows={selected?.slice(offset, offset + paging.limit)}
           rowKey={(row) => row.person}
@@ -131,21 +135,21 @@ export function PresencePage() {
           paging={{ ...paging, offset, total: selected?.length ?? 0 }}
           onClearFilters={isFiltered ? clear : undefined}
           empty={{
-            title: 'Nobody to show yet',
+            title: t`No people yet`,
             icon: UserCheckIcon,
-            body: 'People appear here once they are added under People & groups.',
+            body: t`People appear here once they are added under People & groups.`,
           }}
           toolbar={
             <TableToolbar
-              label="Search presence"
-              placeholder="Name, device, site"
+              label={t`Search presence`}
+              placeholder={t`Name, device, site`}
               text={text}
               onText={(value) => {
                 setText(value)
                 paging.reset()
               }}
             >
-              <ToggleGroup aria-label="State">
+              <ToggleGroup aria-label={t`State`}>
                 {filters.map((each) => (
                   <ToggleGroupItem
                     key={each.filter}

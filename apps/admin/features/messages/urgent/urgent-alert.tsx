@@ -1,4 +1,6 @@
 'use client'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { useRouter } from 'next/navigation'
 import { useContext, useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react'
@@ -70,8 +72,8 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
     })
   const notify = useEffectEvent(() => {
     if (document.hasFocus() || !isSounding) return
-    const text = `${isDirect ? 'From' : 'In'} ${title}`
-    showDesktopNotice({ title: 'Urgent message', text, about: message.channel, isUrgent: true, onOpen: open })
+    const text = isDirect ? t`From ${{ name: title }}` : t`In ${{ name: title }}`
+    showDesktopNotice({ title: t`Urgent message`, text, about: message.channel, isUrgent: true, onOpen: open })
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: once for each message
   useEffect(() => {
@@ -85,26 +87,25 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
       <ExclamationTriangleIcon className={css.icon} />
       <div className={css.text}>
         <p className={css.heading}>
-          <strong>{count === 1 ? 'Urgent message' : `${unreadText(count)} urgent messages`}</strong>
-          {count > 1 && ', newest'} from <bdi>{sender ?? (isDirect ? title : '…')}</bdi>
-          {!isDirect && (
-            <>
-              {' '}
-              in <bdi>{title}</bdi>
-            </>
-          )}
-          , {now - message.at < recentMs ? formatTime(message.at) : formatDateTime(message.at)}
+          <Heading
+            count={count}
+            sender={sender ?? (isDirect ? title : '…')}
+            channel={isDirect ? null : title}
+            time={now - message.at < recentMs ? formatTime(message.at) : formatDateTime(message.at)}
+          />
         </p>
         <p className={css.body}>
           {isCut ? `${message.body.slice(0, shownCharacters).toWellFormed()}…` : message.body}
         </p>
         {isSoundBlocked && (
-          <p className={css.blocked}>The browser is blocking sound. Click or tap the page to allow it.</p>
+          <p className={css.blocked}>
+            <Trans>The browser is blocking sound. Click or tap the page to allow it.</Trans>
+          </p>
         )}
       </div>
       <div className={css.actions}>
         <button ref={openButton} type="button" className={css.primary} onClick={open}>
-          Open message
+          <Trans>Open message</Trans>
         </button>
         {isSounding && (
           <button
@@ -114,11 +115,43 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
               openButton.current?.focus()
             }}
           >
-            Silence
+            <Trans>Silence</Trans>
           </button>
         )}
       </div>
     </div>
+  )
+}
+
+interface HeadingProps {
+  count: number
+  sender: string
+  /** Null for a direct message. */
+  channel: string | null
+  time: string
+}
+
+function Heading({ count, sender, channel, time }: HeadingProps) {
+  if (count === 1)
+    return channel === null ? (
+      <Trans>
+        <strong>Urgent message</strong> from <bdi>{sender}</bdi>, {time}
+      </Trans>
+    ) : (
+      <Trans>
+        <strong>Urgent message</strong> from <bdi>{sender}</bdi> in <bdi>{channel}</bdi>, {time}
+      </Trans>
+    )
+  const total = unreadText(count) ?? '0'
+  return channel === null ? (
+    <Trans>
+      <strong>{total} urgent messages</strong>, newest from <bdi>{sender}</bdi>, {time}
+    </Trans>
+  ) : (
+    <Trans>
+      <strong>{total} urgent messages</strong>, newest from <bdi>{sender}</bdi> in <bdi>{channel}</bdi>,{' '}
+      {time}
+    </Trans>
   )
 }
 
