@@ -1,7 +1,9 @@
 'use client'
 
 import type { AuditView } from '@holdfast/api/contract/audit'
-import { CodeBlock, CodeBlockCode, Content } from '@patternfly/react-core'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { CodeBlock, CodeBlockCode, Content, ExpandableSection } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { useMutation } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -42,7 +44,7 @@ function ProofButton({ seq }: { seq: number }) {
         isBusy={prove.isPending}
         onClick={() => prove.mutate()}
       >
-        Save a proof of this event
+        <Trans>Download inclusion proof</Trans>
       </BusyButton>
     </Content>
   )
@@ -57,15 +59,14 @@ export function AuditDetail({ event }: { event: AuditView }) {
     <>
       {meaning !== null && <Content component="p">{meaning}</Content>}
       <Facts
-        label={`Event ${event.seq}`}
+        label={t`Event ${{ number: event.seq }}`}
         facts={[
-          { term: 'Number', value: formatNumber(event.seq) },
-          { term: 'Time', value: formatDateTime(event.at) },
-          { term: 'Action', value: <span className="hf-code">{event.action}</span> },
-          { term: 'Who', value: `${event.actorName} (${event.actor})` },
-          { term: 'From', value: event.remote },
-          { term: 'Target', value: event.target !== '' && <TargetLink target={event.target} /> },
-          { term: 'Hash in the chain', value: <CopyableText text={event.hash} label="hash" isWrapped /> },
+          { term: t`Number`, value: formatNumber(event.seq) },
+          { term: t`Time`, value: formatDateTime(event.at) },
+          { term: t`Action`, value: <span className="hf-code">{event.action}</span> },
+          { term: t`Actor`, value: `${event.actorName} (${event.actor})` },
+          { term: t`Source`, value: event.remote },
+          { term: t`Target`, value: event.target !== '' && <TargetLink target={event.target} /> },
         ]}
       />
       {may('audit.prove') && <ProofButton seq={event.seq} />}
@@ -74,6 +75,12 @@ export function AuditDetail({ event }: { event: AuditView }) {
           <CodeBlockCode>{JSON.stringify(event.detail, null, 2)}</CodeBlockCode>
         </CodeBlock>
       )}
+      <ExpandableSection toggleText={t`Technical details`}>
+        <Facts
+          label={t`Technical details`}
+          facts={[{ term: t`Event hash`, value: <CopyableText text={event.hash} label={t`hash`} isWrapped /> }]}
+        />
+      </ExpandableSection>
     </>
   )
 }

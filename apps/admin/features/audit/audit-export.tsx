@@ -1,12 +1,13 @@
 'use client'
 
+import { plural, t } from '@lingui/core/macro'
+import { Plural, Trans } from '@lingui/react/macro'
 import { Button, Content, ModalBody, ModalFooter, ModalHeader, Progress } from '@patternfly/react-core'
 import { useRef, useState } from 'react'
 import { Dialog } from '../../components/dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { api } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
-import { count } from '../../lib/format.ts'
 
 /** Events in one answer: the most that the node gives. */
 const pageEvents = 5000
@@ -66,17 +67,19 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
   const isRunning = progress !== null && !progress.isDone && !progress.isCut
   return (
     <Dialog variant="small" isOpen onClose={close} aria-labelledby="export-title">
-      <ModalHeader title="Export the audit log" labelId="export-title" />
+      <ModalHeader title={t`Export the audit log`} labelId="export-title" />
       <ModalBody>
         <Content component="p">
-          One file with every event on a line of its own, exactly as in the segment files: the hash of the
-          chain, then the event as JSON. That you took it is itself an event.
+          <Trans>
+            The file has 1 event per line, exactly as in the segment files: the event hash, then the event as
+            JSON. The export is recorded in the audit log.
+          </Trans>
         </Content>
         <FailureAlert error={error} onRetry={() => void run()} />
         {progress !== null && (
           <Progress
-            title={progress.isDone ? `${count(progress.events, 'event')} exported` : 'Exporting'}
-            aria-label="Export"
+            title={progress.isDone ? plural({ count: progress.events }, { one: '# event exported', other: '# events exported' }) : t`Exporting`}
+            aria-label={t`Export`}
             value={
               progress.isDone ? 100 : Math.min(99, Math.round((100 * progress.events) / Math.max(1, total)))
             }
@@ -85,15 +88,16 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
         )}
         {progress?.isCut && (
           <Content component="p">
-            The log is longer than a browser holds: the file ends after {count(progress.events, 'event')}.
-            Take the whole with <code>holdfast audit export</code>.
+            <Trans>
+              The log is too large to export in a browser, so the file ends after <Plural value={{ count: progress.events }} one="# event" other="# events" />. Run <code>holdfast audit export</code> to export the complete log.
+            </Trans>
           </Content>
         )}
       </ModalBody>
       <ModalFooter>
-        {progress === null && <Button onClick={() => void run()}>Export</Button>}
+        {progress === null && <Button onClick={() => void run()}><Trans>Export</Trans></Button>}
         <Button variant="link" onClick={close}>
-          {isRunning ? 'Stop' : 'Close'}
+          {isRunning ? t`Stop` : t`Close`}
         </Button>
       </ModalFooter>
     </Dialog>

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import {
   InputGroup,
   InputGroupItem,
@@ -49,14 +50,14 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
   const setRange = (change: Partial<ChosenRange>) => onChange({ range: { ...range, ...change } })
   return (
     <TableToolbar
-      label="Search the audit log"
-      placeholder="Words in the event"
+      label={t`Search the audit log`}
+      placeholder={t`Search events`}
       text={filters.text}
       onText={(text) => onChange({ text })}
     >
       <FilterSelect
-        label="Action"
-        any="Every action"
+        label={t`Action`}
+        any={t`All actions`}
         options={actionAreas.map(({ prefix, title }) => [prefix, title])}
         value={filters.area}
         onChange={(area) => onChange({ area })}
@@ -64,38 +65,38 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
       <div className={css.who}>
         {may('people.list') ? (
           <PersonPicker
-            label="Who did it"
-            placeholder="By anybody"
+            label={t`Actor`}
+            placeholder={t`Any actor`}
             isSingle
             picked={filters.actor}
             onChange={(actor) => onChange({ actor })}
           />
         ) : (
           <TextInput
-            aria-label="Who did it"
-            placeholder="Login name of who did it"
+            aria-label={t`Actor`}
+            placeholder={t`Actor’s login name`}
             value={filters.actorName}
             onChange={(_event, actorName) => onChange({ actorName })}
           />
         )}
       </div>
-      <ToggleGroup aria-label="Who did it">
+      <ToggleGroup aria-label={t`Actor`}>
         <ToggleGroupItem
-          text="Only people"
+          text={t`People only`}
           isSelected={filters.isPeopleOnly}
           onChange={(_event, isPeopleOnly) => onChange({ isPeopleOnly })}
         />
       </ToggleGroup>
       <TextInput
         className={css.target}
-        aria-label="Target"
-        placeholder="Id of the target"
+        aria-label={t`Target`}
+        placeholder={t`Target ID`}
         value={filters.target}
         onChange={(_event, target) => onChange({ target })}
       />
       <FilterSelect
-        label="Time"
-        any="Any time"
+        label={t`Time`}
+        any={t`Any time`}
         options={ranges.map((name) => [name, rangeWords[name]])}
         value={range.name}
         onChange={(name) => setRange({ name, isFromInvalid: false, isToInvalid: false })}
@@ -105,17 +106,17 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
           <InputGroupItem isFill>
             <TextInput
               type="datetime-local"
-              aria-label="From"
+              aria-label={t`From`}
               value={range.from}
               onChange={(_event, from) => setRange({ from, isFromInvalid: false })}
               onBlur={({ target }) => setRange({ isFromInvalid: target.validity.badInput })}
             />
           </InputGroupItem>
-          <InputGroupText isPlain>to</InputGroupText>
+          <InputGroupText isPlain>{t`to`}</InputGroupText>
           <InputGroupItem isFill>
             <TextInput
               type="datetime-local"
-              aria-label="To"
+              aria-label={t`To`}
               value={range.to}
               onChange={(_event, to) => setRange({ to, isToInvalid: false })}
               onBlur={({ target }) => setRange({ isToInvalid: target.validity.badInput })}

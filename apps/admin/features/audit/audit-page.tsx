@@ -1,6 +1,8 @@
 'use client'
 
 import type { AuditView } from '@holdfast/api/contract/audit'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Alert,
   Button,
@@ -45,21 +47,21 @@ const rangeStepMs = 60_000
 const columns: Column<AuditView>[] = [
   {
     key: 'at',
-    title: 'Time',
+    title: t`Time`,
     cell: (row) => <span className="hf-nowrap">{formatDateTime(row.at)}</span>,
     modifier: 'nowrap',
   },
-  { key: 'action', title: 'What', cell: (row) => actionText(row.action) },
-  { key: 'actor', title: 'Who', cell: (row) => <Ellipsis text={row.actorName || row.actor} isShort /> },
-  { key: 'target', title: 'Target', cell: (row) => <TargetName event={row} /> },
+  { key: 'action', title: t`Action`, cell: (row) => actionText(row.action) },
+  { key: 'actor', title: t`Actor`, cell: (row) => <Ellipsis text={row.actorName || row.actor} isShort /> },
+  { key: 'target', title: t`Target`, cell: (row) => <TargetName event={row} /> },
   {
     key: 'outcome',
-    title: 'Outcome',
+    title: t`Outcome`,
     cell: (row) => <StatusLabel status={row.outcome} />,
     modifier: 'nowrap',
   },
-  { key: 'remote', title: 'From', cell: (row) => <Ellipsis text={row.remote} isShort /> },
-  { key: 'seq', title: 'Number', cell: (row) => formatNumber(row.seq), modifier: 'nowrap' },
+  { key: 'remote', title: t`Source`, cell: (row) => <Ellipsis text={row.remote} isShort /> },
+  { key: 'seq', title: t`Number`, cell: (row) => formatNumber(row.seq), modifier: 'nowrap' },
 ]
 
 function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: number }) {
@@ -113,7 +115,7 @@ export function AuditPage() {
   return (
     <DetailDrawer
       isOpen={selected !== null}
-      title={detail.data ? actionText(detail.data.action) : 'Event'}
+      title={detail.data ? actionText(detail.data.action) : t`Event`}
       status={detail.data && <StatusLabel status={detail.data.outcome} />}
       onClose={() => select(null)}
       detail={
@@ -122,24 +124,24 @@ export function AuditPage() {
           {detail.data ? (
             <AuditDetail event={detail.data} />
           ) : (
-            detail.error === null && <Skeleton screenreaderText="Loading" />
+            detail.error === null && <Skeleton screenreaderText={t`Loading`} />
           )}
         </>
       }
     >
       <PageHeader
-        title="Audit"
-        description="Every change anyone made and every security event, in a chain that shows any later alteration."
+        title={t`Audit`}
+        description={t`A tamper-evident log of all changes and security events.`}
         actions={
           <Flex gap={{ default: 'gapMd' }}>
             {may('audit.verify') && (
               <BusyButton icon={<ShieldAltIcon />} isBusy={verify.isPending} onClick={() => verify.mutate()}>
-                {verify.isPending ? 'Verifying…' : 'Verify the log'}
+                {verify.isPending ? t`Verifying…` : t`Verify log`}
               </BusyButton>
             )}
             {may('audit.export') && (
               <Button variant="secondary" icon={<DownloadIcon />} onClick={() => setIsExporting(true)}>
-                Export…
+                <Trans>Export…</Trans>
               </Button>
             )}
           </Flex>
@@ -153,7 +155,7 @@ export function AuditPage() {
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
           {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
           <DataTable
-            label="Audit events"
+            label={t`Audit events`}
             columns={columns}
             rows={fault === null ? query.data?.rows : []}
             rowKey={(row) => String(row.seq)}
@@ -164,9 +166,9 @@ export function AuditPage() {
             openKey={selected}
             onClearFilters={isFiltered ? () => change(noFilters) : undefined}
             empty={{
-              title: 'No event yet',
+              title: t`No events yet`,
               icon: HistoryIcon,
-              body: 'Every change and every sign-in will be written down here.',
+              body: t`Changes and sign-ins are recorded here.`,
             }}
             toolbar={<AuditFilterBar filters={filters} onChange={change} />}
           />
@@ -181,21 +183,27 @@ function WhatItMeans() {
   const [isOpen, setIsOpen] = useState(false)
   return (
     <ExpandableSection
-      toggleText="What does this mean?"
+      toggleText={t`How tampering is detected`}
       isExpanded={isOpen}
       onToggle={(_event, open) => setIsOpen(open)}
     >
       <Content component="p">
-        Each event carries a hash over itself and over the event before it, and is written to a file that is
-        only ever added to. Changing, removing or reordering a single byte breaks every hash after it.
+        <Trans>
+          Each event has a hash of its content and of the previous event, and is written to an append-only
+          file. Changing, removing or reordering any data invalidates every later hash.
+        </Trans>
       </Content>
       <Content component="p">
-        Verifying reads all files from the first event on, computes the chain again and compares it with the
-        node’s database. It changes nothing and can run at any time; that it ran is itself an event.
+        <Trans>
+          Verification reads all audit files, recomputes the hash chain and compares it with the node’s
+          database. It changes no data, can run at any time and is recorded in the log.
+        </Trans>
       </Content>
       <Content component="p">
-        A checkpoint is a signature over all events so far. Every node of the facility computes it from its
-        own copy and adds its signature, so that a history which one node rewrote is told by the others.
+        <Trans>
+          A checkpoint is a signed summary of all events so far. Each node computes it from its own copy of
+          the log and co-signs it, so if one node rewrites its log, the others detect it.
+        </Trans>
       </Content>
     </ExpandableSection>
   )

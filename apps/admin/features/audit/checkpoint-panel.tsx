@@ -1,6 +1,8 @@
 'use client'
 
 import type { CheckpointStatus, CheckpointView } from '@holdfast/api/contract/audit'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Alert,
   Button,
@@ -13,6 +15,7 @@ import {
   DescriptionListDescription,
   DescriptionListGroup,
   DescriptionListTerm,
+  ExpandableSection,
   Flex,
   LabelGroup,
   Skeleton,
@@ -22,11 +25,12 @@ import { useMutation, useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
 import { CopyableText } from '../../components/copyable-text.tsx'
+import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
-import { count, formatDateTime } from '../../lib/format.ts'
+import { formatDateTime } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 const refreshMs = 30_000
@@ -48,12 +52,12 @@ export function CheckpointPanel() {
     <Flex gap={{ default: 'gapMd' }}>
       {newest !== null && (
         <Button variant="link" isInline icon={<DownloadIcon />} onClick={() => keep(newest)}>
-          Keep a copy
+          <Trans>Download checkpoint</Trans>
         </Button>
       )}
       {may('audit.takeCheckpoint') && (
         <BusyButton variant="link" isInline isBusy={take.isPending} onClick={() => take.mutate()}>
-          Sign new events now
+          <Trans>Sign new events now</Trans>
         </BusyButton>
       )}
     </Flex>
@@ -61,14 +65,14 @@ export function CheckpointPanel() {
   return (
     <Card isCompact>
       <CardHeader actions={{ actions, hasNoOffset: true }}>
-        <CardTitle component="h2">Newest signed checkpoint</CardTitle>
+        <CardTitle component="h2"><Trans>Latest signed checkpoint</Trans></CardTitle>
       </CardHeader>
       <CardBody>
         <FailureAlert error={query.error ?? take.error} onRetry={() => void query.refetch()} />
         {data ? (
           <Status status={data} />
         ) : (
-          query.error === null && <Skeleton screenreaderText="Loading the checkpoint" />
+          query.error === null && <Skeleton screenreaderText={t`Loading the checkpoint`} />
         )}
       </CardBody>
     </Card>
@@ -85,25 +89,23 @@ function Status({ status }: { status: CheckpointStatus }) {
   return (
     <>
       {disputes.length > 0 && (
-        <Alert variant="danger" isInline title="A node has another audit history">
+        <Alert variant="danger" isInline title={t`The audit log differs between nodes`}>
           {disputes.map((each) => (
             <p key={each.node}>
-              {each.name} does not confirm the checkpoint of {count(each.size, 'event')} (
-              {formatDateTime(each.at)}). Verify the log on every node, and keep the data folder of the one
-              that does not verify.
+              {t`${{ node: each.name }} disputes the checkpoint of ${plural({ count: each.size }, { one: '# event', other: '# events' })} (${{ time: formatDateTime(each.at) }}). Verify the log on every node, and preserve the data folder of any node that fails verification.`}
             </p>
           ))}
         </Alert>
       )}
       {newest === null ? (
         <Content component="p">
-          None yet. A checkpoint is signed within ten minutes of the first event.
+          <Trans>No checkpoint yet. The first one is signed within 10 minutes of the first event.</Trans>
         </Content>
       ) : (
         <DescriptionList
           isCompact
-          aria-label="Newest signed checkpoint"
-          columnModifier={{ default: '1Col', md: '2Col', xl: '3Col' }}
+          aria-label={t`Latest signed checkpoint`}
+          columnModifier={{ default: '1Col', md: '2Col' }}
         >
           {facts.map(({ term, value }) => (
             <DescriptionListGroup key={term}>
@@ -113,18 +115,27 @@ function Status({ status }: { status: CheckpointStatus }) {
           ))}
         </DescriptionList>
       )}
+      {newest !== null && (
+        <ExpandableSection toggleText={t`Technical details`}>
+          <Facts
+            label={t`Technical details`}
+            facts={[
+              {
+                term: t`Merkle tree root`,
+                value: <CopyableText text={newest.root} label={t`Merkle tree root`} shown={rootShown} />,
+              },
+            ]}
+          />
+        </ExpandableSection>
+      )}
     </>
   )
 }
 
 function factsOf(newest: CheckpointView, status: CheckpointStatus): { term: string; value: ReactNode }[] {
   return [
-    { term: 'Covers', value: `${count(newest.size, 'event')}, ${formatDateTime(newest.at)}` },
-    {
-      term: 'Root of the tree',
-      value: <CopyableText text={newest.root} label="root of the tree" shown={rootShown} />,
-    },
-    { term: 'Nodes', value: <Signers newest={newest} status={status} /> },
+    { term: t`Covers`, value: t`${plural({ count: newest.size }, { one: '# event', other: '# events' })}, ${{ time: formatDateTime(newest.at) }}` },
+    { term: t`Nodes`, value: <Signers newest={newest} status={status} /> },
   ]
 }
 
@@ -133,24 +144,24 @@ function Signers({ newest, status }: { newest: CheckpointView; status: Checkpoin
   const signed = new Map(newest.signatures.map((each) => [each.node, each]))
   const disputed = new Set(status.disputes.map(({ node }) => node))
   return (
-    <LabelGroup aria-label="Nodes" numLabels={status.nodes.length}>
+    <LabelGroup aria-label={t`Nodes`} numLabels={status.nodes.length}>
       {status.nodes.map(({ id, name }) => {
         const signature = signed.get(id)
         if (disputed.has(id))
           return (
             <StatusLabel key={id} status="alert">
-              {`${name} disagrees`}
+              {t`${name} disputes it`}
             </StatusLabel>
           )
         if (signature === undefined)
           return (
             <StatusLabel key={id} status="pending">
-              {`${name} has not signed yet`}
+              {t`${name} has not signed yet`}
             </StatusLabel>
           )
         return (
           <StatusLabel key={id} status="ok">
-            {signature.isMaker ? `${name} signed` : `${name} confirmed`}
+            {signature.isMaker ? t`${name} signed` : t`${name} confirmed`}
           </StatusLabel>
         )
       })}

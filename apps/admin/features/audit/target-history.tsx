@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, List, ListItem, Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -18,16 +20,16 @@ export function TargetHistory({ target }: { target: string }) {
   const [limit, setLimit] = useState(shownAtFirst)
   const query = useQuery(trpc.audit.search.queryOptions({ target, limit }))
   if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText="Loading the history" />
+  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the history`} />
   const { rows, total } = query.data
-  if (rows.length === 0) return <Content component="p">The audit log has nothing about it yet.</Content>
+  if (rows.length === 0) return <Content component="p"><Trans>No audit events yet.</Trans></Content>
   return (
     <>
       <List isPlain isBordered>
         {rows.map((event) => (
           <ListItem key={event.seq}>
             <Link href={paths.audit(event.seq)}>{actionText(event.action)}</Link>
-            {event.outcome === 'refused' && ' (refused)'}
+            {event.outcome === 'refused' && <> {t`(refused)`}</>}
             <div className="hf-subtle">
               <RelativeTime at={event.at} /> · <span dir="auto">{event.actorName || event.actor}</span>
             </div>
@@ -36,7 +38,7 @@ export function TargetHistory({ target }: { target: string }) {
       </List>
       {total > rows.length && limit < shownMax && (
         <Button variant="link" isInline onClick={() => setLimit(shownMax)}>
-          Show more of {total}
+          <Trans>Show more ({total} in total)</Trans>
         </Button>
       )}
     </>

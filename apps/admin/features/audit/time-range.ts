@@ -1,15 +1,16 @@
 /** Time ranges of the audit search. Milliseconds since 1970. */
 import { impossibleDate, reversedRangeText } from '@holdfast/api/contract/date-text'
+import { t } from '@lingui/core/macro'
 
 export const ranges = ['hour', 'day', 'week', 'month', 'custom'] as const
 type RangeName = (typeof ranges)[number]
 
 export const rangeWords: Record<RangeName, string> = {
-  hour: 'Last hour',
-  day: 'Last 24 hours',
-  week: 'Last 7 days',
-  month: 'Last 30 days',
-  custom: 'From – to',
+  hour: t`Last hour`,
+  day: t`Last 24 hours`,
+  week: t`Last 7 days`,
+  month: t`Last 30 days`,
+  custom: t`Custom range`,
 }
 
 const hourMs = 3600_000
@@ -52,7 +53,9 @@ export function rangeBounds(range: ChosenRange, now: number): { from?: number; t
 export function rangeFault(range: ChosenRange): string | null {
   if (range.name !== 'custom') return null
   if (range.isFromInvalid || range.isToInvalid)
-    return `The ${range.isFromInvalid ? 'start' : 'end'} of the range is incomplete or does not exist.`
+    return range.isFromInvalid
+      ? t`The start of the range is incomplete or does not exist.`
+      : t`The end of the range is incomplete or does not exist.`
   return (
     impossibleDate(range.from) ?? impossibleDate(range.to) ?? (isBackwards(range) ? reversedRangeText : null)
   )

@@ -1,34 +1,35 @@
 'use client'
 
 import type { AuditVerdict } from '@holdfast/api/contract/audit'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, AlertActionCloseButton, List, ListItem } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
-import { count, formatMs } from '../../lib/format.ts'
+import { formatMs } from '../../lib/format.ts'
 
 /** Faults shown; the command line names them all. */
 const faultsShown = 20
 
 /** What the check of the whole chain found. */
 export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClose: () => void }) {
-  const what = `${count(verdict.events, 'event')} in ${count(verdict.segments, 'segment file')}, checked in ${formatMs(verdict.tookMs)}.`
+  const what = t`Checked ${plural({ events: verdict.events }, { one: '# event', other: '# events' })} in ${plural({ segments: verdict.segments }, { one: '# segment file', other: '# segment files' })} in ${{ duration: formatMs(verdict.tookMs) }}.`
   if (verdict.ok)
     return (
       <Alert
         variant="success"
         isInline
         role="status"
-        title="The audit log is complete and unaltered"
-        actionClose={<AlertActionCloseButton title="The verdict" onClose={onClose} />}
+        title={t`The audit log is complete and unaltered`}
+        actionClose={<AlertActionCloseButton title={t`Close the verification result`} onClose={onClose} />}
       >
         <p>
-          {what} {count(verdict.checkpoints, 'signed checkpoint')}{' '}
-          {verdict.checkpoints === 1 ? 'agrees' : 'agree'} with it.
+          {what} {plural({ count: verdict.checkpoints }, { one: '# signed checkpoint matches the log.', other: '# signed checkpoints match the log.' })}
         </p>
         <p>
-          Hash of the newest event:{' '}
-          <CopyableText text={verdict.head} label="hash of the newest event" isWrapped />
+          <Trans>Hash of the latest event:</Trans>{' '}
+          <CopyableText text={verdict.head} label={t`hash of the latest event`} isWrapped />
         </p>
-        <p>Keep this hash outside of the node: nobody can change the log and still get this hash.</p>
+        <p><Trans>Store this hash outside the node. An altered log cannot produce the same hash.</Trans></p>
       </Alert>
     )
   return (
@@ -36,10 +37,10 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
       variant="danger"
       isInline
       role="alert"
-      title={`The audit log does not verify: ${count(verdict.faults.length, 'fault')}`}
-      actionClose={<AlertActionCloseButton title="The verdict" onClose={onClose} />}
+      title={t`Audit log verification failed with ${plural({ count: verdict.faults.length }, { one: '# error', other: '# errors' })}`}
+      actionClose={<AlertActionCloseButton title={t`Close the verification result`} onClose={onClose} />}
     >
-      <p>{what} Do not repair anything: keep the data folder as it is and tell the security officer.</p>
+      <p>{what} <Trans>Do not attempt a repair. Leave the data folder unchanged and inform the security officer.</Trans></p>
       <List>
         {verdict.faults.slice(0, faultsShown).map((fault) => (
           <ListItem key={fault}>{fault}</ListItem>
@@ -47,7 +48,9 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
       </List>
       {verdict.faults.length > faultsShown && (
         <p>
-          And {verdict.faults.length - faultsShown} more; <code>holdfast audit verify</code> names all.
+          <Trans>
+            And {ph({ count: verdict.faults.length - faultsShown })} more. Run <code>holdfast audit verify</code> to list all errors.
+          </Trans>
         </p>
       )}
     </Alert>

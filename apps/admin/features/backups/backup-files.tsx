@@ -1,7 +1,9 @@
 'use client'
 
 import { type BackupFile, type BackupStatus, contentText } from '@holdfast/api/contract/backups'
-import { Alert, Progress, Stack, StackItem } from '@patternfly/react-core'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Alert, ExpandableSection, Progress, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -18,22 +20,22 @@ import { useAllowed } from '../session/use-session.ts'
 const columns: Column<BackupFile>[] = [
   {
     key: 'age',
-    title: 'Age',
-    cell: (row) => <RelativeTime at={row.createdAt === 0 ? null : row.createdAt} never="unknown" />,
+    title: t`Age`,
+    cell: (row) => <RelativeTime at={row.createdAt === 0 ? null : row.createdAt} never={t`unknown`} />,
     sort: (row) => row.createdAt,
   },
   {
     key: 'file',
-    title: 'File',
+    title: t`File`,
     cell: (row) => row.file,
     sort: (row) => row.file,
     modifier: 'breakWord',
     width: 40,
   },
-  { key: 'node', title: 'Node', cell: (row) => row.nodeName, sort: (row) => row.nodeName },
+  { key: 'node', title: t`Node`, cell: (row) => row.nodeName, sort: (row) => row.nodeName },
   {
     key: 'size',
-    title: 'Size',
+    title: t`Size`,
     cell: (row) => (
       <>
         {formatBytes(row.bytes)}
@@ -42,14 +44,18 @@ const columns: Column<BackupFile>[] = [
     ),
     sort: (row) => row.bytes,
   },
-  { key: 'index', title: 'Log entry', cell: (row) => formatNumber(row.index), sort: (row) => row.index },
   {
     key: 'proven',
-    title: 'Proven',
+    title: t`Restore tested`,
     cell: (row) => row.problem ?? <RelativeTime at={row.provenAt} />,
     sort: (row) => row.provenAt,
     modifier: 'breakWord',
   },
+]
+
+const technicalColumns: Column<BackupFile>[] = [
+  { key: 'file', title: t`File`, cell: (row) => row.file, modifier: 'breakWord' },
+  { key: 'index', title: t`Log index`, cell: (row) => formatNumber(row.index), sort: (row) => row.index },
 ]
 
 /** What the node's folder holds, with making one now. */
@@ -74,7 +80,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       <FailureAlert error={create.error} />
       {failure !== null && !isRunning && (
         <StackItem>
-          <Alert variant="danger" isInline title="The last backup failed">
+          <Alert variant="danger" isInline title={t`The last backup failed`}>
             {failure.message} (<RelativeTime at={failure.at} />)
           </Alert>
         </StackItem>
@@ -82,7 +88,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       {running !== null && (
         <StackItem>
           <Progress
-            title={running.step === 'copying' ? 'Copying the database' : 'Compressing and encrypting'}
+            title={running.step === 'copying' ? t`Copying the database` : t`Compressing and encrypting`}
             value={running.totalBytes === 0 ? 0 : (running.doneBytes / running.totalBytes) * 100}
           />
         </StackItem>
@@ -95,47 +101,61 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
             isDisabled={isRunning}
             isBusy={create.isPending}
           >
-            Make a backup now
+            <Trans>Back up now</Trans>
           </BusyButton>
         </StackItem>
       )}
       <StackItem>
         <DataTable
-          label="Backups"
+          label={t`Backups`}
           columns={columns}
           rows={list.data?.files}
           rowKey={(row) => row.file}
           actions={(row) => [
             ...(may('backups.download') && row.problem === null
-              ? [{ title: 'Download', onClick: () => downloadFrom(paths.backup(row.file), row.file) }]
+              ? [{ title: t`Download`, onClick: () => downloadFrom(paths.backup(row.file), row.file) }]
               : []),
             ...(may('backups.download') && row.files !== null && row.files.count > 0
               ? [
                   {
-                    title: 'Download without files',
+                    title: t`Download without files`,
                     onClick: () => downloadFrom(`${paths.backup(row.file)}?files=no`, row.file),
                   },
                 ]
               : []),
-            ...(may('backups.remove') ? [{ title: 'Delete…', onClick: () => setAsked(row) }] : []),
+            ...(may('backups.remove') ? [{ title: t`Delete…`, onClick: () => setAsked(row) }] : []),
           ]}
           error={list.error}
           onRetry={() => void list.refetch()}
           initialSort={{ key: 'age', direction: 'desc' }}
-          empty={{ title: 'No backup yet', body: 'Backups of this node will be listed here.' }}
+          empty={{ title: t`No backups yet`, body: t`This node’s backups are listed here.` }}
         />
       </StackItem>
       <StackItem>
         <p className="hf-subtle">
-          A backup is proven by restoring it for trial, with the recovery key, on any machine with Holdfast:{' '}
-          <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code>. The node cannot do
-          it, because it does not have the key.
+          <Trans>
+            To test a restore, run <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code> with the backup key on any machine with Holdfast. The node cannot run this test because it does not have the key.
+          </Trans>
         </p>
       </StackItem>
+      {list.data !== undefined && list.data.files.length > 0 && (
+        <StackItem>
+          <ExpandableSection toggleText={t`Technical details`}>
+            <DataTable
+              label={t`Log indexes`}
+              columns={technicalColumns}
+              rows={list.data.files}
+              rowKey={(row) => row.file}
+              initialSort={{ key: 'index', direction: 'desc' }}
+              empty={{ title: t`No backups yet`, body: '' }}
+            />
+          </ExpandableSection>
+        </StackItem>
+      )}
       {asked !== null && (
         <ConfirmDialog
-          title="Delete this backup?"
-          confirm="Delete"
+          title={t`Delete this backup?`}
+          confirm={t`Delete`}
           isDanger
           run={async () => {
             await api.backups.remove.mutate({ file: asked.file })
@@ -143,7 +163,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
           }}
           onClose={() => setAsked(null)}
         >
-          {asked.file} is removed from this node. Copies elsewhere stay.
+          {t`${{ file: asked.file }} will be deleted from this node. Copies stored elsewhere are not affected.`}
         </ConfirmDialog>
       )}
     </Stack>

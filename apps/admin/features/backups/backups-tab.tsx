@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -26,21 +28,21 @@ export function BackupsTab() {
     return status.error ? (
       <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
     ) : (
-      <Skeleton height="20rem" screenreaderText="Loading what is known of backups" />
+      <Skeleton height="20rem" screenreaderText={t`Loading the backup status`} />
     )
   const hasKey = view.settings.recipient !== null
   return (
     <Stack hasGutter>
       {!hasKey && (
         <StackItem>
-          <Alert variant="warning" isInline title="No backup can be made yet">
-            Backups are encrypted for a recovery key, and the facility has none.
+          <Alert variant="warning" isInline title={t`Backups are not set up`}>
+            <Trans>Backups are encrypted with a backup key, and the facility does not have one yet.</Trans>
           </Alert>
         </StackItem>
       )}
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Recovery key</CardTitle>
+          <CardTitle component="h2"><Trans>Backup key</Trans></CardTitle>
           <CardBody>
             <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
           </CardBody>
@@ -49,7 +51,7 @@ export function BackupsTab() {
       {hasKey && (
         <StackItem>
           <Card className="hf-form-card">
-            <CardTitle component="h2">Schedule</CardTitle>
+            <CardTitle component="h2"><Trans>Schedule</Trans></CardTitle>
             <CardBody>
               <ScheduleForm
                 settings={view.settings}
@@ -64,8 +66,8 @@ export function BackupsTab() {
       <StackItem>
         <Card>
           <CardTitle component="h2">
-            Backups of this node
-            <p className="hf-subtle hf-lead">In {view.folder}.</p>
+            <Trans>Backups on this node</Trans>
+            <p className="hf-subtle hf-lead">{t`Stored in ${{ folder: view.folder }}.`}</p>
           </CardTitle>
           <CardBody>
             <OutsideNote status={view} />

@@ -1,6 +1,8 @@
 'use client'
 
 import type { BackupStatus } from '@holdfast/api/contract/backups'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { RelativeTime } from '../../components/relative-time.tsx'
 
@@ -9,8 +11,15 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
   if (outside !== null)
     return (
       <p className="hf-gap-below">
-        Newest backup outside its node: <RelativeTime at={outside.createdAt} />,{' '}
-        {outside.to === 'stick' ? `on the USB stick ${outside.place}` : `downloaded by ${outside.by}`}.
+        {outside.to === 'stick' ? (
+          <Trans>
+            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, on the USB stick {ph({ label: outside.place })}.
+          </Trans>
+        ) : (
+          <Trans>
+            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, downloaded by {ph({ name: outside.by })}.
+          </Trans>
+        )}
       </p>
     )
   if (last.length === 0) return null
@@ -19,10 +28,12 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
       className="hf-gap-below"
       variant="warning"
       isInline
-      title="No backup is known to be outside this node"
+      title={t`No known backup copy outside this node`}
     >
-      If its disk fails, the backups on it are lost too. Download the newest one, and keep it on another
-      machine.
+      <Trans>
+        If the node’s disk fails, its backups are lost too. Download the latest backup and store it on another
+        machine.
+      </Trans>
     </Alert>
   )
 }

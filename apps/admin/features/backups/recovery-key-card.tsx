@@ -3,6 +3,8 @@
 import { backupSigningKey } from '@holdfast/api/contract/backup-signing-key'
 import type { BackupSettings } from '@holdfast/api/contract/backups'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Checkbox, Content, Flex, Title } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -42,18 +44,20 @@ export function RecoveryKeyCard({ settings, mayChange }: { settings: BackupSetti
   return (
     <>
       <Content component="p">
-        Every backup is encrypted for this key. Its secret half is on paper or on a stick, and on no node:
-        without it no backup can be opened.
+        <Trans>
+          Every backup is encrypted with this key. Keep the secret key on paper or on a USB stick: no node
+          stores it, and backups cannot be restored without it.
+        </Trans>
       </Content>
-      {recipient !== null && <CopyableText text={recipient} label="public key" isWrapped />}
+      {recipient !== null && <CopyableText text={recipient} label={t`public key`} isWrapped />}
       {recipient !== null && !settings.signed && (
         <Alert
           variant="warning"
           isInline
-          title="Backups for this key are not signed"
+          title={t`Backups that use this key are not signed`}
           className="hf-gap-above"
         >
-          A forged backup would look like a real one. With a new key they are signed.
+          <Trans>A forged backup cannot be detected. Create a new key to sign future backups.</Trans>
         </Alert>
       )}
       <FailureAlert error={make.error} />
@@ -64,20 +68,20 @@ export function RecoveryKeyCard({ settings, mayChange }: { settings: BackupSetti
             onClick={() => (recipient === null ? make.mutate() : setIsAsked(true))}
             isBusy={make.isPending}
           >
-            {recipient === null ? 'Make the recovery key' : 'Make a new key'}
+            {recipient === null ? t`Create backup key` : t`Create new key`}
           </BusyButton>
         </Flex>
       ) : (
-        recipient === null && <Alert variant="info" isInline title="An owner makes the recovery key." />
+        recipient === null && <Alert variant="info" isInline title={t`Only an owner can create the backup key.`} />
       )}
       {isAsked && (
         <ConfirmDialog
-          title="Make a new recovery key?"
-          confirm="Make a new key"
+          title={t`Create a new backup key?`}
+          confirm={t`Create new key`}
           run={() => make.mutateAsync()}
           onClose={() => setIsAsked(false)}
         >
-          Backups made so far keep needing the old one: keep both.
+          <Trans>Existing backups still need the previous key. Keep both keys.</Trans>
         </ConfirmDialog>
       )}
     </>
@@ -107,31 +111,33 @@ function NewKeySheet({
   )
   return (
     <div className="hf-kit">
-      <Alert variant="warning" isInline title="This key is shown only now">
-        Print it or save it on a stick, twice, and keep it where no node is. Nobody can show it again.
+      <Alert variant="warning" isInline title={t`This key is shown only once`}>
+        <Trans>
+          Print it or save it to a USB stick. Keep 2 copies, away from the nodes. It cannot be shown again.
+        </Trans>
       </Alert>
-      <section className="hf-kit-sheet" aria-label="Recovery key">
+      <section className="hf-kit-sheet" aria-label={t`Backup key`}>
         <div className="hf-print-only">
-          <Title headingLevel="h2">Holdfast recovery key</Title>
+          <Title headingLevel="h2"><Trans>Holdfast backup key</Trans></Title>
           <p>{facility}</p>
         </div>
         <Title headingLevel="h2" size="md">
-          Secret key
+          <Trans>Secret key</Trans>
         </Title>
-        <CopyableText text={made.secret} label="secret key" isWrapped />
+        <CopyableText text={made.secret} label={t`secret key`} isWrapped />
         <Title headingLevel="h2" size="md">
-          Public key
+          <Trans>Public key</Trans>
         </Title>
-        <CopyableText text={made.recipient} label="public key" isWrapped />
+        <CopyableText text={made.recipient} label={t`public key`} isWrapped />
       </section>
       <PrintOrDownload
-        download="Download the key file"
+        download={t`Download key file`}
         file="holdfast-recovery.key"
         text={() => recoveryKeyText(made, facility, made.madeAt)}
       />
       <Checkbox
         id="recovery-key-kept"
-        label="I have printed or saved it"
+        label={t`I have printed or saved the key`}
         isChecked={isKept}
         onChange={(_event, checked) => setIsKept(checked)}
       />
@@ -144,10 +150,10 @@ function NewKeySheet({
           isDisabled={!isKept}
           isBusy={set.isPending}
         >
-          Use this key
+          <Trans>Use this key</Trans>
         </BusyButton>
         <Button variant="link" onClick={onDone} isDisabled={set.isPending}>
-          Throw it away
+          <Trans>Discard key</Trans>
         </Button>
       </Flex>
     </div>

@@ -1,6 +1,7 @@
 'use client'
 
 import { type BackupSchedule, type BackupSettings, backupSettingsInput } from '@holdfast/api/contract/backups'
+import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
 import { CheckboxField, ChoicesField, RadioField } from '../../components/forms/choice-field.tsx'
 import { NumberField, NumberInput } from '../../components/forms/number-field.tsx'
@@ -31,7 +32,7 @@ export function ScheduleForm({ settings, nextAt, stickLabel, isReadOnly }: Sched
     send: async (changed) => {
       const saved = await api.backups.configure.mutate(changed)
       void queryClient.invalidateQueries(trpc.backups.status.pathFilter())
-      toasts.success('The schedule is saved')
+      toasts.success(t`Schedule saved`)
       return saved
     },
   })
@@ -40,35 +41,35 @@ export function ScheduleForm({ settings, nextAt, stickLabel, isReadOnly }: Sched
       <ScheduleField field={form.field('schedule')} />
       <NumberField
         field={form.field('keep')}
-        label="Keep the newest"
-        unit="backups of each node"
-        help="Older ones of the same node are removed after the next one is made."
+        label={t`Backups to keep`}
+        unit={t`per node`}
+        help={t`A node’s older backups are deleted after its next backup.`}
       />
       <RadioField
         field={form.field('nodes')}
-        label="Made by"
+        label={t`Run on`}
         options={[
           {
             value: 'leader',
-            label: 'one node',
-            description: 'The single node, or the one that leads the cluster.',
+            label: t`One node`,
+            description: t`The single node, or the cluster leader.`,
           },
-          { value: 'all', label: 'every node for itself' },
+          { value: 'all', label: t`Every node` },
         ]}
       />
       <CheckboxField
         field={form.field('files')}
-        label="With the files of messages"
-        description="On the node's own disk they take no room twice. Without them, a restored node has the messages and none of their files."
+        label={t`Include attached files`}
+        description={t`Files use no extra space on the node’s own disk. Without them, a restored node has the messages but not their attachments.`}
       />
       {stickLabel !== null && (
         <CheckboxField
           field={form.field('stick')}
-          label={`Copy each new backup to the USB stick ${stickLabel}`}
-          description="The stick stays plugged in and needs this label. When it is full or missing, there is an alert."
+          label={t`Copy each new backup to the USB stick ${stickLabel}`}
+          description={t`The stick must have this label and stay plugged in. An alert is raised if it is full or missing.`}
         />
       )}
-      {nextAt !== null && <p className="hf-subtle">This node makes the next one {formatDateTime(nextAt)}.</p>}
+      {nextAt !== null && <p className="hf-subtle">{t`Next backup on this node: ${{ time: formatDateTime(nextAt) }}.`}</p>}
     </EditForm>
   )
 }
@@ -77,18 +78,18 @@ function ScheduleField({ field }: { field: FormField<BackupSchedule> }) {
   return (
     <ChoicesField
       field={field}
-      label="A backup is made"
+      label={t`Frequency`}
       choices={({ control, value, onChange }) => [
         {
           key: 'daily',
-          label: 'every day',
-          description: 'Local time of the node. What was missed is made up.',
+          label: t`Daily`,
+          description: t`Uses the node’s local time. A missed backup runs when the node is back.`,
           isChosen: value.kind === 'daily',
           onChoose: () => onChange({ kind: 'daily', at: '02:30' }),
           body: value.kind === 'daily' && (
             <TextInput
               {...control}
-              aria-label="Time of day"
+              aria-label={t`Time of day`}
               className="hf-time"
               value={value.at}
               onChange={(_event, at) => onChange({ kind: 'daily', at })}
@@ -97,8 +98,8 @@ function ScheduleField({ field }: { field: FormField<BackupSchedule> }) {
         },
         {
           key: 'hours',
-          label: 'every so many hours',
-          description: 'Counted from the newest backup.',
+          label: t`At an interval`,
+          description: t`Counted from the latest backup.`,
           isChosen: value.kind === 'hours',
           onChoose: () => onChange({ kind: 'hours', every: 6 }),
           body: value.kind === 'hours' && (
@@ -106,14 +107,14 @@ function ScheduleField({ field }: { field: FormField<BackupSchedule> }) {
               control={control}
               value={value.every}
               onChange={(every) => onChange({ kind: 'hours', every })}
-              unit="hours"
-              label="Hours between backups"
+              unit={t`hours`}
+              label={t`Hours between backups`}
             />
           ),
         },
         {
           key: 'off',
-          label: 'only when somebody asks for one',
+          label: t`Manual only`,
           isChosen: value.kind === 'off',
           onChoose: () => onChange({ kind: 'off' }),
         },

@@ -1,6 +1,7 @@
 'use client'
 
 import { type ChannelDetail, channelMembers } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
@@ -19,7 +20,7 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
     values: { id: channel.id, members: nobody, groups: [] },
     send: async (added) => {
       await api.channels.addMembers.mutate(added)
-      toasts.success(`${channel.title} has new members`)
+      toasts.success(t`Members added to ${{ channel: channel.title }}`)
       onClose()
       await refreshChannels()
     },
@@ -27,17 +28,17 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelDetail
   return (
     <FormDialog
       form={form}
-      title={`Add to ${channel.title}`}
-      confirm="Add"
+      title={t`Add members to ${{ channel: channel.title }}`}
+      confirm={t`Add`}
       isReady={form.isChanged}
       onClose={onClose}
     >
       <PeopleField
         field={form.field('members')}
-        label="People"
+        label={t`People`}
         without={channel.members.filter((member) => member.via === null)}
       />
-      <GroupsField field={form.field('groups')} label="Groups" without={channel.groups} />
+      <GroupsField field={form.field('groups')} label={t`Groups`} without={channel.groups} />
     </FormDialog>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
@@ -12,17 +14,20 @@ export function ChannelArchive({ channel, onClose }: { channel: ChannelView; onC
   const toasts = useToasts()
   return (
     <ConfirmDialog
-      title={`Archive ${channel.title}?`}
-      confirm="Archive"
+      title={t`Archive ${{ channel: channel.title }}?`}
+      confirm={t`Archive`}
       run={async () => {
         await api.channels.archive.mutate({ id: channel.id })
-        toasts.success(`${channel.title} is archived`)
+        toasts.success(t`${{ channel: channel.title }} archived`)
         void refreshChannels()
       }}
       onClose={onClose}
     >
       <Content component="p">
-        Its members can read and search it, and nobody can write in it. You can unarchive it at any time.
+        <Trans>
+          The channel becomes read-only. Members can still read and search it. You can unarchive it at any
+          time.
+        </Trans>
       </Content>
     </ConfirmDialog>
   )

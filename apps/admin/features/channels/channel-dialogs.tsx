@@ -6,6 +6,7 @@ import {
   channelCreate,
   channelUpdate,
 } from '@holdfast/api/contract/channels'
+import { t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
 import { RadioField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -34,15 +35,15 @@ function ChannelFields({ form, isNew = false, children }: ChannelFieldsProps) {
     <>
       <TextField
         field={form.field('name')}
-        label="Name"
-        help="“North gate” becomes north-gate."
+        label={t`Name`}
+        help={t`“North gate” becomes north-gate.`}
         isRequired
         autoFocus={isNew}
       />
-      <TextField field={form.field('topic')} label="Topic" />
+      <TextField field={form.field('topic')} label={t`Topic`} />
       {children}
-      <RetentionField field={form.field('retentionDays')} label="Keep messages" hasDefault={isNew} />
-      <RetentionField field={form.field('fileRetentionDays')} label="Keep files" of="files" />
+      <RetentionField field={form.field('retentionDays')} label={t`Keep messages`} hasDefault={isNew} />
+      <RetentionField field={form.field('fileRetentionDays')} label={t`Keep files`} of="files" />
     </>
   )
 }
@@ -76,17 +77,17 @@ export function ChannelCreate({ onCreated, onClose }: ChannelCreateProps) {
     refusals: { 'name-taken': 'name' },
     send: async (channel) => {
       const created = await api.channels.create.mutate(channel)
-      toasts.success(`Channel ${created.title} created`)
+      toasts.success(t`Channel ${{ name: created.title }} created`)
       onCreated(created.id)
       await refreshChannels()
     },
   })
   return (
-    <FormDialog form={form} title="Create a channel" confirm="Create" variant="medium" onClose={onClose}>
+    <FormDialog form={form} title={t`Create channel`} confirm={t`Create`} variant="medium" onClose={onClose}>
       <ChannelFields form={form} isNew>
-        <RadioField field={form.field('kind')} label="Kind" options={kinds} />
-        <PeopleField field={form.field('members')} label="People" />
-        <GroupsField field={form.field('groups')} label="Groups" />
+        <RadioField field={form.field('kind')} label={t`Kind`} options={kinds} />
+        <PeopleField field={form.field('members')} label={t`People`} />
+        <GroupsField field={form.field('groups')} label={t`Groups`} />
       </ChannelFields>
     </FormDialog>
   )
@@ -102,13 +103,13 @@ export function ChannelEdit({ channel, onClose }: { channel: ChannelView; onClos
     refusals: { 'name-taken': 'name' },
     send: async (changed) => {
       const saved = await api.channels.update.mutate(changed)
-      toasts.success(`${saved.title} is saved`)
+      toasts.success(t`${{ name: saved.title }} saved`)
       onClose()
       await refreshChannels()
     },
   })
   return (
-    <FormDialog form={form} title={`Edit ${channel.title}`} confirm="Save" onClose={onClose}>
+    <FormDialog form={form} title={t`Edit ${{ name: channel.title }}`} confirm={t`Save`} onClose={onClose}>
       <ChannelFields form={form} />
     </FormDialog>
   )

@@ -2,6 +2,8 @@
 
 import type { ExportFormat } from '@holdfast/api/client/export-messages'
 import type { ChannelView } from '@holdfast/api/contract/channels'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { RadioField } from '../../components/forms/choice-field.tsx'
@@ -10,11 +12,10 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
-import { count } from '../../lib/format.ts'
 
 const formats: { value: ExportFormat; label: string; description: string }[] = [
-  { value: 'csv', label: 'CSV', description: 'For spreadsheets.' },
-  { value: 'jsonl', label: 'JSON lines', description: 'For programs.' },
+  { value: 'csv', label: 'CSV', description: t`For spreadsheets.` },
+  { value: 'jsonl', label: t`JSON Lines`, description: t`For programs.` },
 ]
 const schema = z.object({ format: z.custom<ExportFormat>() })
 
@@ -38,16 +39,18 @@ export function ChannelExport({ channel, onClose }: { channel: ChannelView; onCl
         parts,
         format === 'csv' ? 'text/csv' : 'application/x-ndjson',
       )
-      toasts.success(`${count(messages, 'message')} exported`)
+      toasts.success(plural({ count: messages }, { one: '# message exported', other: '# messages exported' }))
       onClose()
     },
   })
   return (
-    <FormDialog form={form} title={`Export ${channel.title}`} confirm="Export" onClose={onClose}>
+    <FormDialog form={form} title={t`Export ${{ channel: channel.title }}`} confirm={t`Export`} onClose={onClose}>
       <Content component="p">
-        All messages that you can read here. The audit log notes that you took them.
+        <Trans>
+          Exports all messages that you can read in this channel. The export is recorded in the audit log.
+        </Trans>
       </Content>
-      <RadioField field={form.field('format')} label="Format" options={formats} />
+      <RadioField field={form.field('format')} label={t`Format`} options={formats} />
     </FormDialog>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Content,
@@ -21,14 +23,13 @@ import { SearchedTable } from '../../components/searched-table.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
-import { count } from '../../lib/format.ts'
 import { ChannelAddMembers } from './channel-add-members.tsx'
 import css from './channels.module.css'
 import { refreshChannels } from './refresh.ts'
 
 type Member = ChannelDetail['members'][number]
 const roles = ['member', 'poster', 'manager'] as const
-const roleWords: Record<Member['role'], string> = { member: 'Member', poster: 'Poster', manager: 'Manager' }
+const roleWords: Record<Member['role'], string> = { member: t`Member`, poster: t`Poster`, manager: t`Manager` }
 
 /** A person or a group that is about to be removed. */
 interface Removal {
@@ -51,7 +52,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
   const columns: Column<Member>[] = [
     {
       key: 'name',
-      title: 'Person',
+      title: t`Person`,
       cell: (member) => (
         <>
           <span dir="auto" title={member.name}>
@@ -59,7 +60,9 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
           </span>
           {member.via !== null && (
             <Content component="small">
-              through <span dir="auto">{member.via}</span>
+              <Trans>
+                via <span dir="auto">{ph({ group: member.via })}</span>
+              </Trans>
             </Content>
           )}
         </>
@@ -68,11 +71,11 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
     },
     {
       key: 'role',
-      title: 'Role',
+      title: t`Role`,
       cell: (member) => (
         <FormSelect
           className={css.role}
-          aria-label={`Role of ${member.displayName}`}
+          aria-label={t`Role of ${{ name: member.displayName }}`}
           value={member.role}
           isDisabled={!mayChange || setRole.isPending}
           onChange={(_event, role) =>
@@ -87,7 +90,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
     },
     {
       key: 'remove',
-      title: 'Remove',
+      title: t`Remove`,
       isTitleHidden: true,
       modifier: 'fitContent',
       cell: (member) =>
@@ -97,7 +100,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
             variant="plain"
             size="sm"
             icon={<TimesIcon />}
-            aria-label={`Remove ${member.displayName}`}
+            aria-label={t`Remove ${{ name: member.displayName }}`}
             onClick={() => setRemoving({ name: member.displayName, what: { members: [member.id] } })}
           />
         ),
@@ -108,12 +111,12 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
     <Stack hasGutter>
       <StackItem>
         <Title headingLevel="h3" size="md">
-          {count(channel.members.length, 'member')}
+          {plural({ count: channel.members.length }, { one: '# member', other: '# members' })}
         </Title>
       </StackItem>
       {channel.groups.length > 0 && (
         <StackItem>
-          <LabelGroup categoryName="Groups" numLabels={12}>
+          <LabelGroup categoryName={t`Groups`} numLabels={12}>
             {channel.groups.map((group) => (
               <Label
                 key={group.id}
@@ -122,8 +125,8 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
                 {...(mayChange
                   ? {
                       onClose: () =>
-                        setRemoving({ name: `the group ${group.name}`, what: { groups: [group.id] } }),
-                      closeBtnAriaLabel: `Remove the group ${group.name}`,
+                        setRemoving({ name: group.name, what: { groups: [group.id] } }),
+                      closeBtnAriaLabel: t`Remove the group ${{ name: group.name }}`,
                     }
                   : {})}
               >
@@ -136,24 +139,28 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
       {mayChange && (
         <StackItem>
           <Button variant="secondary" size="sm" onClick={() => setIsAdding(true)}>
-            Add people or groups…
+            <Trans>Add people or groups…</Trans>
           </Button>
         </StackItem>
       )}
       <SearchedTable
-        label="Members"
+        label={t`Members`}
         columns={columns}
         rows={channel.members}
         rowKey={(member) => member.id}
         textOf={({ name, displayName }) => `${name} ${displayName}`}
-        empty={{ title: 'Nobody is in this channel', body: 'Add people by name, or a whole group.' }}
+        empty={{ title: t`No members`, body: t`Add people or groups to this channel.` }}
       />
       {isAdding && <ChannelAddMembers channel={channel} onClose={() => setIsAdding(false)} />}
       {removing !== null && (
         <ConfirmDialog
           isDanger
-          title={`Remove ${removing.name} from ${channel.title}?`}
-          confirm="Remove"
+          title={
+            removing.what.groups === undefined
+              ? t`Remove ${{ name: removing.name }} from ${{ channel: channel.title }}?`
+              : t`Remove the group ${{ name: removing.name }} from ${{ channel: channel.title }}?`
+          }
+          confirm={t`Remove`}
           run={async () => {
             await api.channels.removeMembers.mutate({ id: channel.id, ...removing.what })
             void refreshChannels()
@@ -162,8 +169,8 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
         >
           <Content component="p">
             {removing.what.groups === undefined
-              ? 'They lose access to the channel immediately.'
-              : 'People who are here only through this group lose access to the channel immediately.'}
+              ? t`They lose access to the channel immediately.`
+              : t`People who are members only through this group lose access to the channel immediately.`}
           </Content>
         </ConfirmDialog>
       )}

@@ -1,7 +1,18 @@
 'use client'
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
-import { Button, PageSection, Skeleton, Stack, StackItem, Switch, Title } from '@patternfly/react-core'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  Button,
+  ExpandableSection,
+  PageSection,
+  Skeleton,
+  Stack,
+  StackItem,
+  Switch,
+  Title,
+} from '@patternfly/react-core'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -19,7 +30,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
-import { count, formatNumber } from '../../lib/format.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
@@ -39,12 +50,12 @@ interface Filters {
   kind: (typeof kinds)[number] | ''
 }
 
-const retentionText = (days: number | null) => (days === null ? 'Forever' : count(days, 'day'))
+const retentionText = (days: number | null) => (days === null ? t`Forever` : plural({ count: days }, { one: '# day', other: '# days' }))
 
 const columns: Column<ChannelView>[] = [
   {
     key: 'title',
-    title: 'Channel',
+    title: t`Channel`,
     cell: (row) => <Ellipsis text={row.title} />,
     sort: (row) => row.title,
     modifier: 'truncate',
@@ -52,7 +63,7 @@ const columns: Column<ChannelView>[] = [
   },
   {
     key: 'kind',
-    title: 'Kind',
+    title: t`Kind`,
     cell: (row) => (
       <>
         <KindLabel kind={row.kind} /> {row.archived && <StatusLabel status="archived" />}
@@ -63,20 +74,20 @@ const columns: Column<ChannelView>[] = [
   },
   {
     key: 'topic',
-    title: 'Topic',
+    title: t`Topic`,
     cell: (row) => <Ellipsis text={row.topic} />,
     modifier: 'truncate',
     width: 40,
   },
   {
     key: 'members',
-    title: 'Members',
+    title: t`Members`,
     cell: (row) => formatNumber(row.memberCount),
     sort: (row) => row.memberCount,
   },
   {
     key: 'last',
-    title: 'Last entry',
+    title: t`Last message`,
     cell: (row) => <RelativeTime at={row.lastAt} />,
     sort: (row) => row.lastAt,
     modifier: 'nowrap',
@@ -105,7 +116,7 @@ export function ChannelsPage() {
   const unarchive = useMutation(
     trpc.channels.unarchive.mutationOptions({
       onSuccess: async () => {
-        toasts.success('The channel can be written in again')
+        toasts.success(t`Channel unarchived`)
         await refreshChannels()
       },
       onError: (error) => toasts.failure(failureOf(error)),
@@ -113,23 +124,23 @@ export function ChannelsPage() {
   )
   const channel = detail.data
   const act = (row: ChannelView) => [
-    ...(may('channels.update') && !row.archived ? [{ title: 'Edit…', onClick: () => setEditing(row) }] : []),
+    ...(may('channels.update') && !row.archived ? [{ title: t`Edit…`, onClick: () => setEditing(row) }] : []),
     ...(may('channels.archive') && !row.archived
-      ? [{ title: 'Archive…', onClick: () => setArchiving(row) }]
+      ? [{ title: t`Archive…`, onClick: () => setArchiving(row) }]
       : []),
-    ...(may('messages.export') && row.joined ? [{ title: 'Export…', onClick: () => setExporting(row) }] : []),
+    ...(may('messages.export') && row.joined ? [{ title: t`Export…`, onClick: () => setExporting(row) }] : []),
     ...(may('channels.unarchive') && row.archived
-      ? [{ title: 'Unarchive', onClick: () => unarchive.mutate({ id: row.id }) }]
+      ? [{ title: t`Unarchive`, onClick: () => unarchive.mutate({ id: row.id }) }]
       : []),
   ]
   const create = may('channels.create') && (
-    <Button onClick={() => setIsCreating(true)}>Create a channel</Button>
+    <Button onClick={() => setIsCreating(true)}><Trans>Create channel</Trans></Button>
   )
 
   return (
     <DetailDrawer
       isOpen={selectedId !== null}
-      title={channel?.title ?? 'Channel'}
+      title={channel?.title ?? t`Channel`}
       status={
         channel && (
           <>
@@ -151,39 +162,44 @@ export function ChannelsPage() {
         <Stack hasGutter>
           <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
           {channel === undefined && detail.error === null && (
-            <Skeleton screenreaderText="Loading the channel" />
+            <Skeleton screenreaderText={t`Loading the channel`} />
           )}
           {channel && (
             <>
               <Facts
-                label="Channel"
+                label={t`Channel`}
                 facts={[
-                  { term: 'What it is', value: kindTexts[channel.kind].text },
-                  { term: 'Topic', value: channel.topic && <span dir="auto">{channel.topic}</span> },
-                  { term: 'Entries', value: formatNumber(channel.head) },
-                  { term: 'Last entry', value: <RelativeTime at={channel.lastAt} /> },
-                  { term: 'Messages are kept', value: retentionText(channel.retentionDays) },
+                  { term: t`Kind`, value: kindTexts[channel.kind].text },
+                  { term: t`Topic`, value: channel.topic && <span dir="auto">{channel.topic}</span> },
+                  { term: t`Last message`, value: <RelativeTime at={channel.lastAt} /> },
+                  { term: t`Message retention`, value: retentionText(channel.retentionDays) },
                   {
-                    term: 'Files are kept',
+                    term: t`File retention`,
                     value:
                       channel.fileRetentionDays === null
-                        ? 'As long as their messages'
-                        : count(channel.fileRetentionDays, 'day'),
+                        ? t`As long as their messages`
+                        : plural({ count: channel.fileRetentionDays }, { one: '# day', other: '# days' }),
                   },
-                  { term: 'Created', value: <RelativeTime at={channel.createdAt} /> },
+                  { term: t`Created`, value: <RelativeTime at={channel.createdAt} /> },
                   {
-                    term: 'Talk',
+                    term: t`Conversation`,
                     value: channel.joined && (
-                      <Link href={paths.messages(channel.id)}>Open under Messages</Link>
+                      <Link href={paths.messages(channel.id)}><Trans>Open in Messages</Trans></Link>
                     ),
                   },
                 ]}
               />
+              <ExpandableSection toggleText={t`Technical details`}>
+                <Facts
+                  label={t`Technical details`}
+                  facts={[{ term: t`Entries`, value: formatNumber(channel.head) }]}
+                />
+              </ExpandableSection>
               {channel.kind !== 'direct' && <ChannelMembers channel={channel} />}
               {may('audit.search') && (
                 <StackItem>
                   <Title headingLevel="h3" size="md">
-                    History
+                    <Trans>History</Trans>
                   </Title>
                   <TargetHistory target={channel.id} />
                 </StackItem>
@@ -194,13 +210,13 @@ export function ChannelsPage() {
       }
     >
       <PageHeader
-        title="Channels"
-        description="Where people talk. Direct messages are private and not listed."
+        title={t`Channels`}
+        description={t`Manage channels and their members. Direct messages are private and not listed.`}
         actions={create}
       />
       <PageSection hasBodyWrapper={false}>
         <DataTable
-          label="Channels"
+          label={t`Channels`}
           columns={columns}
           {...table(list)}
           rowKey={(row) => row.id}
@@ -209,28 +225,28 @@ export function ChannelsPage() {
           actions={act}
           initialSort={{ key: 'title', direction: 'asc' }}
           empty={{
-            title: 'No channel yet',
+            title: t`No channels yet`,
             icon: HashtagIcon,
-            body: 'Create one, and add people or whole groups to it.',
+            body: t`Create a channel and add people or groups to it.`,
             action: create,
           }}
           toolbar={
             <TableToolbar
-              label="Search channels"
-              placeholder="Name or topic"
+              label={t`Search channels`}
+              placeholder={t`Name or topic`}
               text={filters.text}
               onText={(text) => change({ text })}
-              found={list.data && count(list.data.total, 'channel')}
+              found={list.data && plural({ count: list.data.total }, { one: '# channel', other: '# channels' })}
             >
               <FilterSelect
-                label="Kind"
-                any="Every kind"
+                label={t`Kind`}
+                any={t`All kinds`}
                 options={kinds.map((kind) => [kind, kindTexts[kind].title])}
                 value={filters.kind}
                 onChange={(kind) => change({ kind })}
               />
               <Switch
-                label="Show archived"
+                label={t`Show archived`}
                 isChecked={withArchived}
                 onChange={(_event, isOn) => {
                   setWithArchived(isOn)

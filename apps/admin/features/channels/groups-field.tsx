@@ -1,13 +1,13 @@
 'use client'
 
 import { limits } from '@holdfast/api/contract/limits'
+import { plural, t } from '@lingui/core/macro'
 import { Content, Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { Checklist } from '../../components/checklist.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { CustomField, type FieldProps } from '../../components/forms/custom-field.tsx'
 import { trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 
 interface GroupPickerProps {
   picked: readonly string[]
@@ -31,23 +31,23 @@ export function GroupsField({
 function GroupPicker({ picked, onChange, without = [] }: GroupPickerProps) {
   const query = useQuery(trpc.groups.list.queryOptions({ limit: limits.listRows }))
   if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText="Loading the groups" />
+  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the groups`} />
   const offered = query.data.rows.filter((group) => !without.some(({ id }) => id === group.id))
   if (offered.length === 0)
     return (
       <Content component="small" className="hf-subtle">
         {query.data.rows.length === 0
-          ? 'There is no group yet; make one under People & groups.'
-          : 'All groups are in.'}
+          ? t`No groups yet. Create one under People & groups.`
+          : t`All groups have already been added.`}
       </Content>
     )
   return (
     <Checklist
-      of="groups"
+      of={t`groups`}
       items={offered.map(({ id, name, members }) => ({
         id,
         name,
-        label: `${name} (${count(members.length, 'person', 'people')})`,
+        label: t`${name} (${plural({ count: members.length }, { one: '# person', other: '# people' })})`,
       }))}
       picked={picked}
       onChange={onChange}

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { ChoicesField, daysChoice } from '../../components/forms/choice-field.tsx'
 import type { FieldProps } from '../../components/forms/custom-field.tsx'
 
@@ -10,14 +11,16 @@ const suggestedDays = 365
 
 const texts = {
   messages: {
-    always: 'Forever',
-    days: 'For a number of days',
-    description: 'Older messages are removed for good, on every node.',
+    always: t`Forever`,
+    days: t`For a number of days`,
+    description: t`Older messages are permanently deleted from every node.`,
+    name: t`Days to keep messages`,
   },
   files: {
-    always: 'As long as their messages',
-    days: 'For fewer days',
-    description: 'Older files are removed for good, on every node. Their messages stay.',
+    always: t`As long as their messages`,
+    days: t`For a shorter period`,
+    description: t`Older files are permanently deleted from every node. Their messages remain.`,
+    name: t`Days to keep files`,
   },
 }
 
@@ -29,7 +32,7 @@ interface RetentionFieldProps extends FieldProps<Retention> {
 
 /** How long messages or files are kept. */
 export function RetentionField({ of = 'messages', hasDefault = false, ...props }: RetentionFieldProps) {
-  const { always, days, description } = texts[of]
+  const { always, days, description, name } = texts[of]
   return (
     <ChoicesField
       {...props}
@@ -38,7 +41,7 @@ export function RetentionField({ of = 'messages', hasDefault = false, ...props }
           ? [
               {
                 key: 'default',
-                label: 'As the facility’s settings say',
+                label: t`Use the facility default`,
                 isChosen: value === undefined,
                 onChoose: () => onChange(undefined),
               },
@@ -47,7 +50,7 @@ export function RetentionField({ of = 'messages', hasDefault = false, ...props }
         { key: 'forever', label: always, isChosen: value === null, onChoose: () => onChange(null) },
         daysChoice(
           { control, value, onChange },
-          { label: days, description, suggested: suggestedDays, name: `Days to keep ${of}` },
+          { label: days, description, suggested: suggestedDays, name },
         ),
       ]}
     />

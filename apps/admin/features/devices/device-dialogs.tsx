@@ -2,6 +2,8 @@
 
 import { type DeviceView, deviceRevoke, deviceUpdate } from '@holdfast/api/contract/devices'
 import { mayGrant } from '@holdfast/api/contract/policy'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -34,16 +36,17 @@ export function ApproveDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
   const approve = async () => {
     const approved = await api.devices.approve.mutate({ id: device.id })
-    toasts.success(`${approved.name} is approved`, `${approved.personName} can use it now.`)
+    toasts.success(t`${{ name: approved.name }} approved`, t`${{ person: approved.personName }} can now use the device.`)
     await refreshDevices()
   }
   return (
-    <ConfirmDialog title={`Approve “${device.name}”?`} confirm="Approve" run={approve} onClose={onClose}>
+    <ConfirmDialog title={t`Approve “${{ name: device.name }}”?`} confirm={t`Approve`} run={approve} onClose={onClose}>
       <Content component="p">
-        Approve it only if <strong dir="auto">{device.personName}</strong> reads the same key thumbprint to
-        you from the device:
+        <Trans>
+          Approve this device only if <strong dir="auto">{ph({ person: device.personName })}</strong> confirms that it shows the same key thumbprint:
+        </Trans>
       </Content>
-      <CopyableText text={device.thumbprint} label="key thumbprint" isWrapped />
+      <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />
     </ConfirmDialog>
   )
 }
@@ -60,7 +63,7 @@ export function RevokeDialog({ device, onClose }: DeviceDialogProps) {
     send: async ({ id, reason, endSessions }) => {
       const revoked = await api.devices.revoke.mutate({ id, reason: reason || undefined, endSessions })
       onClose()
-      toasts.success(`${revoked.name} is revoked`, 'Its connections were cut and its sessions ended.')
+      toasts.success(t`${{ name: revoked.name }} revoked`, t`The device was disconnected and its sessions were ended.`)
       await refreshDevices()
     },
   })
@@ -69,34 +72,31 @@ export function RevokeDialog({ device, onClose }: DeviceDialogProps) {
     <FormDialog
       form={form}
       isDanger
-      title={isPending ? `Refuse “${device.name}”?` : `Revoke “${device.name}”?`}
-      confirm={isPending ? 'Refuse' : 'Revoke'}
+      title={isPending ? t`Reject “${{ name: device.name }}”?` : t`Revoke “${{ name: device.name }}”?`}
+      confirm={isPending ? t`Reject` : t`Revoke`}
       onClose={onClose}
     >
       <Content component="p">
         {isPending ? (
-          <>
-            The device of <strong dir="auto">{device.personName}</strong> gets no certificate. This cannot be
-            undone; the device would have to enrol again with a new key.
-          </>
+          <Trans>
+            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>, will not receive a certificate. This cannot be undone: the device must enrol again with a new key.
+          </Trans>
         ) : (
-          <>
-            The device of <strong dir="auto">{device.personName}</strong> is disconnected within a second and
-            its certificate is no longer accepted. This cannot be undone; the device would have to enrol
-            again.
-          </>
+          <Trans>
+            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>, will be disconnected within 1 second, and its certificate will no longer be accepted. This cannot be undone: the device must enrol again.
+          </Trans>
         )}
       </Content>
       <TextField
         field={form.field('reason')}
-        label="Reason (goes into the audit log)"
-        placeholder="Lost, stolen, replaced…"
+        label={t`Reason (recorded in the audit log)`}
+        placeholder={t`Lost, stolen, replaced…`}
       />
       {!isPending && mayEndSessions && (
         <CheckboxField
           field={form.field('endSessions')}
-          label="End all other sessions of this person, too"
-          description="Sessions that were opened or shown on the device end in any case."
+          label={t`Also end all of this person’s other sessions`}
+          description={t`Sessions that were started or used on this device always end.`}
         />
       )}
     </FormDialog>
@@ -116,18 +116,18 @@ export function EditDeviceDialog({ device, onClose }: DeviceDialogProps) {
     send: async (changed) => {
       const saved = await api.devices.update.mutate(changed)
       onClose()
-      toasts.success(`${saved.name} is saved`)
+      toasts.success(t`${{ name: saved.name }} saved`)
       await refreshDevices()
     },
   })
   return (
-    <FormDialog form={form} title={`Edit ${name}`} confirm="Save" onClose={onClose}>
-      <TextField field={form.field('name')} label="Name" isRequired />
-      <TextField field={form.field('site')} label="Site" />
+    <FormDialog form={form} title={t`Edit ${name}`} confirm={t`Save`} onClose={onClose}>
+      <TextField field={form.field('name')} label={t`Name`} isRequired />
+      <TextField field={form.field('site')} label={t`Site`} />
       <TextField
         field={form.field('tags')}
-        label="Tags"
-        help="Separate tags with commas: patrol, north gate"
+        label={t`Tags`}
+        help={t`Separate tags with commas: patrol, north gate`}
       />
     </FormDialog>
   )

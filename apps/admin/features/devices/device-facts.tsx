@@ -1,7 +1,9 @@
 'use client'
 
 import type { DeviceDetail } from '@holdfast/api/contract/devices'
-import { ClipboardCopy, ClipboardCopyVariant, Label, LabelGroup } from '@patternfly/react-core'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { ClipboardCopy, ClipboardCopyVariant, ExpandableSection, Label, LabelGroup } from '@patternfly/react-core'
 import Link from 'next/link'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { Facts } from '../../components/facts.tsx'
@@ -17,24 +19,24 @@ function Expiry({ at, now }: { at: number; now: number }) {
   return (
     <>
       {formatDateTime(at)} (<RelativeTime at={at} />){' '}
-      {at <= now && <StatusLabel status="alert">Expired</StatusLabel>}
-      {at > now && at - now < expiresSoonMs && <StatusLabel status="warning">Expires soon</StatusLabel>}
+      {at <= now && <StatusLabel status="alert">{t`Expired`}</StatusLabel>}
+      {at > now && at - now < expiresSoonMs && <StatusLabel status="warning">{t`Expires soon`}</StatusLabel>}
     </>
   )
 }
 
 function Decision({ at, by }: { at: number; by: string | null }) {
+  if (by === null || by === '') return <RelativeTime at={at} />
   return (
-    <>
-      <RelativeTime at={at} />
-      {by !== null && by !== '' && <span dir="auto"> by {by}</span>}
-    </>
+    <Trans>
+      <RelativeTime at={at} /> by <span dir="auto">{by}</span>
+    </Trans>
   )
 }
 
 function Tags({ tags }: { tags: string[] }) {
   return (
-    <LabelGroup aria-label="Tags" numLabels={16}>
+    <LabelGroup aria-label={t`Tags`} numLabels={16}>
       {tags.map((tag) => (
         <Label key={tag} isCompact textMaxWidth="14rem">
           {tag}
@@ -50,10 +52,10 @@ function Pem({ certificate }: { certificate: string }) {
       isReadOnly
       isCode
       variant={ClipboardCopyVariant.expansion}
-      hoverTip="Copy the certificate (PEM)"
-      clickTip="Copied"
-      textAriaLabel="Certificate as PEM"
-      toggleAriaLabel="Show the certificate"
+      hoverTip={t`Copy the certificate (PEM)`}
+      clickTip={t`Copied`}
+      textAriaLabel={t`Certificate (PEM)`}
+      toggleAriaLabel={t`Show the certificate`}
     >
       {certificate}
     </ClipboardCopy>
@@ -63,33 +65,43 @@ function Pem({ certificate }: { certificate: string }) {
 export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number }) {
   const { serial, certificate, expiresAt, decidedAt } = device
   return (
+    <>
     <Facts
-      label="Device"
+      label={t`Device`}
       facts={[
-        { term: 'Person', value: <Link href={paths.people(device.personId)}>{device.personName}</Link> },
-        { term: 'Platform', value: device.platform },
-        { term: 'Site', value: device.site },
-        { term: 'Tags', value: device.tags.length > 0 && <Tags tags={device.tags} /> },
-        { term: 'Last seen', value: <RelativeTime at={device.lastSeenAt} /> },
-        { term: 'Enrolled', value: <RelativeTime at={device.enrolledAt} /> },
+        { term: t`Person`, value: <Link href={paths.people(device.personId)}>{device.personName}</Link> },
+        { term: t`Platform`, value: device.platform },
+        { term: t`Site`, value: device.site },
+        { term: t`Tags`, value: device.tags.length > 0 && <Tags tags={device.tags} /> },
+        { term: t`Last seen`, value: <RelativeTime at={device.lastSeenAt} /> },
+        { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
         {
-          term: device.status === 'revoked' ? 'Revoked' : 'Approved',
+          term: device.status === 'revoked' ? t`Revoked` : t`Approved`,
           value: decidedAt !== null && <Decision at={decidedAt} by={device.decidedBy} />,
         },
         {
-          term: 'Key thumbprint (RFC 7638)',
-          value: <CopyableText text={device.thumbprint} label="key thumbprint" isWrapped />,
+          term: t`Key thumbprint`,
+          value: <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />,
         },
         {
-          term: 'Certificate serial',
-          value: serial !== null && <CopyableText text={serial} label="certificate serial" isWrapped />,
-        },
-        {
-          term: 'Certificate valid until',
+          term: t`Certificate valid until`,
           value: expiresAt !== null && <Expiry at={expiresAt} now={now} />,
         },
-        { term: 'Certificate', value: certificate !== null && <Pem certificate={certificate} /> },
       ]}
     />
+    <ExpandableSection toggleText={t`Technical details`}>
+      <Facts
+        label={t`Technical details`}
+        facts={[
+          { term: t`Thumbprint format`, value: 'RFC 7638' },
+          {
+            term: t`Certificate serial`,
+            value: serial !== null && <CopyableText text={serial} label={t`certificate serial`} isWrapped />,
+          },
+          { term: t`Certificate`, value: certificate !== null && <Pem certificate={certificate} /> },
+        ]}
+      />
+    </ExpandableSection>
+    </>
   )
 }

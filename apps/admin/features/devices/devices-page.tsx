@@ -1,6 +1,8 @@
 'use client'
 
 import type { DeviceView } from '@holdfast/api/contract/devices'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   PageSection,
@@ -24,7 +26,6 @@ import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
 import { PersonPicker, type Picked } from '../people/person-picker.tsx'
@@ -39,9 +40,9 @@ import { useMayDecide } from './use-may-decide.ts'
 const refetchMs = 5_000
 const pendingShown = 20
 const statuses = [
-  ['approved', 'Approved'],
-  ['pending', 'Pending'],
-  ['revoked', 'Revoked'],
+  ['approved', t`Approved`],
+  ['pending', t`Pending`],
+  ['revoked', t`Revoked`],
 ] as const
 
 interface Filters {
@@ -53,7 +54,7 @@ interface Filters {
 const columns: Column<DeviceView>[] = [
   {
     key: 'name',
-    title: 'Device',
+    title: t`Device`,
     cell: (row) => <Ellipsis text={row.name} />,
     sort: (row) => row.name,
     modifier: 'truncate',
@@ -61,7 +62,7 @@ const columns: Column<DeviceView>[] = [
   },
   {
     key: 'person',
-    title: 'Person',
+    title: t`Person`,
     cell: (row) => <Ellipsis text={row.personName} />,
     sort: (row) => row.personName,
     modifier: 'truncate',
@@ -69,14 +70,14 @@ const columns: Column<DeviceView>[] = [
   },
   {
     key: 'status',
-    title: 'Status',
+    title: t`Status`,
     cell: (row) => <StatusLabel status={row.status} />,
     sort: (row) => row.status,
     modifier: 'nowrap',
   },
   {
     key: 'platform',
-    title: 'Platform',
+    title: t`Platform`,
     cell: (row) => <Ellipsis text={row.platform} />,
     sort: (row) => row.platform,
     modifier: 'truncate',
@@ -84,7 +85,7 @@ const columns: Column<DeviceView>[] = [
   },
   {
     key: 'site',
-    title: 'Site',
+    title: t`Site`,
     cell: (row) => <Ellipsis text={row.site} />,
     sort: (row) => row.site,
     modifier: 'truncate',
@@ -92,7 +93,7 @@ const columns: Column<DeviceView>[] = [
   },
   {
     key: 'seen',
-    title: 'Last seen',
+    title: t`Last seen`,
     cell: (row) =>
       row.presence === 'offline' ? (
         <RelativeTime at={row.lastSeenAt} />
@@ -131,15 +132,15 @@ export function DevicesPage() {
   const device = detail.data
   const decide = (row: DeviceView) => [
     ...(row.status === 'pending' && mayDecide.approve(row)
-      ? [{ title: 'Approve…', onClick: () => setApproving(row) }]
+      ? [{ title: t`Approve…`, isPrimary: true, onClick: () => setApproving(row) }]
       : []),
     ...(may('devices.update') && row.status !== 'revoked'
-      ? [{ title: 'Edit…', onClick: () => setEditing(row) }]
+      ? [{ title: t`Edit…`, onClick: () => setEditing(row) }]
       : []),
     ...(row.status !== 'revoked' && mayDecide.revoke(row)
       ? [
           {
-            title: row.status === 'pending' ? 'Refuse…' : 'Revoke…',
+            title: row.status === 'pending' ? t`Reject…` : t`Revoke…`,
             isDanger: true,
             onClick: () => setRevoking(row),
           },
@@ -150,7 +151,7 @@ export function DevicesPage() {
   return (
     <DetailDrawer
       isOpen={selectedId !== null}
-      title={device?.name ?? 'Device'}
+      title={device?.name ?? t`Device`}
       status={
         device && (
           <>
@@ -165,7 +166,7 @@ export function DevicesPage() {
           <Button
             key={action.title}
             size="sm"
-            variant={action.title === 'Approve…' ? 'primary' : 'secondary'}
+            variant={'isPrimary' in action ? 'primary' : 'secondary'}
             isDanger={'isDanger' in action}
             onClick={action.onClick}
           >
@@ -180,7 +181,7 @@ export function DevicesPage() {
           {device && may('audit.search') && (
             <StackItem>
               <Title headingLevel="h3" size="md">
-                History
+                <Trans>History</Trans>
               </Title>
               <TargetHistory target={device.id} />
             </StackItem>
@@ -189,8 +190,8 @@ export function DevicesPage() {
       }
     >
       <PageHeader
-        title="Devices"
-        description="Every device proves its own key. Without approval it gets no certificate."
+        title={t`Devices`}
+        description={t`Each device authenticates with its own key and receives a certificate only after approval.`}
       />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
@@ -205,7 +206,7 @@ export function DevicesPage() {
             />
           )}
           <DataTable
-            label="Devices"
+            label={t`Devices`}
             columns={columns}
             {...table(list)}
             rowKey={(row) => row.id}
@@ -214,28 +215,28 @@ export function DevicesPage() {
             actions={decide}
             initialSort={{ key: 'name', direction: 'asc' }}
             empty={{
-              title: 'No device yet',
+              title: t`No devices yet`,
               icon: LaptopIcon,
-              body: 'A device appears here as soon as somebody enrols it: in the browser under Messages, or with “holdfast login”.',
+              body: t`Devices appear here when users enrol them, under Messages in the browser or with “holdfast login”.`,
             }}
             toolbar={
               <TableToolbar
-                label="Search devices"
-                placeholder="Name, platform, site, tag"
+                label={t`Search devices`}
+                placeholder={t`Name, platform, site, tag`}
                 text={filters.text}
                 onText={(text) => change({ text })}
-                found={list.data && count(list.data.total, 'device')}
+                found={list.data && plural({ count: list.data.total }, { one: '# device', other: '# devices' })}
               >
                 <div className={css.picker}>
                   <PersonPicker
-                    label="Person"
-                    placeholder="Anybody"
+                    label={t`Person`}
+                    placeholder={t`Anyone`}
                     isSingle
                     picked={filters.person}
                     onChange={(person) => change({ person })}
                   />
                 </div>
-                <ToggleGroup aria-label="Status">
+                <ToggleGroup aria-label={t`Status`}>
                   {statuses.map(([status, title]) => (
                     <ToggleGroupItem
                       key={status}

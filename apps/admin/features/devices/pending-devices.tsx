@@ -1,11 +1,12 @@
 'use client'
 
 import type { DeviceView } from '@holdfast/api/contract/devices'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardHeader, CardTitle } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
-import { count } from '../../lib/format.ts'
 import css from './devices.module.css'
 
 interface PendingDevicesProps {
@@ -25,14 +26,16 @@ export function PendingDevices(props: PendingDevicesProps) {
   return (
     <Card isCompact>
       <CardHeader>
-        <CardTitle component="h2">{count(total, 'device')} waiting for approval</CardTitle>
+        <CardTitle component="h2">{plural({ count: total }, { one: '# device waiting for approval', other: '# devices waiting for approval' })}</CardTitle>
       </CardHeader>
       <CardBody>
         <p className={`hf-subtle ${css.advice}`}>
-          Compare the key thumbprint with the one that the person reads to you from the device before you
-          approve.
+          <Trans>
+            Before you approve a device, ask its user to read out the key thumbprint and check that it
+            matches.
+          </Trans>
         </p>
-        <ul className={css.pending} aria-label="Devices waiting for approval">
+        <ul className={css.pending} aria-label={t`Devices waiting for approval`}>
           {devices.map((device) => (
             <li key={device.id}>
               <div className={css.name}>
@@ -43,18 +46,20 @@ export function PendingDevices(props: PendingDevicesProps) {
                   {[device.personName, device.platform].filter((part) => part !== '').join(' · ')}
                 </div>
               </div>
-              <CopyableText text={device.thumbprint} label="key thumbprint" shown={thumbprintShown} />
+              <CopyableText text={device.thumbprint} label={t`key thumbprint`} shown={thumbprintShown} />
               <span className={`hf-subtle ${css.age}`}>
-                enrolled <RelativeTime at={device.enrolledAt} />
+                <Trans>
+                  enrolled <RelativeTime at={device.enrolledAt} />
+                </Trans>
               </span>
               <div className={css.decide}>
                 {props.may.approve(device) && (
                   <Button
                     size="sm"
-                    aria-label={`Approve ${device.name}`}
+                    aria-label={t`Approve ${{ name: device.name }}`}
                     onClick={() => props.onApprove(device)}
                   >
-                    Approve
+                    <Trans>Approve</Trans>
                   </Button>
                 )}
                 {props.may.revoke(device) && (
@@ -62,10 +67,10 @@ export function PendingDevices(props: PendingDevicesProps) {
                     size="sm"
                     variant="secondary"
                     isDanger
-                    aria-label={`Refuse ${device.name}`}
+                    aria-label={t`Reject ${{ name: device.name }}`}
                     onClick={() => props.onRefuse(device)}
                   >
-                    Refuse
+                    <Trans>Reject</Trans>
                   </Button>
                 )}
               </div>

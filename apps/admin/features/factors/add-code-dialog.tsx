@@ -1,6 +1,8 @@
 'use client'
 
 import { addCodeInput, codeAppUri, newCodeSecret } from '@holdfast/api/contract/factors'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -23,17 +25,17 @@ export function AddCodeDialog({ onClose }: { onClose: () => void }) {
   const [secret] = useState(newCodeSecret)
   const form = useSchemaForm({
     schema: addCodeInput,
-    values: { name: 'Phone', secret, code: '' },
+    values: { name: t`Phone`, secret, code: '' },
     refusals: {
       'wrong-code': [
         'code',
-        'This is not the code that the app should show now. Compare its clock with the node’s time.',
+        t`The code is incorrect. Check that the app’s clock matches the node’s time.`,
       ],
     },
     send: async (value) => {
       await api.factors.addCode.mutate(value)
       onClose()
-      toasts.success('Codes are on', 'From now on signing in asks for one. Other sessions have ended.')
+      toasts.success(t`Authenticator app added`, t`You now need a code to sign in. Your other sessions have ended.`)
       await refreshFactors()
     },
   })
@@ -41,29 +43,31 @@ export function AddCodeDialog({ onClose }: { onClose: () => void }) {
   return (
     <FormDialog
       form={form}
-      title="Codes from an app"
-      confirm="Turn on"
+      title={t`Add an authenticator app`}
+      confirm={t`Add app`}
       variant="medium"
       isReady={state.data !== undefined}
       onClose={onClose}
     >
       <Content component="p">
-        Scan this with an authenticator app, such as Aegis, FreeOTP or Google Authenticator. None of them
-        needs the internet.
+        <Trans>
+          Scan this QR code with an authenticator app, such as Aegis, FreeOTP or Google Authenticator. These
+          apps work offline.
+        </Trans>
       </Content>
-      <QrPlace text={uri} label="The secret for the app, which also stands beside as text">
-        <p className="hf-subtle">Or type it into the app:</p>
-        <CopyableText text={secret.match(/.{4}/g)?.join(' ') ?? secret} label="secret" isWrapped />
+      <QrPlace text={uri} label={t`QR code of the secret, which is also shown as text`}>
+        <p className="hf-subtle"><Trans>Or enter this secret in the app:</Trans></p>
+        <CopyableText text={secret.match(/.{4}/g)?.join(' ') ?? secret} label={t`secret`} isWrapped />
       </QrPlace>
       <TextField
         field={form.field('code')}
-        label="Code that the app shows"
+        label={t`Code from the app`}
         autoComplete="one-time-code"
         isRequired
         isDigits
       />
       <NodeTime />
-      <TextField field={form.field('name')} label="Name of the phone or app" isRequired />
+      <TextField field={form.field('name')} label={t`Phone or app name`} isRequired />
     </FormDialog>
   )
 }

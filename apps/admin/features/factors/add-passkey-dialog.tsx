@@ -1,6 +1,8 @@
 'use client'
 
 import { addPasskeyInput } from '@holdfast/api/contract/passkeys'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
@@ -24,17 +26,19 @@ export function AddPasskeyDialog({ onClose }: { onClose: () => void }) {
       if (passkey === null) return
       const { site } = await api.factors.addPasskey.mutate({ name, passkey })
       onClose()
-      toasts.success('The passkey is added', `It signs you in at ${site}. Other sessions have ended.`)
+      toasts.success(t`Passkey added`, t`You can use it to sign in at ${site}. Your other sessions have ended.`)
       await refreshFactors()
     },
   })
   return (
-    <FormDialog form={form} title="Add a passkey" confirm="Make the passkey" onClose={onClose}>
+    <FormDialog form={form} title={t`Add a passkey`} confirm={t`Create passkey`} onClose={onClose}>
       <Content component="p">
-        A passkey is kept by this device, your phone or a security key, and is released by a PIN, your finger
-        or your face. It replaces password and code, and cannot be typed into a false page.
+        <Trans>
+          A passkey is stored on this device, your phone or a security key, and is unlocked with a PIN, your
+          fingerprint or your face. It replaces your password and one-time code, and is resistant to phishing.
+        </Trans>
       </Content>
-      <TextField field={form.field('name')} label="Name" help="By which you know it later." isRequired />
+      <TextField field={form.field('name')} label={t`Name`} help={t`Helps you identify this passkey later.`} isRequired />
     </FormDialog>
   )
 }

@@ -1,6 +1,7 @@
 'use client'
 
-import type { FactorDemand } from '@holdfast/api/contract/factors'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Banner, Button } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -10,19 +11,18 @@ import { formatDate } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useSession } from '../session/use-session.ts'
 
-export const demandTitles: Record<FactorDemand, string> = { factor: 'a second factor', passkey: 'a passkey' }
-
 /** Asks people who look after others for a second factor, and everybody of whom the rules want one. */
 export function FactorBanner() {
   const { factorDue, role } = useSession()
   if (factorDue?.isOver) return null
   if (factorDue)
     return (
-      <Banner status="warning" screenReaderText="Second factor">
+      <Banner status="warning" screenReaderText={t`Second factor`}>
         <span className="hf-banner">
           <span>
-            Add {demandTitles[factorDue.demand]} to your account by {formatDate(factorDue.until)}; then
-            nothing else works without it.
+            {factorDue.demand === 'passkey'
+              ? t`Add a passkey by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`
+              : t`Add a second factor by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`}
           </span>
           <AddLink />
         </span>
@@ -31,7 +31,7 @@ export function FactorBanner() {
   return role === 'member' ? null : <Suggestion />
 }
 
-const AddLink = () => <Link href={paths.settings('account')}>Add it now</Link>
+const AddLink = () => <Link href={paths.settings('account')}><Trans>Add it now</Trans></Link>
 
 /** Shown until there is one, or the person said no in this browser. */
 function Suggestion() {
@@ -47,12 +47,12 @@ function Suggestion() {
     setIsRefused(true)
   }
   return (
-    <Banner status="info" screenReaderText="Second factor">
+    <Banner status="info" screenReaderText={t`Second factor`}>
       <span className="hf-banner">
-        <span>Anyone who has your password can do all that you can. A second factor prevents it.</span>
+        <span><Trans>Anyone with your password has full access to your account. Add a second factor to protect it.</Trans></span>
         <AddLink />
         <Button variant="link" isInline onClick={refuse}>
-          Not now
+          <Trans>Not now</Trans>
         </Button>
       </span>
     </Banner>

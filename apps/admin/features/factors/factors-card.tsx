@@ -1,6 +1,8 @@
 'use client'
 
 import type { FactorView } from '@holdfast/api/contract/factors'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -9,7 +11,6 @@ import { type Column, DataTable } from '../../components/data-table.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 import { AddCodeDialog } from './add-code-dialog.tsx'
 import { AddPasskeyDialog } from './add-passkey-dialog.tsx'
 import { factorTitles } from './factor-titles.ts'
@@ -23,23 +24,23 @@ export function FactorsCard() {
   const [isDropping, setDropping] = useState(false)
   const [removing, setRemoving] = useState<FactorView | null>(null)
   const columns: Column<FactorView>[] = [
-    { key: 'name', title: 'Name', cell: ({ name }) => name, modifier: 'breakWord' },
-    { key: 'kind', title: 'Kind', cell: ({ kind }) => factorTitles[kind] },
-    { key: 'created', title: 'Added', cell: ({ createdAt }) => <RelativeTime at={createdAt} /> },
-    { key: 'used', title: 'Used', cell: ({ usedAt }) => <RelativeTime at={usedAt} /> },
+    { key: 'name', title: t`Name`, cell: ({ name }) => name, modifier: 'breakWord' },
+    { key: 'kind', title: t`Kind`, cell: ({ kind }) => factorTitles[kind] },
+    { key: 'created', title: t`Added`, cell: ({ createdAt }) => <RelativeTime at={createdAt} /> },
+    { key: 'used', title: t`Last used`, cell: ({ usedAt }) => <RelativeTime at={usedAt} /> },
     {
       key: 'remove',
-      title: 'Remove',
+      title: t`Remove`,
       isTitleHidden: true,
       cell: (factor) => (
         <Button
           variant="link"
           isInline
           isDanger
-          aria-label={`Remove ${factor.name}`}
+          aria-label={t`Remove ${{ name: factor.name }}`}
           onClick={() => setRemoving(factor)}
         >
-          Remove
+          <Trans>Remove</Trans>
         </Button>
       ),
     },
@@ -48,34 +49,34 @@ export function FactorsCard() {
   const has = factors.length > 0
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2">Second factor</CardTitle>
+      <CardTitle component="h2"><Trans>Second factor</Trans></CardTitle>
       <CardBody>
         <Content component="p">
           {!hasPassword
-            ? 'You sign in with a passkey alone and have no password.'
+            ? t`You sign in with a passkey only and have no password.`
             : has
-              ? 'A stolen password is of no use: signing in asks for one of these as well. A passkey also works alone.'
-              : 'With a passkey, or a code from an app beside the password, a stolen password is of no use.'}
+              ? t`Signing in requires one of these factors in addition to your password. A passkey also works without the password.`
+              : t`Add a passkey or an authenticator app, so that a stolen password is not enough to sign in.`}
         </Content>
         {has && (
           <DataTable
-            label="Second factors"
+            label={t`Second factors`}
             columns={columns}
             rows={factors}
             rowKey={({ id }) => id}
-            empty={{ title: 'None', body: '' }}
+            empty={{ title: t`None`, body: '' }}
           />
         )}
         <Flex className="hf-gap-above" gap={{ default: 'gapSm' }}>
           <Button variant="secondary" onClick={() => setAdding('passkey')}>
-            Add a passkey
+            <Trans>Add a passkey</Trans>
           </Button>
           <Button variant="secondary" onClick={() => setAdding('code')}>
-            Add an app for codes
+            <Trans>Add an authenticator app</Trans>
           </Button>
           {hasPassword && factors.some(({ kind }) => kind === 'passkey') && (
             <Button variant="link" onClick={() => setDropping(true)}>
-              Use passkeys only
+              <Trans>Use passkeys only</Trans>
             </Button>
           )}
         </Flex>
@@ -84,36 +85,36 @@ export function FactorsCard() {
       {adding === 'passkey' && <AddPasskeyDialog onClose={() => setAdding(null)} />}
       {isDropping && (
         <ConfirmDialog
-          title="Remove your password?"
-          confirm="Remove the password"
+          title={t`Remove your password?`}
+          confirm={t`Remove password`}
           isReady={recoveryCodesLeft > 0}
           run={async () => {
             await api.factors.dropPassword.mutate()
-            toasts.success('You have no password any more', 'Sign in with a passkey from now on.')
+            toasts.success(t`Password removed`, t`Sign in with a passkey from now on.`)
             await refreshFactors()
           }}
           onClose={() => setDropping(false)}
         >
           {recoveryCodesLeft > 0
-            ? `Nobody can guess or steal it then. If you lose your passkeys, one of your ${count(recoveryCodesLeft, 'recovery code')} sets a new password; it works at every address of the node and with any clock.`
-            : 'Make recovery codes first, below on this page. They are the way in when your passkeys are lost.'}
+            ? t`Your account will have no password to guess or steal. If you lose your passkeys, use a recovery code to set a new password. Recovery codes work at any address of the node, even if its clock is wrong. You have ${plural({ count: recoveryCodesLeft }, { one: '# recovery code', other: '# recovery codes' })} left.`
+            : t`Create recovery codes first, further down this page. You need them to sign in if you lose your passkeys.`}
         </ConfirmDialog>
       )}
       {removing !== null && (
         <ConfirmDialog
-          title={`Remove “${removing.name}”?`}
-          confirm="Remove"
+          title={t`Remove “${{ name: removing.name }}”?`}
+          confirm={t`Remove`}
           isDanger
           run={async () => {
             await api.factors.remove.mutate({ id: removing.id })
-            toasts.success(`${removing.name} is removed`, 'It does not sign you in any more.')
+            toasts.success(t`${{ name: removing.name }} removed`, t`You can no longer use it to sign in.`)
             await refreshFactors()
           }}
           onClose={() => setRemoving(null)}
         >
           {factors.length === 1
-            ? 'From then on the password alone is enough to sign in as you.'
-            : 'It does not sign you in any more.'}
+            ? t`Your password alone will be enough to sign in to your account.`
+            : t`You can no longer use it to sign in.`}
         </ConfirmDialog>
       )}
     </Card>

@@ -1,5 +1,7 @@
 'use client'
 
+import { ph } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
 import { useNow } from '../../components/use-now.ts'
 import { trpc } from '../../lib/api.ts'
@@ -13,8 +15,9 @@ export function NodeTime() {
   const now = state.data.now + Date.now() - state.dataUpdatedAt
   return (
     <p className="hf-subtle">
-      The node’s time is <strong className="hf-nowrap">{formatTimeWithSeconds(now)}</strong>. An app whose
-      clock is minutes off shows other codes.
+      <Trans>
+        The node’s time is <strong className="hf-nowrap">{ph({ time: formatTimeWithSeconds(now) })}</strong>. If the app’s clock is off by minutes, its codes are rejected.
+      </Trans>
     </p>
   )
 }

@@ -3,6 +3,7 @@
 import { isScopeAction, scopeCommands, settingKeys, staffRoles } from '@holdfast/api/contract/grant-scopes'
 import { limits } from '@holdfast/api/contract/limits'
 import { roleTitles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import { Content, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -36,36 +37,36 @@ export function GrantDialog({ onClose }: { onClose: () => void }) {
   const action: GrantForm['action'] = form.watch('action')
   const members = cluster.data?.members ?? []
   return (
-    <FormDialog form={form} title="Make a grant" confirm="Make the code" variant="medium" onClose={onClose}>
-      <SelectField field={form.field('action')} label="What the script may do" options={grantActions} />
+    <FormDialog form={form} title={t`Create script approval`} confirm={t`Create code`} variant="medium" onClose={onClose}>
+      <SelectField field={form.field('action')} label={t`Allowed operation`} options={grantActions} />
       {action === 'cluster.remove' && (
         <SelectField
           field={form.field('nodeId')}
-          label="Node"
+          label={t`Node`}
           options={[
-            { value: '', label: 'Choose a node' },
+            { value: '', label: t`Choose a node` },
             ...members.map(({ nodeId, name }) => ({ value: nodeId, label: name })),
           ]}
         />
       )}
       {(action === 'people.setRole' || action === 'people.erase') && (
-        <PeopleField field={form.field('person')} label="Person" isSingle />
+        <PeopleField field={form.field('person')} label={t`Person`} isSingle />
       )}
       {action === 'people.setRole' && <RoleField field={form.field('role')} />}
       {action === 'scope.settings' && (
         <CheckboxesField
           field={form.field('keys')}
-          label="Settings"
+          label={t`Settings`}
           options={settingKeys.map((value) => ({ value, label: value }))}
-          help="The script can set these to any value, including one that weakens security or deletes files."
+          help={t`The script can set these to any value, including one that weakens security or deletes files.`}
         />
       )}
       {action === 'scope.staff' && (
         <CheckboxesField
           field={form.field('roles')}
-          label="Roles"
+          label={t`Roles`}
           options={staffRoles.map((value) => ({ value, label: roleTitles[value] }))}
-          help="The script can give these roles and Member to anyone who has one of them, and to new accounts. It cannot create or change owners."
+          help={t`The script can assign these roles and Member to anyone who has one of them, and to new accounts. It cannot create or change owners.`}
         />
       )}
       {action === 'scope.retention' && (
@@ -73,14 +74,14 @@ export function GrantDialog({ onClose }: { onClose: () => void }) {
           <ChannelField field={form.field('channelId')} />
           <NumberField
             field={form.field('minDays')}
-            label="Shortest retention"
-            unit="days"
-            help="The script cannot delete messages or files that are newer than this."
+            label={t`Minimum retention`}
+            unit={t`days`}
+            help={t`The script cannot delete messages or files that are newer than this.`}
           />
         </>
       )}
-      <NumberField field={form.field('uses')} label="How often" unit="times" />
-      <NumberField field={form.field('days')} label="For how long" unit="days" />
+      <NumberField field={form.field('uses')} label={t`Usage limit`} unit={t`uses`} />
+      <NumberField field={form.field('days')} label={t`Valid for`} unit={t`days`} />
     </FormDialog>
   )
 }
@@ -91,8 +92,8 @@ function ChannelField({ field }: { field: FormField<string> }) {
   return (
     <SelectField
       field={field}
-      label="Channel"
-      options={[{ value: '', label: 'All except direct channels' }, ...named]}
+      label={t`Channel`}
+      options={[{ value: '', label: t`All except direct channels` }, ...named]}
     />
   )
 }
@@ -107,17 +108,21 @@ function Code({ made: { grant, code }, onClose }: { made: Made; onClose: () => v
     <SecretDialog
       title={grant.title}
       secret={code}
-      what="code"
-      warning={`Anyone who has it can do this. Keep it in a file that only ${isForGateways ? 'the gateways' : 'the script'} can read.`}
+      what={t`code`}
+      warning={
+        isForGateways
+          ? t`Anyone with this code can run the operation. Store it in a file that only the gateways can read.`
+          : t`Anyone with this code can run the operation. Store it in a file that only the script can read.`
+      }
       onClose={onClose}
     >
       <StackItem>
         <Content component="p">
-          {isForGateways ? 'Each gateway needs the file, and this setting:' : 'The script needs no login:'}
+          {isForGateways ? t`Each gateway needs the file and this setting:` : t`The script does not need to sign in:`}
         </Content>
         {(isForGateways ? ['HOLDFAST_GATEWAY_CODE_FILE=FILE'] : commands).map((text) => (
           <div key={text}>
-            <CopyableText text={text} label={isForGateways ? 'setting' : 'command'} isWrapped />
+            <CopyableText text={text} label={isForGateways ? t`setting` : t`command`} isWrapped />
           </div>
         ))}
       </StackItem>

@@ -2,20 +2,21 @@ import type { SettingKey, StaffRole } from '@holdfast/api/contract/grant-scopes'
 import { type GrantCreate, type GrantPurpose, grantCreate } from '@holdfast/api/contract/grants'
 import { retentionDaysSchema } from '@holdfast/api/contract/names'
 import { setRoleInput } from '@holdfast/api/contract/people'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { nobody } from '../people/people-field.tsx'
 import type { Picked } from '../people/person-picker.tsx'
 
 export const grantActions: { value: GrantPurpose['action']; label: string }[] = [
-  { value: 'cluster.invite', label: 'Make a code for a new node' },
-  { value: 'cluster.remove', label: 'Remove a node' },
-  { value: 'cluster.renewKeys', label: 'Replace the keys between the nodes' },
-  { value: 'edges.invite', label: 'Let gateways join' },
-  { value: 'people.setRole', label: 'Give a person a role' },
-  { value: 'people.erase', label: 'Erase a person' },
-  { value: 'scope.settings', label: 'Change settings' },
-  { value: 'scope.staff', label: 'Add people and change roles' },
-  { value: 'scope.retention', label: 'Set the retention of channels' },
+  { value: 'cluster.invite', label: t`Create a join code for a new node` },
+  { value: 'cluster.remove', label: t`Remove a node` },
+  { value: 'cluster.renewKeys', label: t`Rotate the cluster keys` },
+  { value: 'edges.invite', label: t`Allow gateways to join` },
+  { value: 'people.setRole', label: t`Assign a role to a person` },
+  { value: 'people.erase', label: t`Erase a person` },
+  { value: 'scope.settings', label: t`Change settings` },
+  { value: 'scope.staff', label: t`Add people and change roles` },
+  { value: 'scope.retention', label: t`Set channel retention` },
 ]
 
 const { uses, days } = grantCreate.shape
@@ -53,10 +54,10 @@ export const grantForm = fields
   .superRefine(({ action, person, nodeId, keys, roles, minDays }, context) => {
     const miss = (path: string, message: string) =>
       context.addIssue({ code: 'custom', path: [path], message })
-    if (action.startsWith('people.') && person.length === 0) miss('person', 'choose a person')
-    if (action === 'cluster.remove' && nodeId === '') miss('nodeId', 'choose a node')
-    if (action === 'scope.settings' && keys.length === 0) miss('keys', 'choose at least one setting')
-    if (action === 'scope.staff' && roles.length === 0) miss('roles', 'choose at least one role')
+    if (action.startsWith('people.') && person.length === 0) miss('person', t`choose a person`)
+    if (action === 'cluster.remove' && nodeId === '') miss('nodeId', t`choose a node`)
+    if (action === 'scope.settings' && keys.length === 0) miss('keys', t`choose at least 1 setting`)
+    if (action === 'scope.staff' && roles.length === 0) miss('roles', t`choose at least 1 role`)
     const fault = action === 'scope.retention' && retentionDaysSchema.safeParse(minDays).error?.issues[0]
     if (fault) miss('minDays', fault.message)
   })

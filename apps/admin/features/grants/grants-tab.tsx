@@ -1,6 +1,8 @@
 'use client'
 
 import type { GrantView } from '@holdfast/api/contract/grants'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -15,16 +17,16 @@ import { GrantDialog } from './grant-dialog.tsx'
 import { refreshGrants } from './refresh.ts'
 
 const columns: Column<GrantView>[] = [
-  { key: 'title', title: 'What', cell: (row) => row.title, modifier: 'breakWord' },
-  { key: 'by', title: 'By', cell: (row) => row.createdBy, modifier: 'breakWord' },
-  { key: 'used', title: 'Used', cell: (row) => `${row.used} of ${row.uses}` },
-  { key: 'open', title: 'Open invitations', cell: (row) => row.invitations || '–' },
+  { key: 'title', title: t`Operation`, cell: (row) => row.title, modifier: 'breakWord' },
+  { key: 'by', title: t`Created by`, cell: (row) => row.createdBy, modifier: 'breakWord' },
+  { key: 'used', title: t`Used`, cell: (row) => t`${{ done: row.used }} of ${{ total: row.uses }}` },
+  { key: 'open', title: t`Open invitations`, cell: (row) => row.invitations || '–' },
   {
     key: 'last',
-    title: 'Last used',
+    title: t`Last used`,
     cell: (row) => (row.usedAt === null ? '–' : <RelativeTime at={row.usedAt} />),
   },
-  { key: 'until', title: 'Good until', cell: (row) => <RelativeTime at={row.expiresAt} /> },
+  { key: 'until', title: t`Expires`, cell: (row) => <RelativeTime at={row.expiresAt} /> },
 ]
 
 /** What owners let scripts do without a person. */
@@ -36,17 +38,19 @@ export function GrantsTab() {
   const [revoking, setRevoking] = useState<GrantView | null>(null)
   return (
     <Card>
-      <CardTitle component="h2">Grants for scripts</CardTitle>
+      <CardTitle component="h2"><Trans>Script approvals</Trans></CardTitle>
       <CardBody>
         <Content component="p">
-          Privileged and irreversible operations need re-authentication. A grant lets a script run one kind of
-          operation a limited number of times, without signing in.
+          <Trans>
+            Privileged and irreversible operations need re-authentication. A script approval lets a script run
+            one kind of operation a limited number of times, without signing in.
+          </Trans>
         </Content>
-        {may('grants.create') && <Button onClick={() => setIsMaking(true)}>Make a grant</Button>}
+        {may('grants.create') && <Button onClick={() => setIsMaking(true)}><Trans>Create script approval</Trans></Button>}
         <FailureAlert error={grants.error} onRetry={() => void grants.refetch()} />
         {grants.data && (
           <DataTable
-            label="Grants"
+            label={t`Script approvals`}
             columns={columns}
             rows={grants.data}
             rowKey={(row) => row.id}
@@ -54,11 +58,11 @@ export function GrantsTab() {
               ? {
                   actions: (row: GrantView) =>
                     (row.used < row.uses && row.expiresAt > now) || row.invitations > 0
-                      ? [{ title: 'Revoke…', onClick: () => setRevoking(row) }]
+                      ? [{ title: t`Revoke…`, onClick: () => setRevoking(row) }]
                       : [],
                 }
               : {})}
-            empty={{ title: 'No grant', body: 'Grants are listed here until 30 days after their end.' }}
+            empty={{ title: t`No script approvals`, body: t`Script approvals stay listed for 30 days after they end.` }}
           />
         )}
       </CardBody>
@@ -66,16 +70,17 @@ export function GrantsTab() {
       {revoking !== null && (
         <ConfirmDialog
           isDanger
-          title="Revoke this grant?"
-          confirm="Revoke"
+          title={t`Revoke this script approval?`}
+          confirm={t`Revoke`}
           run={async () => {
             await api.grants.revoke.mutate({ id: revoking.id })
             await refreshGrants()
           }}
           onClose={() => setRevoking(null)}
         >
-          “{revoking.title}”: its code is of no use from then on
-          {revoking.invitations > 0 && ', nor are the open invitations that were made with it'}.
+          {revoking.invitations > 0
+            ? t`The code for “${{ title: revoking.title }}” and the open invitations created with it will stop working.`
+            : t`The code for “${{ title: revoking.title }}” will stop working.`}
         </ConfirmDialog>
       )}
     </Card>

@@ -2,6 +2,8 @@
 
 import type { GroupView } from '@holdfast/api/contract/groups'
 import { limits } from '@holdfast/api/contract/limits'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, Flex, Skeleton, StackItem, Title } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
@@ -13,7 +15,6 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
 import { refreshPeople } from '../people/refresh.ts'
@@ -40,9 +41,9 @@ export function GroupDetail({ group, onRemoved }: GroupDetailProps) {
   if (group.error !== null) return <FailureAlert error={group.error} onRetry={group.retry} />
   if (group.data === undefined)
     return group.isMissing ? (
-      <Content component="p">There is no such group any more.</Content>
+      <Content component="p"><Trans>This group no longer exists.</Trans></Content>
     ) : (
-      <Skeleton screenreaderText="Loading the group" />
+      <Skeleton screenreaderText={t`Loading the group`} />
     )
   return <Group group={group.data} onRemoved={onRemoved} />
 }
@@ -57,14 +58,14 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
   const columns: Column<Member>[] = [
     {
       key: 'name',
-      title: 'Person',
+      title: t`Person`,
       cell: (member) => <Link href={paths.people(member.id)}>{member.displayName}</Link>,
       modifier: 'truncate',
     },
-    { key: 'login', title: 'Signs in as', cell: (member) => member.name, modifier: 'truncate' },
+    { key: 'login', title: t`Login name`, cell: (member) => member.name, modifier: 'truncate' },
     {
       key: 'remove',
-      title: 'Remove',
+      title: t`Remove`,
       isTitleHidden: true,
       modifier: 'fitContent',
       cell: (member) =>
@@ -73,7 +74,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
             variant="plain"
             size="sm"
             icon={<TimesIcon />}
-            aria-label={`Remove ${member.displayName}`}
+            aria-label={t`Remove ${{ name: member.displayName }}`}
             onClick={() => setLeaving(member)}
           />
         ),
@@ -89,35 +90,35 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
       <Flex gap={{ default: 'gapSm' }}>
         {may('groups.addMembers') && (
           <Button size="sm" variant="secondary" onClick={() => setDialog('add')}>
-            Add people…
+            <Trans>Add people…</Trans>
           </Button>
         )}
         {may('groups.update') && (
           <Button size="sm" variant="secondary" onClick={() => setDialog('edit')}>
-            Edit…
+            <Trans>Edit…</Trans>
           </Button>
         )}
         {may('groups.remove') && (
           <Button size="sm" variant="secondary" isDanger onClick={() => setDialog('remove')}>
-            Remove…
+            <Trans>Remove…</Trans>
           </Button>
         )}
       </Flex>
       <Title headingLevel="h3" size="md">
-        {count(group.members.length, 'person', 'people')}
+        {plural({ count: group.members.length }, { one: '# person', other: '# people' })}
       </Title>
       <SearchedTable
-        label="People of this group"
+        label={t`Group members`}
         columns={columns}
         rows={group.members}
         rowKey={(member) => member.id}
         textOf={({ name, displayName }) => `${name} ${displayName}`}
-        empty={{ title: 'Nobody is in this group', body: 'Add people to it.' }}
+        empty={{ title: t`No members`, body: t`Add people to this group.` }}
       />
       {may('audit.search') && (
         <StackItem>
           <Title headingLevel="h3" size="md">
-            History
+            <Trans>History</Trans>
           </Title>
           <TargetHistory target={group.id} />
         </StackItem>
@@ -127,27 +128,29 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
       {dialog === 'remove' && (
         <ConfirmDialog
           isDanger
-          title={`Remove the group ${group.name}?`}
-          confirm="Remove"
+          title={t`Remove the group ${{ name: group.name }}?`}
+          confirm={t`Remove`}
           run={async () => {
             await api.groups.remove.mutate({ id: group.id })
-            toasts.success(`${group.name} is removed`)
+            toasts.success(t`${{ name: group.name }} removed`)
             onRemoved()
             void refreshPeople()
           }}
           onClose={() => setDialog(null)}
         >
           <Content component="p">
-            People who are in a channel only through this group lose access to that channel. The people
-            themselves stay.
+            <Trans>
+              People who are in a channel only through this group lose access to that channel. Their accounts
+              are not affected.
+            </Trans>
           </Content>
         </ConfirmDialog>
       )}
       {leaving !== null && (
         <ConfirmDialog
           isDanger
-          title={`Remove ${leaving.displayName} from ${group.name}?`}
-          confirm="Remove"
+          title={t`Remove ${{ name: leaving.displayName }} from ${{ group: group.name }}?`}
+          confirm={t`Remove`}
           run={async () => {
             await api.groups.removeMembers.mutate({ id: group.id, members: [leaving.id] })
             void refreshPeople()
@@ -155,7 +158,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
           onClose={() => setLeaving(null)}
         >
           <Content component="p">
-            They lose access to channels that they are in only through this group.
+            <Trans>They lose access to channels that they are in only through this group.</Trans>
           </Content>
         </ConfirmDialog>
       )}

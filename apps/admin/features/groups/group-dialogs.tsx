@@ -1,6 +1,7 @@
 'use client'
 
 import { type GroupView, groupCreate, groupUpdate, membersInput } from '@holdfast/api/contract/groups'
+import { t } from '@lingui/core/macro'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../components/forms/use-schema-form.ts'
@@ -12,8 +13,8 @@ import { refreshPeople } from '../people/refresh.ts'
 function GroupFields({ name, description }: Record<'name' | 'description', FormField<string | undefined>>) {
   return (
     <>
-      <TextField field={name} label="Name" help="“Night shift” becomes night-shift." isRequired autoFocus />
-      <TextField field={description} label="Description" />
+      <TextField field={name} label={t`Name`} help={t`“Night shift” becomes night-shift.`} isRequired autoFocus />
+      <TextField field={description} label={t`Description`} />
     </>
   )
 }
@@ -33,15 +34,15 @@ export function GroupCreate({ onClose, onCreated }: GroupCreateProps) {
     refusals: { 'name-taken': 'name' },
     send: async (group) => {
       const created = await api.groups.create.mutate(group)
-      toasts.success(`Group ${created.name} created`)
+      toasts.success(t`Group ${{ name: created.name }} created`)
       onCreated(created.id)
       await refreshPeople()
     },
   })
   return (
-    <FormDialog form={form} title="Create a group" confirm="Create" onClose={onClose}>
+    <FormDialog form={form} title={t`Create group`} confirm={t`Create`} onClose={onClose}>
       <GroupFields name={form.field('name')} description={form.field('description')} />
-      <PeopleField field={form.field('members')} label="People" />
+      <PeopleField field={form.field('members')} label={t`People`} />
     </FormDialog>
   )
 }
@@ -60,13 +61,13 @@ export function GroupEdit({ group, onClose }: GroupDialogProps) {
     refusals: { 'name-taken': 'name' },
     send: async (changed) => {
       const saved = await api.groups.update.mutate(changed)
-      toasts.success(`${saved.name} is saved`)
+      toasts.success(t`${{ name: saved.name }} saved`)
       onClose()
       await refreshPeople()
     },
   })
   return (
-    <FormDialog form={form} title={`Edit ${name}`} confirm="Save" onClose={onClose}>
+    <FormDialog form={form} title={t`Edit ${name}`} confirm={t`Save`} onClose={onClose}>
       <GroupFields name={form.field('name')} description={form.field('description')} />
     </FormDialog>
   )
@@ -81,14 +82,14 @@ export function GroupAddMembers({ group, onClose }: GroupDialogProps) {
     values: { id: group.id, members: nobody },
     send: async (added) => {
       await api.groups.addMembers.mutate(added)
-      toasts.success(`${group.name} has new people`)
+      toasts.success(t`People added to ${{ group: group.name }}`)
       onClose()
       await refreshPeople()
     },
   })
   return (
-    <FormDialog form={form} title={`Add people to ${group.name}`} confirm="Add" onClose={onClose}>
-      <PeopleField field={form.field('members')} label="People" without={group.members} />
+    <FormDialog form={form} title={t`Add people to ${{ group: group.name }}`} confirm={t`Add`} onClose={onClose}>
+      <PeopleField field={form.field('members')} label={t`People`} without={group.members} />
     </FormDialog>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import type { GroupView } from '@holdfast/api/contract/groups'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
@@ -11,33 +13,33 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { trpc } from '../../lib/api.ts'
-import { count, formatNumber } from '../../lib/format.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { GroupCreate } from './group-dialogs.tsx'
 
 const columns: Column<GroupView>[] = [
   {
     key: 'name',
-    title: 'Group',
+    title: t`Group`,
     cell: (row) => <Ellipsis text={row.name} />,
     sort: (row) => row.name,
     width: 30,
   },
   {
     key: 'description',
-    title: 'Description',
+    title: t`Description`,
     cell: (row) => <span dir="auto">{row.description}</span>,
     modifier: 'truncate',
   },
   {
     key: 'members',
-    title: 'People',
+    title: t`People`,
     cell: (row) => formatNumber(row.members.length),
     sort: (row) => row.members.length,
   },
   {
     key: 'created',
-    title: 'Created',
+    title: t`Created`,
     cell: (row) => <RelativeTime at={row.createdAt} />,
     sort: (row) => row.createdAt,
     modifier: 'nowrap',
@@ -54,11 +56,11 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
   const [isCreating, setIsCreating] = useState(false)
   const { filters, change, query, table } = useTableFilters({ text: '' })
   const list = useQuery(trpc.groups.list.queryOptions(query, { placeholderData: keepPreviousData }))
-  const create = may('groups.create') && <Button onClick={() => setIsCreating(true)}>Create a group</Button>
+  const create = may('groups.create') && <Button onClick={() => setIsCreating(true)}><Trans>Create group</Trans></Button>
   return (
     <>
       <DataTable
-        label="Groups"
+        label={t`Groups`}
         columns={columns}
         {...table(list)}
         rowKey={(row) => row.id}
@@ -66,18 +68,18 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
         openKey={selectedId}
         initialSort={{ key: 'name', direction: 'asc' }}
         empty={{
-          title: 'No group yet',
+          title: t`No groups yet`,
           icon: UsersIcon,
-          body: 'A group brings all of its people into a channel at once, also those who join it later.',
+          body: t`Adding a group to a channel adds all of its members, including people who join the group later.`,
           action: create,
         }}
         toolbar={
           <TableToolbar
-            label="Search groups"
-            placeholder="Name or description"
+            label={t`Search groups`}
+            placeholder={t`Name or description`}
             text={filters.text}
             onText={(text) => change({ text })}
-            found={list.data && count(list.data.total, 'group')}
+            found={list.data && plural({ count: list.data.total }, { one: '# group', other: '# groups' })}
           >
             {create}
           </TableToolbar>

@@ -2,6 +2,8 @@
 
 import type { PersonDetail } from '@holdfast/api/contract/people'
 import { mayConfirm } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -25,16 +27,16 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
   const asked = account.data
   return (
     <>
-      Closed since a new password was set, <RelativeTime at={person.pastClosedAt} />{' '}
+      <Trans>Hidden since the password was reset <RelativeTime at={person.pastClosedAt} /></Trans>{' '}
       {person.id !== personId && mayConfirm(role, person.role) && (
         <Button variant="link" isInline onClick={() => account.mutate()}>
-          Open them…
+          <Trans>Restore access…</Trans>
         </Button>
       )}
       {asked !== undefined && (
         <ConfirmDialog
-          title={`Did ${asked.displayName} choose the present password?`}
-          confirm="Open older messages"
+          title={t`Did ${{ name: asked.displayName }} choose the current password?`}
+          confirm={t`Restore access`}
           isReady={!asked.mustChange}
           run={async () => {
             await api.people.confirm.mutate({ id: asked.id, updatedAt: asked.updatedAt })
@@ -43,8 +45,8 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
           onClose={account.reset}
         >
           {asked.mustChange
-            ? `Not yet: ${asked.displayName} has to sign in and choose one first.`
-            : `The account was last changed on ${formatDateTime(asked.updatedAt)}. Ask the person now. If somebody told them the password, or theirs is refused, somebody else has the account and would read everything that was said to ${asked.displayName} before.`}
+            ? t`Not yet. ${{ name: asked.displayName }} must first sign in and choose a password.`
+            : t`The account was last changed on ${{ time: formatDateTime(asked.updatedAt) }}. Ask ${{ name: asked.displayName }} now. If they were given the password, or their own password is rejected, someone else controls the account and could read all of their older messages.`}
         </ConfirmDialog>
       )}
     </>

@@ -4,6 +4,7 @@ import type { PeopleFile, ReadOptions } from '@holdfast/api/client/people-file'
 import { type Field, fields, fieldTitles, firstDotLast } from '@holdfast/api/client/people-import/columns'
 import type { PeopleSource } from '@holdfast/api/client/people-import/source'
 import { cellOf } from '@holdfast/api/client/people-import/table'
+import { t } from '@lingui/core/macro'
 import { FormGroup, FormSelect, FormSelectOption, Grid } from '@patternfly/react-core'
 import { useId } from 'react'
 
@@ -24,7 +25,7 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
   const sheets = typeof source !== 'string' && 'sheets' in source ? source.sheets : []
   const sample = firstRows.find(({ line }) => line > header.line) ?? header
   const columns = header.cells.map(
-    (title, at): Choice => [`#${at + 1}`, title.trim() || `Column ${at + 1}: ${cellOf(sample, at)}`],
+    (title, at): Choice => [`#${at + 1}`, title.trim() || t`Column ${{ number: at + 1 }}: ${{ sample: cellOf(sample, at) }}`],
   )
   const chosenFor = (field: Field) => {
     const column = file.columns[field]
@@ -34,26 +35,26 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
   const choose = (field: Field, value: string) =>
     onChange({ ...options, headerLine: header.line, columns: { ...options.columns, [field]: value } })
   return (
-    <Grid hasGutter span={6} md={3} role="group" aria-label="Column mapping">
+    <Grid hasGutter span={6} md={3} role="group" aria-label={t`Column mapping`}>
       {sheets.length > 1 && (
         <Select
-          label="Worksheet"
+          label={t`Worksheet`}
           value={file.sheet ?? ''}
-          choices={[['', 'Choose…'], ...sheets.map(({ name }): Choice => [name, name])]}
+          choices={[['', t`Choose…`], ...sheets.map(({ name }): Choice => [name, name])]}
           onChange={(sheet) => onChange({ sheet: sheet || undefined })}
         />
       )}
       {columns.length > 0 && (
         <>
           <Select
-            label="Header"
+            label={t`Header`}
             value={String(header.line)}
             choices={[
-              ['0', 'None'],
+              ['0', t`None`],
               ...firstRows.map(
                 ({ line, cells }): Choice => [
                   String(line),
-                  `Line ${line}: ${cells.filter(Boolean).join(', ')}`,
+                  t`Line ${line}: ${{ cells: cells.filter(Boolean).join(', ') }}`,
                 ],
               ),
             ]}
@@ -66,8 +67,8 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
               value={chosenFor(field)}
               choices={
                 field === 'name'
-                  ? [['', 'Choose…'], ...columns, [firstDotLast, 'First and last name (anna.berg)']]
-                  : [['', 'None'], ...columns]
+                  ? [['', t`Choose…`], ...columns, [firstDotLast, t`First and last name (anna.berg)`]]
+                  : [['', t`None`], ...columns]
               }
               onChange={(value) => choose(field, value)}
             />

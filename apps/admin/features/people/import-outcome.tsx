@@ -3,13 +3,14 @@
 import type { ImportResult } from '@holdfast/api/client/import-people'
 import { passwordSheet } from '@holdfast/api/client/people-file'
 import type { RowReport } from '@holdfast/api/client/people-import/table'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { DataTable } from '../../components/data-table.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { downloadText } from '../../lib/download.ts'
-import { count } from '../../lib/format.ts'
 
 export const csvType = 'text/csv;charset=utf-8'
 
@@ -28,22 +29,28 @@ export function ImportOutcome({
 }: Outcome & { onClose: () => void }) {
   const made = added.filter(({ isMade }) => isMade)
   const paging = usePaging(20)
-  const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: `Skipped: ${why}` }))]
+  const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${why}` }))]
   return (
     <OnceDialog variant="medium" isOpen aria-labelledby="imported-title">
-      <ModalHeader title="Import people" labelId="imported-title" />
+      <ModalHeader title={t`Import people`} labelId="imported-title" />
       <ModalBody>
         <Alert
           variant={refused.length === 0 ? 'success' : 'warning'}
           isInline
-          title={`${count(added.length, 'person', 'people')} added, ${count(refused.length, 'line')} refused${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`}
+          title={
+            skipped.length > 0
+              ? t`${plural({ added: added.length }, { one: '# person', other: '# people' })} added, ${plural({ refused: refused.length }, { one: '# line', other: '# lines' })} refused, ${{ skipped: skipped.length }} skipped`
+              : t`${plural({ added: added.length }, { one: '# person', other: '# people' })} added, ${plural({ refused: refused.length }, { one: '# line', other: '# lines' })} refused`
+          }
         >
           {made.length > 0 && (
             <>
               <p>
                 {isSheetWrong &&
-                  'The file that was saved before the import also names people who were refused: delete it and download this one. '}
-                Hand out the passwords that were made, then delete the file. They are not shown again.
+                  t`The password file saved before the import also lists people who were not added. Delete it and download this one.`}{' '}
+                <Trans>
+                  Distribute the generated passwords, then delete the file. They are not shown again.
+                </Trans>
               </p>
               <Button
                 variant="link"
@@ -51,27 +58,27 @@ export function ImportOutcome({
                 icon={<DownloadIcon />}
                 onClick={() => downloadText('holdfast-passwords.csv', passwordSheet(made), csvType)}
               >
-                Download the passwords
+                <Trans>Download passwords</Trans>
               </Button>
             </>
           )}
         </Alert>
         {rows.length > 0 && (
           <DataTable
-            label="Lines not imported"
+            label={t`Lines not imported`}
             columns={[
-              { key: 'line', title: 'Line', cell: (row) => row.line, modifier: 'fitContent' },
-              { key: 'why', title: 'Reason', cell: (row) => row.why, modifier: 'breakWord' },
+              { key: 'line', title: t`Line`, cell: (row) => row.line, modifier: 'fitContent' },
+              { key: 'why', title: t`Reason`, cell: (row) => row.why, modifier: 'breakWord' },
             ]}
             rows={rows.slice(paging.offset, paging.offset + paging.limit)}
             paging={rows.length > 20 ? { ...paging, total: rows.length } : undefined}
             rowKey={(row) => `${row.line} ${row.why}`}
-            empty={{ title: 'All lines were imported', body: '' }}
+            empty={{ title: t`All lines were imported`, body: '' }}
           />
         )}
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}>Done</Button>
+        <Button onClick={onClose}><Trans>Done</Trans></Button>
       </ModalFooter>
     </OnceDialog>
   )

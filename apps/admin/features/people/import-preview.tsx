@@ -5,11 +5,12 @@ import type { PeopleFile, PersonRow } from '@holdfast/api/client/people-file'
 import { encodedSamples } from '@holdfast/api/client/people-import/person-row'
 import type { PeopleSource } from '@holdfast/api/client/people-import/source'
 import { roleTitles } from '@holdfast/api/contract/policy'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { DataTable } from '../../components/data-table.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { failureOf } from '../../lib/errors.ts'
-import { count } from '../../lib/format.ts'
 
 /** The node's dry run, or its failure. */
 export interface Check {
@@ -40,11 +41,11 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
         variant={isChoice ? 'warning' : 'danger'}
         isInline
         isLiveRegion
-        title={isChoice ? 'Choose below how to read this file' : 'This file cannot be imported'}
+        title={isChoice ? t`Choose below how to read this file` : t`This file cannot be imported`}
       >
         {file.refused.map(({ line, why }) => (
           <p key={`${line} ${why}`}>
-            Line {line}: {why}.
+            <Trans>Line {line}: {why}.</Trans>
           </p>
         ))}
       </Alert>
@@ -53,9 +54,9 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
   const added = check?.result?.added ?? file.people
   const refused = file.refused.length + (check?.result?.refused.length ?? 0)
   const totals = [
-    `${count(added.length, 'person', 'people')} will be added`,
-    ...(refused > 0 ? [`${count(refused, 'line')} refused`] : []),
-    ...(file.skipped.length > 0 ? [`${count(file.skipped.length, 'line')} skipped`] : []),
+    plural({ count: added.length }, { one: '# person will be added', other: '# people will be added' }),
+    ...(refused > 0 ? [plural({ count: refused }, { one: '# line refused', other: '# lines refused' })] : []),
+    ...(file.skipped.length > 0 ? [plural({ count: file.skipped.length }, { one: '# line skipped', other: '# lines skipped' })] : []),
   ]
   const isLegacy = typeof source !== 'string' && 'encoding' in source && source.encoding === 'windows-1252'
   const samples = isLegacy ? encodedSamples(file.people).slice(0, shownNames) : []
@@ -65,20 +66,20 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
         variant={refused > 0 || check?.error !== undefined ? 'warning' : 'info'}
         isInline
         isLiveRegion
-        title={check === null ? 'Checking the names…' : totals.join(', ')}
+        title={check === null ? t`Checking the names…` : totals.join(', ')}
       >
         {check?.error !== undefined && (
-          <p>The node has not checked the names. {failureOf(check.error).text}</p>
+          <p><Trans>The node could not check the names.</Trans> {failureOf(check.error).text}</p>
         )}
         <p>
-          Login names cannot be changed later.
+          <Trans>Login names cannot be changed later.</Trans>{' '}
           {added.some(({ isMade }) => isMade) &&
-            ' Generated passwords are saved to a file first; import that file to resume an interrupted import.'}
+            t`Generated passwords are saved to a file first; import that file to resume an interrupted import.`}
         </p>
       </Alert>
       {samples.length > 0 && (
-        <Alert variant="warning" isInline title="Are these names right?">
-          {samples.join(', ')}. If not, save the file as “CSV UTF-8” and choose it again.
+        <Alert variant="warning" isInline title={t`Are these names correct?`}>
+          {t`${{ names: samples.join(', ') }}. If not, save the file as “CSV UTF-8” and choose it again.`}
         </Alert>
       )}
     </>
@@ -92,42 +93,42 @@ export function ImportPreview({ file, check }: PreviewProps) {
   const rows: PreviewRow[] = [
     ...[...file.refused, ...(check?.result?.refused ?? [])]
       .toSorted((a, b) => a.line - b.line)
-      .map(({ line, why }) => ({ line, person: people.get(line), result: `Refused: ${why}` })),
+      .map(({ line, why }) => ({ line, person: people.get(line), result: t`Refused: ${why}` })),
     ...(check?.result?.added ?? file.people).map(({ line, person }) => ({
       line,
       person,
-      result: `Add as ${roleTitles[person.role].toLowerCase()}`,
+      result: t`Add as ${{ role: roleTitles[person.role].toLowerCase() }}`,
     })),
-    ...file.skipped.map(({ line, why }) => ({ line, result: `Skipped: ${why}` })),
+    ...file.skipped.map(({ line, why }) => ({ line, result: t`Skipped: ${why}` })),
   ]
   // Another mapping may leave fewer pages.
   const offset = paging.offset < rows.length ? paging.offset : 0
   return (
     <div>
       <DataTable
-        label="Preview"
+        label={t`Preview`}
         columns={[
-          { key: 'line', title: 'Line', cell: (row) => row.line, modifier: 'fitContent' },
+          { key: 'line', title: t`Line`, cell: (row) => row.line, modifier: 'fitContent' },
           {
             key: 'name',
-            title: 'Login name',
+            title: t`Login name`,
             cell: (row) => row.person?.name,
             modifier: 'breakWord',
             width: 25,
           },
           {
             key: 'displayName',
-            title: 'Display name',
+            title: t`Display name`,
             cell: ({ person }) => person?.displayName ?? person?.name,
             modifier: 'breakWord',
             width: 25,
           },
-          { key: 'result', title: 'Result', cell: (row) => row.result, modifier: 'breakWord' },
+          { key: 'result', title: t`Result`, cell: (row) => row.result, modifier: 'breakWord' },
         ]}
         rows={rows.slice(offset, offset + paging.limit)}
         paging={rows.length > pageRows ? { ...paging, offset, total: rows.length } : undefined}
         rowKey={(row) => String(row.line)}
-        empty={{ title: 'The file has no people', body: 'It has no rows below the header.' }}
+        empty={{ title: t`The file has no people`, body: t`It has no rows below the header.` }}
       />
     </div>
   )

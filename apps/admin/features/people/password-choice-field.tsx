@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { ChoicesField } from '../../components/forms/choice-field.tsx'
 import { PasswordInput } from '../../components/forms/password-field.tsx'
 import type { FormField } from '../../components/forms/use-schema-form.ts'
@@ -18,24 +19,24 @@ export function PasswordChoiceField({ field, unlike }: PasswordChoiceFieldProps)
   return (
     <ChoicesField
       field={field}
-      label="Password"
+      label={t`Password`}
       choices={({ control, value, onChange }) => [
         {
           key: 'generated',
-          label: 'Generate a password',
-          description: 'It is shown once, after saving.',
+          label: t`Generate a password`,
+          description: t`It is shown once, after saving.`,
           isChosen: value === null,
           onChoose: () => onChange(null),
         },
         {
           key: 'typed',
-          label: 'Type one',
+          label: t`Enter a password`,
           isChosen: value !== null,
           onChoose: () => onChange(''),
           body: (
             <PasswordInput
               control={control}
-              label="Password to give"
+              label={t`Initial password`}
               value={value ?? ''}
               onChange={onChange}
               rules={rules}

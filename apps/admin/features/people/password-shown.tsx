@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
@@ -15,23 +17,25 @@ interface PasswordShownProps {
 export function PasswordShown({ name, password, onClose }: PasswordShownProps) {
   return (
     <OnceDialog variant="small" isOpen aria-labelledby="password-title">
-      <ModalHeader title={`Password of ${name}`} labelId="password-title" />
+      <ModalHeader title={t`Password for ${name}`} labelId="password-title" />
       <ModalBody>
-        <Alert variant="warning" isInline title="It is shown only now">
-          The node keeps no copy that anybody could read. Give it to the person directly; at the first sign-in
-          a new one has to be chosen.
+        <Alert variant="warning" isInline title={t`This password is shown only once`}>
+          <Trans>
+            The node does not store a readable copy. Give the password to the person directly. They must
+            choose a new one at first sign-in.
+          </Trans>
         </Alert>
         <br />
         <Facts
-          label="Access"
+          label={t`Credentials`}
           facts={[
-            { term: 'Signs in as', value: <CopyableText text={name} label="login name" /> },
-            { term: 'Password', value: <CopyableText text={password} label="password" isWrapped /> },
+            { term: t`Login name`, value: <CopyableText text={name} label={t`login name`} /> },
+            { term: t`Password`, value: <CopyableText text={password} label={t`password`} isWrapped /> },
           ]}
         />
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}>I have passed it on</Button>
+        <Button onClick={onClose}><Trans>I have shared the password</Trans></Button>
       </ModalFooter>
     </OnceDialog>
   )

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   PageSection,
@@ -44,7 +46,7 @@ export function PeoplePage() {
   return (
     <DetailDrawer
       isOpen={selectedId !== null}
-      title={person?.displayName ?? group.data?.name ?? (isGroup ? 'Group' : 'Person')}
+      title={person?.displayName ?? group.data?.name ?? (isGroup ? t`Group` : t`Person`)}
       status={
         person && (
           <>
@@ -72,7 +74,7 @@ export function PeoplePage() {
         <Stack hasGutter>
           {isPerson && <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />}
           {isPerson && person === undefined && detail.error === null && (
-            <Skeleton screenreaderText="Loading the person" />
+            <Skeleton screenreaderText={t`Loading the person`} />
           )}
           {person && <PersonDetailView person={person} />}
           {isGroup && <GroupDetail group={group} onRemoved={() => select(null)} />}
@@ -80,20 +82,20 @@ export function PeoplePage() {
       }
     >
       <PageHeader
-        title="People & groups"
-        description="Who may sign in, and as what. A group brings its people into channels."
+        title={t`People & groups`}
+        description={t`Manage accounts and roles. Use groups to add several people to a channel at once.`}
       />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={tab}
-          aria-label="People or groups"
+          aria-label={t`People or groups`}
           onSelect={(_event, key) => {
             setTab(key === 'groups' ? 'groups' : 'people')
             select(null)
           }}
         >
-          <Tab eventKey="people" tabContentId="panel-people" title={<TabTitleText>People</TabTitleText>} />
-          <Tab eventKey="groups" tabContentId="panel-groups" title={<TabTitleText>Groups</TabTitleText>} />
+          <Tab eventKey="people" tabContentId="panel-people" title={<TabTitleText><Trans>People</Trans></TabTitleText>} />
+          <Tab eventKey="groups" tabContentId="panel-groups" title={<TabTitleText><Trans>Groups</Trans></TabTitleText>} />
         </Tabs>
       </PageSection>
       <PageSection hasBodyWrapper={false}>
@@ -101,7 +103,7 @@ export function PeoplePage() {
           id={`panel-${tab}`}
           eventKey={tab}
           activeKey={tab}
-          aria-label={tab === 'people' ? 'People' : 'Groups'}
+          aria-label={tab === 'people' ? t`People` : t`Groups`}
         >
           {tab === 'people' ? (
             <PeopleTable

@@ -2,6 +2,8 @@
 
 import type { PersonView } from '@holdfast/api/contract/people'
 import { type Role, roles, roleTitles } from '@holdfast/api/contract/policy'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Label } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
@@ -13,7 +15,6 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { PersonAdd } from './person-add.tsx'
 import { PersonImport } from './person-import.tsx'
@@ -21,9 +22,9 @@ import type { OfferedAction } from './use-person-actions.tsx'
 
 const refetchMs = 15_000
 const statuses = [
-  ['active', 'Active'],
-  ['suspended', 'Suspended'],
-  ['erased', 'Erased'],
+  ['active', t`Active`],
+  ['suspended', t`Suspended`],
+  ['erased', t`Erased`],
 ] as const
 
 interface Filters {
@@ -35,7 +36,7 @@ interface Filters {
 const columns: Column<PersonView>[] = [
   {
     key: 'name',
-    title: 'Name',
+    title: t`Name`,
     cell: (row) => <Ellipsis text={row.displayName} />,
     sort: (row) => row.displayName,
     modifier: 'truncate',
@@ -43,7 +44,7 @@ const columns: Column<PersonView>[] = [
   },
   {
     key: 'login',
-    title: 'Signs in as',
+    title: t`Login name`,
     cell: (row) => <Ellipsis text={row.name} />,
     sort: (row) => row.name,
     modifier: 'truncate',
@@ -51,29 +52,29 @@ const columns: Column<PersonView>[] = [
   },
   {
     key: 'role',
-    title: 'Role',
+    title: t`Role`,
     cell: (row) => (
       <>
-        {roleTitles[row.role]} {row.kind === 'service' && <Label isCompact>Service</Label>}
+        {roleTitles[row.role]} {row.kind === 'service' && <Label isCompact><Trans>Service</Trans></Label>}
       </>
     ),
     sort: (row) => roleTitles[row.role],
   },
   {
     key: 'status',
-    title: 'Status',
+    title: t`Status`,
     cell: (row) => <StatusLabel status={row.lockedUntil === null ? row.status : 'locked'} />,
     sort: (row) => row.status,
   },
   {
     key: 'presence',
-    title: 'Presence',
+    title: t`Presence`,
     cell: (row) => row.status !== 'erased' && <StatusLabel status={row.presence} />,
     sort: (row) => row.presence,
   },
   {
     key: 'seen',
-    title: 'Last seen',
+    title: t`Last seen`,
     cell: (row) => <RelativeTime at={row.lastSeenAt} />,
     sort: (row) => row.lastSeenAt,
     modifier: 'nowrap',
@@ -101,7 +102,7 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPa
   return (
     <>
       <DataTable
-        label="People"
+        label={t`People`}
         columns={columns}
         {...table(list)}
         rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
@@ -110,33 +111,33 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPa
         openKey={selectedId}
         actions={actionsOf}
         initialSort={{ key: 'name', direction: 'asc' }}
-        empty={{ title: 'Nobody yet', icon: UsersIcon, body: 'Add people one by one, or import a list.' }}
+        empty={{ title: t`No people yet`, icon: UsersIcon, body: t`Add people one by one, or import a list.` }}
         toolbar={
           <TableToolbar
-            label="Search people"
-            placeholder="Name"
+            label={t`Search people`}
+            placeholder={t`Name`}
             text={filters.text}
             onText={(text) => change({ text })}
-            found={list.data && count(list.data.total, 'person', 'people')}
+            found={list.data && plural({ count: list.data.total }, { one: '# person', other: '# people' })}
           >
             <FilterSelect
-              label="Role"
-              any="Every role"
+              label={t`Role`}
+              any={t`All roles`}
               options={roles.map((role) => [role, roleTitles[role]])}
               value={filters.role}
               onChange={(role) => change({ role })}
             />
             <FilterSelect
-              label="Status"
-              any="Every status"
+              label={t`Status`}
+              any={t`All statuses`}
               options={statuses}
               value={filters.status}
               onChange={(status) => change({ status })}
             />
-            {may('people.add') && <Button onClick={() => setDialog('add')}>Add a person</Button>}
+            {may('people.add') && <Button onClick={() => setDialog('add')}><Trans>Add a person</Trans></Button>}
             {may('people.addMany') && (
               <Button variant="secondary" onClick={() => setDialog('import')}>
-                Import…
+                <Trans>Import…</Trans>
               </Button>
             )}
           </TableToolbar>

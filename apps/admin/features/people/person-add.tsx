@@ -2,6 +2,7 @@
 
 import { generatePassword } from '@holdfast/api/client/made-password'
 import { personAdd } from '@holdfast/api/contract/people'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -45,36 +46,36 @@ export function PersonAdd({ onClose, onAdded }: PersonAddProps) {
         mustChange: person.mustChange && !isService,
         password: person.password ?? made ?? undefined,
       })
-      toasts.success(`${added.displayName} is added`)
+      toasts.success(t`${{ name: added.displayName }} added`)
       onAdded(added.name, made)
       await refreshPeople()
     },
   })
   return (
-    <FormDialog form={form} title="Add a person" confirm="Add" onClose={onClose}>
+    <FormDialog form={form} title={t`Add a person`} confirm={t`Add`} onClose={onClose}>
       <TextField
         field={form.field('name')}
-        label="Login name"
-        help="Lower case; it cannot be changed later, and is never given to anybody else."
+        label={t`Login name`}
+        help={t`Lower case. It cannot be changed later and is never reused.`}
         isRequired
         autoFocus
       />
       <TextField
         field={form.field('displayName')}
-        label="Display name"
-        help="As others see it; the login name when empty."
+        label={t`Display name`}
+        help={t`The name that others see. Defaults to the login name.`}
       />
       <RoleField field={form.field('role')} />
       <CheckboxField
         field={form.field('isService')}
-        label="Service account"
-        description="For a machine or a program, not for a human."
+        label={t`Service account`}
+        description={t`For a machine or program rather than a person.`}
       />
       <PasswordChoiceField field={form.field('password')} unlike={form.watch(['name', 'displayName'])} />
       {!form.watch('isService') && (
         <CheckboxField
           field={form.field('mustChange')}
-          label="A new password has to be chosen at the first sign-in"
+          label={t`Require a password change at first sign-in`}
         />
       )}
     </FormDialog>

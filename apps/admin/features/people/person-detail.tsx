@@ -3,6 +3,8 @@
 import type { SessionView } from '@holdfast/api/contract/auth'
 import type { PersonDetail } from '@holdfast/api/contract/people'
 import { roleTitles } from '@holdfast/api/contract/policy'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Label, LabelGroup, List, ListItem } from '@patternfly/react-core'
 import Link from 'next/link'
 import { DetailPart } from '../../components/detail-part.tsx'
@@ -22,10 +24,11 @@ function Session({ session }: { session: SessionView }) {
       <span dir="auto" title={session.userAgent}>
         {session.deviceName ?? describeUserAgent(session.userAgent)}
       </span>
-      {session.current && <Label isCompact>this one</Label>}
+      {session.current && <Label isCompact><Trans>Current</Trans></Label>}
       <div className="hf-subtle">
-        from {session.remote}, since <RelativeTime at={session.createdAt} />, ends{' '}
-        <RelativeTime at={session.expiresAt} />
+        <Trans>
+          From {ph({ address: session.remote })}, started <RelativeTime at={session.createdAt} />, expires <RelativeTime at={session.expiresAt} />
+        </Trans>
       </div>
     </ListItem>
   )
@@ -38,36 +41,36 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
   return (
     <>
       <Facts
-        label="Person"
+        label={t`Person`}
         facts={[
-          { term: 'Signs in as', value: person.name },
-          { term: 'Role', value: roleTitles[person.role] },
+          { term: t`Login name`, value: person.name },
+          { term: t`Role`, value: roleTitles[person.role] },
           {
-            term: 'Kind',
-            value: person.isProgram ? 'Program with tokens' : person.kind === 'service' && 'Service account',
+            term: t`Kind`,
+            value: person.isProgram ? t`Program with tokens` : person.kind === 'service' && t`Service account`,
           },
           {
-            term: 'Locked out',
+            term: t`Lockout ends`,
             value: person.lockedUntil !== null && <RelativeTime at={person.lockedUntil} />,
           },
-          { term: 'Password', value: person.mustChange && 'Has to be changed at the next sign-in' },
-          { term: 'Second factor', value: person.factors.map((kind) => factorTitles[kind]).join(', ') },
+          { term: t`Password`, value: person.mustChange && t`Must be changed at next sign-in` },
+          { term: t`Second factor`, value: person.factors.map((kind) => factorTitles[kind]).join(', ') },
           {
-            term: 'Older messages',
+            term: t`Older messages`,
             value: person.pastClosedAt !== null && <ClosedPast person={person} />,
           },
-          { term: 'Last seen', value: <RelativeTime at={person.lastSeenAt} /> },
-          { term: 'Added', value: <RelativeTime at={person.createdAt} /> },
+          { term: t`Last seen`, value: <RelativeTime at={person.lastSeenAt} /> },
+          { term: t`Added`, value: <RelativeTime at={person.createdAt} /> },
           {
-            term: 'Talk',
+            term: t`Conversation`,
             value: may('channels.direct') && person.status === 'active' && (
-              <Link href={paths.direct(person.id)}>Write a message</Link>
+              <Link href={paths.direct(person.id)}><Trans>Send a message</Trans></Link>
             ),
           },
         ]}
       />
-      <DetailPart title="Groups" isEmpty={person.groups.length === 0 ? 'In no group.' : null}>
-        <LabelGroup aria-label="Groups" numLabels={12}>
+      <DetailPart title={t`Groups`} isEmpty={person.groups.length === 0 ? t`No groups.` : null}>
+        <LabelGroup aria-label={t`Groups`} numLabels={12}>
           {person.groups.map((group) => (
             <Label key={group.id} color="blue" textMaxWidth="14rem">
               {group.name}
@@ -75,8 +78,8 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           ))}
         </LabelGroup>
       </DetailPart>
-      <DetailPart title="Channels" isEmpty={channels.length === 0 ? 'In no channel.' : null}>
-        <LabelGroup aria-label="Channels" numLabels={12}>
+      <DetailPart title={t`Channels`} isEmpty={channels.length === 0 ? t`No channels.` : null}>
+        <LabelGroup aria-label={t`Channels`} numLabels={12}>
           {channels.map((channel) => (
             <Label key={channel.id} variant="outline" textMaxWidth="14rem">
               {channel.name}
@@ -84,21 +87,23 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           ))}
         </LabelGroup>
       </DetailPart>
-      <DetailPart title="Devices" isEmpty={person.devices.length === 0 ? 'No device.' : null}>
+      <DetailPart title={t`Devices`} isEmpty={person.devices.length === 0 ? t`No devices.` : null}>
         <List isPlain isBordered>
           {person.devices.map((device) => (
             <ListItem key={device.id}>
               <Link href={paths.devices(device.id)}>{device.name}</Link>{' '}
               <StatusLabel status={device.status} />
               <div className="hf-subtle">
-                {device.platform !== '' && `${device.platform}, `}last seen{' '}
-                <RelativeTime at={device.lastSeenAt} />
+                {device.platform !== '' && `${device.platform} · `}
+                <Trans>
+                  Last seen <RelativeTime at={device.lastSeenAt} />
+                </Trans>
               </div>
             </ListItem>
           ))}
         </List>
       </DetailPart>
-      <DetailPart title="Sessions" isEmpty={person.sessions.length === 0 ? 'Not signed in anywhere.' : null}>
+      <DetailPart title={t`Sessions`} isEmpty={person.sessions.length === 0 ? t`No active sessions.` : null}>
         <List isPlain isBordered>
           {person.sessions.map((session) => (
             <Session key={session.id} session={session} />
@@ -106,7 +111,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
         </List>
       </DetailPart>
       {may('audit.search') && (
-        <DetailPart title="History" isEmpty={null}>
+        <DetailPart title={t`History`} isEmpty={null}>
           <TargetHistory target={person.id} />
         </DetailPart>
       )}

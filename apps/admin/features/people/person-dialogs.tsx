@@ -3,6 +3,8 @@
 import { generatePassword } from '@holdfast/api/client/made-password'
 import { type PersonView, personUpdate, setPassword, setRoleInput } from '@holdfast/api/contract/people'
 import { needsApprovalToReset, roleTitles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -38,15 +40,15 @@ export function RenameDialog({ person, onClose }: PersonDialogProps) {
     send: async (changed) => {
       const saved = await api.people.update.mutate(changed)
       onClose()
-      done(`${saved.displayName} is saved`)
+      done(t`${{ name: saved.displayName }} saved`)
     },
   })
   return (
-    <FormDialog form={form} title={`Edit ${displayName}`} confirm="Save" onClose={onClose}>
+    <FormDialog form={form} title={t`Edit ${{ name: displayName }}`} confirm={t`Save`} onClose={onClose}>
       <TextField
         field={form.field('displayName')}
-        label="Display name"
-        help={`Signs in as ${person.name}, which stays.`}
+        label={t`Display name`}
+        help={t`The login name ${{ name: person.name }} does not change.`}
         isRequired
         autoFocus
       />
@@ -63,14 +65,14 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
     send: async (changed) => {
       const saved = await api.people.setRole.mutate(changed)
       onClose()
-      done(`${saved.displayName} is ${roleTitles[saved.role].toLowerCase()} now`)
+      done(t`Role of ${{ name: saved.displayName }} changed to ${{ role: roleTitles[saved.role] }}`)
     },
   })
   return (
     <FormDialog
       form={form}
-      title={`Role of ${person.displayName}`}
-      confirm="Change the role"
+      title={t`Role of ${{ name: person.displayName }}`}
+      confirm={t`Change role`}
       isReady={form.isChanged}
       onClose={onClose}
     >
@@ -97,20 +99,20 @@ export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps)
       await api.people.setPassword.mutate({ ...rest, password })
       onClose()
       if (typed === null) onMade(name, password)
-      done(`${displayName} has a new password`)
+      done(t`Password set for ${displayName}`)
     },
   })
   return (
     <FormDialog
       form={form}
-      title={`New password for ${displayName}`}
-      confirm="Set the password"
+      title={t`New password for ${displayName}`}
+      confirm={t`Set password`}
       onClose={onClose}
     >
       <Content component="p">
-        All sessions end, and the old password is of no use any more.
+        <Trans>All sessions will end, and the previous password will stop working.</Trans>{' '}
         {kind === 'person' &&
-          ' Another one has to be chosen at the next sign-in. Older messages are closed to the account until the person signs in on a device they had before, or somebody else confirms that it is them.'}
+          t`The person must choose a new password at next sign-in. Older messages stay hidden until they sign in on a previously approved device, or someone else confirms their identity.`}
       </Content>
       <PasswordChoiceField field={form.field('password')} unlike={[name, displayName]} />
     </FormDialog>
@@ -122,17 +124,19 @@ export function SuspendDialog({ person, onClose }: PersonDialogProps) {
   return (
     <ConfirmDialog
       isDanger
-      title={`Suspend ${person.displayName}?`}
-      confirm="Suspend"
+      title={t`Suspend ${{ name: person.displayName }}?`}
+      confirm={t`Suspend`}
       run={async () => {
         await api.people.suspend.mutate({ id: person.id })
-        done(`${person.displayName} is suspended`)
+        done(t`${{ name: person.displayName }} suspended`)
       }}
       onClose={onClose}
     >
       <Content component="p">
-        All sessions are cut within a second and signing in is refused. Messages, groups and channels stay;
-        you can resume the person at any time.
+        <Trans>
+          All sessions end within 1 second, and sign-in is blocked. Messages and memberships are kept. You can
+          resume the account at any time.
+        </Trans>
       </Content>
     </ConfirmDialog>
   )
@@ -146,27 +150,26 @@ export function ResetFactorsDialog({ person, onClose }: PersonDialogProps) {
   return (
     <ConfirmDialog
       isDanger={!mustAsk}
-      title={`Reset the second factor of ${person.displayName}?`}
-      confirm={mustAsk ? 'Ask for approval' : 'Reset'}
+      title={t`Reset the second factor for ${{ name: person.displayName }}?`}
+      confirm={mustAsk ? t`Request approval` : t`Reset`}
       isReady={!(mustAsk && isOwnRequest)}
       run={async () => {
         const { isDone } = await api.people.resetFactors.mutate({ id: person.id })
         done(
           isDone
-            ? `${person.displayName} has no second factor any more`
-            : 'Somebody else has to approve it now',
+            ? t`Second factor reset for ${{ name: person.displayName }}`
+            : t`Reset requested. A second person must approve it.`,
         )
       }}
       onClose={onClose}
     >
       <Content component="p">
-        For somebody who lost phone, passkeys and recovery codes. Make sure who asks: with the password alone
-        they can sign in afterwards. All sessions end, and {person.displayName} is told.
+        {t`Use this when someone has lost their phone, passkeys and recovery codes. Verify their identity first, because the password alone will be enough to sign in. All sessions will end, and ${{ name: person.displayName }} will be notified.`}
       </Content>
       <Content component="p">
         {mustAsk
-          ? 'A second person has to approve it: another one of the helpdesk, a security officer or an owner opens this dialog as well.'
-          : person.factorResetBy !== null && 'Somebody of the helpdesk asked for it; you approve it.'}
+          ? t`A second person must approve the reset in this dialog: another helpdesk user, a security officer or an owner.`
+          : person.factorResetBy !== null && t`You are approving a reset that a helpdesk user requested.`}
       </Content>
     </ConfirmDialog>
   )
@@ -176,16 +179,18 @@ export function EndSessionsDialog({ person, onClose }: PersonDialogProps) {
   const done = useDone()
   return (
     <ConfirmDialog
-      title={`End all sessions of ${person.displayName}?`}
-      confirm="End all sessions"
+      title={t`End all sessions for ${{ name: person.displayName }}?`}
+      confirm={t`End all sessions`}
       run={async () => {
         await api.people.endSessions.mutate({ id: person.id })
-        done(`${person.displayName} is signed out everywhere`)
+        done(t`${{ name: person.displayName }} is signed out everywhere`)
       }}
       onClose={onClose}
     >
       <Content component="p">
-        Every browser, terminal and device is signed out within a second and has to sign in again.
+        <Trans>
+          Every browser, terminal and device is signed out within 1 second and must sign in again.
+        </Trans>
       </Content>
     </ConfirmDialog>
   )
@@ -196,19 +201,21 @@ export function EraseDialog({ person, onClose }: PersonDialogProps) {
   return (
     <ConfirmDialog
       isDanger
-      title={`Erase ${person.displayName} for good?`}
-      confirm="Erase"
+      title={t`Permanently erase ${{ name: person.displayName }}?`}
+      confirm={t`Erase`}
       typed={person.name}
       run={async () => {
         await api.people.erase.mutate({ id: person.id })
-        done(`${person.displayName} is erased`)
+        done(t`${{ name: person.displayName }} erased`)
       }}
       onClose={onClose}
     >
       <Content component="p">
-        Name, password, sessions, devices, memberships and sent files, with their names, are removed and
-        cannot be brought back. What the person wrote stays, without the name. To keep somebody out for a
-        while, suspend instead.
+        <Trans>
+          The person’s name, password, sessions, devices, memberships and sent files, including file names,
+          are permanently deleted. Their messages remain, without their name. To block access temporarily,
+          suspend the account instead.
+        </Trans>
       </Content>
     </ConfirmDialog>
   )

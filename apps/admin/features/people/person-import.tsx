@@ -12,6 +12,8 @@ import { UnreadableFileError } from '@holdfast/api/client/people-import/table'
 import { limits } from '@holdfast/api/contract/limits'
 import { roles } from '@holdfast/api/contract/policy'
 import { sizeText } from '@holdfast/api/contract/size-text'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Content, FileUpload, FormGroup, Progress } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { useMutation } from '@tanstack/react-query'
@@ -86,8 +88,8 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
   const isReady = file !== null && check !== null && (check.result?.added ?? file.people).length > 0
   return (
     <ActionDialog
-      title="Import people"
-      confirm="Import"
+      title={t`Import people`}
+      confirm={t`Import`}
       variant="medium"
       isReady={isReady}
       isPending={run.isPending}
@@ -99,14 +101,14 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
       onClose={onClose}
     >
       {upload === null && <Introduction />}
-      <FormGroup label="File" fieldId={id}>
+      <FormGroup label={t`File`} fieldId={id}>
         <FileUpload
           id={id}
           type={upload === null ? 'text' : undefined}
           value={pasted}
           filename={upload?.file.name ?? ''}
-          filenamePlaceholder="Choose a file, drop it here, or paste below"
-          browseButtonText="Choose…"
+          filenamePlaceholder={t`Choose a file, drop it here, or paste below`}
+          browseButtonText={t`Choose…`}
           aria-label="CSV"
           allowEditingUploadedText
           hideDefaultPreview={upload !== null}
@@ -120,16 +122,16 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
         />
       </FormGroup>
       {upload?.fault !== undefined && (
-        <Alert variant="danger" isInline title="This file cannot be imported" role="alert">
+        <Alert variant="danger" isInline title={t`This file cannot be imported`} role="alert">
           {upload.fault}
         </Alert>
       )}
       {file !== null && run.isPending && (
         <Progress
-          aria-label="Import"
-          title="Importing"
+          aria-label={t`Import`}
+          title={t`Importing`}
           value={(100 * done) / file.people.length}
-          label={`${done} of ${file.people.length}`}
+          label={t`${done} of ${{ total: file.people.length }}`}
         />
       )}
       {file !== null && source !== undefined && !run.isPending && (
@@ -147,9 +149,7 @@ function Introduction() {
   return (
     <div>
       <Content component="p">
-        An Excel workbook (.xlsx) or CSV file of up to {sizeText(limits.importFileBytes)}, with a login name
-        and optionally a display name, role ({roles.join(', ')}) and password. You see a preview before anyone
-        is added.
+        {t`Choose an Excel workbook (.xlsx) or CSV file of up to ${{ size: sizeText(limits.importFileBytes) }}, with a login name and optionally a display name, role (${{ roles: roles.join(', ') }}) and password. You see a preview before anyone is added.`}
       </Content>
       <Button
         variant="link"
@@ -157,7 +157,7 @@ function Introduction() {
         icon={<DownloadIcon />}
         onClick={() => downloadText('holdfast-people.csv', template, csvType)}
       >
-        Download a template
+        <Trans>Download a template</Trans>
       </Button>
     </div>
   )
@@ -171,7 +171,7 @@ async function open(file: File): Promise<Upload> {
     const isKnown = error instanceof UnreadableFileError
     return {
       file,
-      fault: isKnown ? error.message : 'The file could not be read. Clear it and choose it again.',
+      fault: isKnown ? error.message : t`The file could not be read. Clear it and choose it again.`,
     }
   }
 }

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import {
   Button,
   Label,
@@ -110,7 +111,7 @@ export function PersonPicker({
           variant="typeahead"
           isFullWidth
           isExpanded={isOpen}
-          aria-label={`${label}: show people`}
+          aria-label={t`${label}: show people`}
           onClick={() => setIsOpen((open) => !open)}
         >
           <TextInputGroup isPlain>
@@ -124,7 +125,7 @@ export function PersonPicker({
               onClick={() => setIsOpen(true)}
               onKeyDown={onKeyDown}
               autoComplete="off"
-              placeholder={picked.length === 0 ? (placeholder ?? 'Type a name') : ''}
+              placeholder={picked.length === 0 ? (placeholder ?? t`Type a name`) : ''}
               role="combobox"
               isExpanded={isOpen}
               aria-controls={`${id}-list`}
@@ -132,13 +133,13 @@ export function PersonPicker({
               {...(activeId === undefined ? {} : { 'aria-activedescendant': activeId })}
             >
               {picked.length > 0 && (
-                <LabelGroup aria-label={`${label}: chosen`} numLabels={8}>
+                <LabelGroup aria-label={t`${label}: selected`} numLabels={8}>
                   {picked.map((person) => (
                     <Label
                       key={person.id}
                       variant="outline"
                       textMaxWidth="12rem"
-                      closeBtnAriaLabel={`Remove ${person.displayName}`}
+                      closeBtnAriaLabel={t`Remove ${{ name: person.displayName }}`}
                       onClose={(event) => {
                         event.stopPropagation()
                         onChange(picked.filter((each) => each.id !== person.id))
@@ -155,7 +156,7 @@ export function PersonPicker({
                 <Button
                   variant="plain"
                   icon={<TimesIcon />}
-                  aria-label={`${label}: clear`}
+                  aria-label={t`${label}: clear`}
                   onClick={() => {
                     setText('')
                     onChange([])
@@ -182,10 +183,10 @@ export function PersonPicker({
         {offered.length === 0 && (
           <SelectOption isDisabled value="">
             {query.data === undefined
-              ? 'Loading…'
+              ? t`Loading…`
               : settled === ''
-                ? 'Nobody is left to choose'
-                : `Nobody is called “${settled}”`}
+                ? t`No more people to choose from`
+                : t`No people match “${{ text: settled }}”`}
           </SelectOption>
         )}
       </SelectList>

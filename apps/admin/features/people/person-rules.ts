@@ -1,6 +1,7 @@
 /** What the signed-in person may do to another, so that only buttons that work are shown. The node decides anyway. */
 import type { PersonView } from '@holdfast/api/contract/people'
 import { type Action, allowed, mayGrant, type Role, roles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 
 export type PersonAction =
   | 'update'
@@ -59,11 +60,11 @@ export const grantableRoles = (actor: Role): Role[] => roles.filter((role) => ma
 
 /** What each role is for, in one sentence. */
 export const roleMeanings: Record<Role, string> = {
-  owner: 'Everything, including erasing people and making other owners.',
-  security: 'People, devices, settings and the audit log; no owners.',
-  operator: 'Looks after the node, devices, channels and groups.',
-  installer: 'Sets the node up and looks after its network; does not take part in talk.',
-  auditor: 'Reads the audit log and nothing else.',
-  helpdesk: 'Looks after members: adds them, sets passwords, revokes devices.',
-  member: 'Takes part in talk, and administers nothing.',
+  owner: t`Has full access, including erasing people and appointing owners.`,
+  security: t`Manages people, devices, settings and the audit log. Cannot change or appoint owners.`,
+  operator: t`Manages the node, devices, channels and groups.`,
+  installer: t`Sets up the node and manages its network. Cannot chat.`,
+  auditor: t`Reads the audit log. Cannot chat or change settings.`,
+  helpdesk: t`Supports members: adds accounts, sets passwords and revokes devices.`,
+  member: t`Can chat. Has no administrative access.`,
 }

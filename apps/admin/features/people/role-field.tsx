@@ -1,6 +1,7 @@
 'use client'
 
 import { type Role, roleTitles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import { useWatch } from 'react-hook-form'
 import { SelectField } from '../../components/forms/choice-field.tsx'
 import type { FormField } from '../../components/forms/use-schema-form.ts'
@@ -14,7 +15,7 @@ export function RoleField({ field }: { field: FormField<Role> }) {
   return (
     <SelectField
       field={field}
-      label="Role"
+      label={t`Role`}
       options={grantableRoles(own).map((value) => ({ value, label: roleTitles[value] }))}
       help={roleMeanings[role]}
     />

@@ -1,6 +1,7 @@
 'use client'
 
 import type { PersonView } from '@holdfast/api/contract/people'
+import { t } from '@lingui/core/macro'
 import { useMutation } from '@tanstack/react-query'
 import { type ComponentType, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
@@ -22,15 +23,15 @@ import { type PersonAction, personActions } from './person-rules.ts'
 import { refreshPeople } from './refresh.ts'
 
 const words: Record<PersonAction, string> = {
-  update: 'Edit…',
-  setRole: 'Change role…',
-  setPassword: 'Set password…',
-  resetFactors: 'Reset second factor…',
-  endSessions: 'End all sessions…',
-  unlock: 'Unlock',
-  suspend: 'Suspend…',
-  resume: 'Resume',
-  erase: 'Erase…',
+  update: t`Edit…`,
+  setRole: t`Change role…`,
+  setPassword: t`Set password…`,
+  resetFactors: t`Reset second factor…`,
+  endSessions: t`End all sessions…`,
+  unlock: t`Unlock`,
+  suspend: t`Suspend…`,
+  resume: t`Resume`,
+  erase: t`Erase…`,
 }
 const dangerous: ReadonlySet<PersonAction> = new Set(['suspend', 'erase'])
 
@@ -63,8 +64,8 @@ export function usePersonActions() {
     },
     onError: (error: unknown) => toasts.failure(failureOf(error)),
   })
-  const unlock = useMutation(trpc.people.unlock.mutationOptions(report('The lock-out is lifted')))
-  const resume = useMutation(trpc.people.resume.mutationOptions(report('The person may sign in again')))
+  const unlock = useMutation(trpc.people.unlock.mutationOptions(report(t`Account unlocked`)))
+  const resume = useMutation(trpc.people.resume.mutationOptions(report(t`Account resumed`)))
 
   const actionsOf = (person: PersonView): OfferedAction[] =>
     personActions(session, person).map((key) => ({
