@@ -1,6 +1,8 @@
 'use client'
 
 import { type CarriedOut, type ClusterView, clusterAdd } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Content,
@@ -46,7 +48,7 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
   const form = useSchemaForm({
     schema: schema.refine(({ nodeName }) => view.members.every(({ name }) => name !== nodeName), {
       path: ['nodeName'],
-      message: 'another member has this name already',
+      message: t`Another member already has this name.`,
     }),
     values: { place: placeOf(first), setupCode: '', nodeName: first?.name ?? '' },
     refusals: { 'wrong-code': 'setupCode', 'name-taken': 'nodeName' },
@@ -65,18 +67,18 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
   return (
     <FormDialog
       form={form}
-      title="Add a node"
-      confirm="Add the node"
+      title={t`Add a node`}
+      confirm={t`Add node`}
       variant="medium"
       actions={
         <Button variant="link" onClick={onInvite} isDisabled={form.isPending}>
-          Invite by code instead
+          <Trans>Invite by code instead</Trans>
         </Button>
       }
       onClose={onClose}
     >
       {nodes.length > 0 ? (
-        <FormGroup role="radiogroup" label="Which node?" fieldId="add-node-which">
+        <FormGroup role="radiogroup" label={t`Node`} fieldId="add-node-which">
           {nodes.map((node) => (
             <Radio
               key={node.key}
@@ -91,37 +93,39 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
           <Radio
             id="add-other"
             name="add-node-which"
-            label="Another one, by its address"
+            label={t`Another node, by address`}
             isChecked={picked === null}
             onChange={() => pick(null)}
           />
         </FormGroup>
       ) : (
         <Content component="p">
-          No node that waits for its set-up announces itself on this network. Start the new node, or write its
-          address as its screen shows it.
+          <Trans>
+            No node awaiting set-up was discovered on this network. Start the new node, or enter the address
+            shown on its screen.
+          </Trans>
         </Content>
       )}
       {(picked === null || picked.addresses.length > 1) && (
         <TextField
           field={form.field('place')}
-          label="Address"
-          help="As on the screen of the new node, such as 10.0.0.2 or 10.0.0.2:7443."
+          label={t`Address`}
+          help={t`As shown on the new node’s screen, such as 10.0.0.2 or 10.0.0.2:7443.`}
           isRequired
         />
       )}
       <TextField
         field={form.field('setupCode')}
-        label="Code on its screen"
-        help="The new node shows it on its own screen. It proves that this is the machine in front of you; it is not sent over the network."
+        label={t`Set-up code`}
+        help={t`Shown on the new node’s screen. The code verifies that you are adding the right machine, and is not sent over the network.`}
         placeholder="ABCD-1234"
         isRequired
         isCode
       />
       <TextField
         field={form.field('nodeName')}
-        label="Name of the new node"
-        help="Tells it from the others. Lower-case letters, digits, dots, hyphens and underscores."
+        label={t`Node name`}
+        help={t`Must be unique. Use lower-case letters, digits, dots, hyphens and underscores.`}
         isRequired
       />
     </FormDialog>
@@ -137,12 +141,12 @@ interface AddedProps {
 function Added({ view, added, onClose }: AddedProps) {
   return (
     <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="added-node-title">
-      <ModalHeader title="Add a node" labelId="added-node-title" />
+      <ModalHeader title={t`Add a node`} labelId="added-node-title" />
       <ModalBody>
         <AddProgress view={view} name={added.nodeName} by={added.by} />
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}>Close</Button>
+        <Button onClick={onClose}><Trans>Close</Trans></Button>
       </ModalFooter>
     </Dialog>
   )

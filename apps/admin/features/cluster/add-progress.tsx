@@ -1,8 +1,10 @@
 'use client'
 
 import type { CarriedOut, ClusterView } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Content, ProgressStep, ProgressStepper } from '@patternfly/react-core'
-import { joinStep, joinSteps } from './join-steps.ts'
+import { joinStep, joinSteps, stepLabel } from './join-steps.ts'
 import { doneBy } from './refresh.ts'
 
 /** The steps of a node that joins, live. */
@@ -11,7 +13,7 @@ export function AddProgress({ view, name, by }: { view: ClusterView; name: strin
   const isDone = at === joinSteps.length
   return (
     <>
-      <ProgressStepper isVertical aria-label={`${name} joins`}>
+      <ProgressStepper isVertical aria-label={t`Join progress of ${name}`}>
         {joinSteps.map((step, index) => (
           <ProgressStep
             key={step.title}
@@ -20,7 +22,7 @@ export function AddProgress({ view, name, by }: { view: ClusterView; name: strin
             variant={index < at ? 'success' : index === at ? 'info' : 'pending'}
             isCurrent={index === at}
             description={step.text}
-            aria-label={`${step.title}: ${index < at ? 'done' : index === at ? 'under way' : 'to do'}`}
+            aria-label={stepLabel(step.title, index, at)}
           >
             {step.title}
           </ProgressStep>
@@ -28,12 +30,12 @@ export function AddProgress({ view, name, by }: { view: ClusterView; name: strin
       </ProgressStepper>
       <div aria-live="polite" className="hf-gap-above">
         {isDone ? (
-          <Alert variant="success" isInline title={`${name} is a member`}>
-            Clients and browsers can use it from now on. {doneBy(by)}
+          <Alert variant="success" isInline title={t`${name} has joined the cluster`}>
+            <Trans>Clients and browsers can now connect to it.</Trans> {doneBy(by)}
           </Alert>
         ) : (
           <Content component="p" className="hf-subtle">
-            This goes on by itself, also when you close this. {doneBy(by)}
+            <Trans>The node continues to join if you close this dialog.</Trans> {doneBy(by)}
           </Content>
         )}
       </div>

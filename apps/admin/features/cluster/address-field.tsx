@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -45,7 +46,8 @@ export function AddressField({ offered, ...props }: FieldProps<string> & { offer
             key: address,
             label: (
               <>
-                <span className="hf-code">{address}</span> <span className="hf-subtle">on {on}</span>
+                <span className="hf-code">{address}</span>{' '}
+                <span className="hf-subtle">{t`on ${{ interfaceName: on }}`}</span>
               </>
             ),
             isChosen: !isOther && address === value,
@@ -53,14 +55,14 @@ export function AddressField({ offered, ...props }: FieldProps<string> & { offer
           })),
           {
             key: 'other',
-            label: 'A host name or another address',
-            description: 'Every other node has to reach it, so a name must be known to the facility’s DNS.',
+            label: t`A host name or another address`,
+            description: t`All other nodes must be able to reach it. A host name must resolve in the facility’s DNS.`,
             isChosen: isOther,
             onChoose: choose('', true),
             body: (
               <TextInput
                 {...control}
-                aria-label="Host name or address"
+                aria-label={t`Host name or address`}
                 value={value}
                 onChange={(_event, text) => onChange(text)}
                 spellCheck={false}

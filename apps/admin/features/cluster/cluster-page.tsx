@@ -1,6 +1,8 @@
 'use client'
 
 import type { ClusterMember } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Card,
@@ -74,8 +76,8 @@ export function ClusterPage() {
   const arrived = useCallback(() => {
     setRestart((waited) => {
       if (waited?.kind === 'create')
-        toasts.success('This node is the first member of a cluster', 'Add two more, so that one may fail.')
-      if (waited?.kind === 'recover') toasts.success('This node is the only member now', 'Add others soon.')
+        toasts.success(t`Cluster created`, t`Add 2 more nodes to tolerate 1 failure.`)
+      if (waited?.kind === 'recover') toasts.success(t`This node is now the only member`, t`Add more nodes soon.`)
       return null
     })
   }, [toasts])
@@ -90,18 +92,18 @@ export function ClusterPage() {
   return (
     <>
       <PageHeader
-        title="Cluster"
-        description="The nodes that carry this facility together."
+        title={t`Cluster`}
+        description={t`The nodes that replicate and serve this facility’s data.`}
         status={lastAt !== null && <Freshness lastAt={lastAt} isStale={isStale} />}
         actions={
           mayGrow && (
             <Flex gap={{ default: 'gapSm' }}>
               {may('cluster.add') && (
-                <Button onClick={() => setDialog({ kind: 'add', node: null })}>Add node</Button>
+                <Button onClick={() => setDialog({ kind: 'add', node: null })}><Trans>Add node</Trans></Button>
               )}
               {may('cluster.invite') && (
                 <Button variant="secondary" onClick={() => setDialog({ kind: 'invite' })}>
-                  Invite by code
+                  <Trans>Invite by code</Trans>
                 </Button>
               )}
             </Flex>
@@ -118,11 +120,11 @@ export function ClusterPage() {
           {restart !== null ? (
             <StackItem>
               <RestartProgress
-                title={restart.kind === 'create' ? 'The cluster is being made' : 'This node goes on alone'}
+                title={restart.kind === 'create' ? t`Creating the cluster` : t`Recovering the cluster`}
                 first={
-                  restart.kind === 'create' ? 'The node becomes the first member' : 'The others are left out'
+                  restart.kind === 'create' ? t`The node becomes the first member` : t`The other members are removed`
                 }
-                last="It serves as a member"
+                last={t`The node is back online`}
                 isDone={isBack}
                 onDone={arrived}
                 onLeave={() => setRestart(null)}
@@ -131,7 +133,7 @@ export function ClusterPage() {
           ) : view === undefined ? (
             error === null && (
               <StackItem>
-                <Skeleton height="16rem" screenreaderText="Loading the state of the cluster" />
+                <Skeleton height="16rem" screenreaderText={t`Loading the cluster status`} />
               </StackItem>
             )
           ) : view.mode === 'single' ? (
@@ -162,7 +164,7 @@ export function ClusterPage() {
               )}
               <StackItem>
                 <Card isCompact>
-                  <CardTitle component="h2">Members</CardTitle>
+                  <CardTitle component="h2"><Trans>Members</Trans></CardTitle>
                   <CardBody>
                     <MembersTable
                       view={view}
@@ -219,7 +221,7 @@ export function ClusterPage() {
 function Freshness({ lastAt, isStale }: { lastAt: number; isStale: boolean }) {
   const now = useNow()
   return isStale ? (
-    <StatusLabel status="stale">{`Stale for ${formatDuration(now - lastAt)}`}</StatusLabel>
+    <StatusLabel status="stale">{t`Stale for ${{ duration: formatDuration(now - lastAt) }}`}</StatusLabel>
   ) : (
     <StatusLabel status="live" />
   )

@@ -1,7 +1,7 @@
 'use client'
 
 import type { ClusterMember, ClusterView } from '@holdfast/api/contract/cluster'
-import { formatNumber } from '../../lib/format.ts'
+import { plural, t } from '@lingui/core/macro'
 import css from './cluster.module.css'
 import { nameOf, stateWords } from './verdict.ts'
 
@@ -103,13 +103,18 @@ const marks: Record<ClusterMember['state'], string> = {
 }
 
 function describeMember(member: ClusterMember, isLeader: boolean): string {
-  const lag = member.lag > 0 ? `, ${formatNumber(member.lag)} entries behind` : ''
-  return `${isLeader ? 'leader, ' : ''}${stateWords[member.state].toLowerCase()}${lag}`
+  const { lag } = member
+  return [
+    ...(isLeader ? [t`leader`] : []),
+    stateWords[member.state].toLowerCase(),
+    ...(lag > 0 ? [plural(lag, { one: '# entry behind', other: '# entries behind' })] : []),
+  ].join(', ')
 }
 
 function describe(view: ClusterView): string {
   const members = view.members.map(
     (member) => `${member.name} ${describeMember(member, member.nodeId === view.leader)}`,
   )
-  return `Members: ${members.join('; ')}. ${nameOf(view, view.leader) ?? 'Nobody'} leads.`
+  const leader = nameOf(view, view.leader) ?? t`none`
+  return t`Members: ${{ members: members.join('; ') }}. Leader: ${leader}.`
 }

@@ -1,14 +1,16 @@
 'use client'
 
 import type { ClusterView } from '@holdfast/api/contract/cluster'
-import { Button, Card, CardBody, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Button, Card, CardBody, ExpandableSection, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { formatNumber } from '../../lib/format.ts'
-import { PaceText } from '../overview/pace-text.tsx'
+import { PaceStages, PaceText } from '../overview/pace-text.tsx'
 import { useAllowed } from '../session/use-session.ts'
 import css from './cluster.module.css'
 import { ClusterRing } from './cluster-ring.tsx'
@@ -31,9 +33,10 @@ interface ClusterSummaryProps {
 export function ClusterSummary({ view, isStale, lastAt, onRecover }: ClusterSummaryProps) {
   const may = useAllowed()
   const verdict = isStale
-    ? ({ look: 'warning', title: 'No news from the node', text: '' } as const)
+    ? ({ look: 'warning', title: t`No response from the node`, text: '' } as const)
     : verdictOf(view)
   const Shape = icons[verdict.look]
+  const { reachableVoters, voters, quorum } = view
   return (
     <Card isCompact className="hf-health" data-state={verdict.look}>
       <CardBody>
@@ -54,9 +57,9 @@ export function ClusterSummary({ view, isStale, lastAt, onRecover }: ClusterSumm
                 </Title>
                 <p className="hf-subtle">
                   {isStale ? (
-                    <>
-                      Last heard <RelativeTime at={lastAt} />. What follows may be out of date.
-                    </>
+                    <Trans>
+                      Last update: <RelativeTime at={lastAt} />. This page may be out of date.
+                    </Trans>
                   ) : (
                     verdict.text
                   )}
@@ -64,24 +67,30 @@ export function ClusterSummary({ view, isStale, lastAt, onRecover }: ClusterSumm
               </FlexItem>
             </Flex>
             <Facts
-              label="Numbers of the cluster"
+              label={t`Cluster status`}
               facts={[
+                { term: t`Leader`, value: nameOf(view, view.leader) ?? t`none` },
                 {
-                  term: 'Leader',
-                  value: `${nameOf(view, view.leader) ?? 'none'} · term ${formatNumber(view.term)}`,
+                  term: t`Voters`,
+                  value: t`${reachableVoters} of ${voters} available · ${quorum} needed for quorum`,
                 },
-                {
-                  term: 'Voters',
-                  value: `${view.reachableVoters} of ${view.voters} there · ${view.quorum} needed to write`,
-                },
-                { term: 'Messages take', value: <PaceText pace={view.pace} /> },
-                { term: 'Common version', value: view.commonVersion },
+                { term: t`Time to store`, value: <PaceText pace={view.pace} /> },
+                { term: t`Common version`, value: view.commonVersion },
               ]}
             />
             {!isStale && <Faults view={view} />}
+            <ExpandableSection toggleText={t`Technical details`} className="hf-gap-above">
+              <Facts
+                label={t`Technical details`}
+                facts={[
+                  { term: t`Raft term`, value: formatNumber(view.term) },
+                  { term: t`Write stages`, value: <PaceStages pace={view.pace} /> },
+                ]}
+              />
+            </ExpandableSection>
             {!view.writable && may('cluster.recoveryPlan') && (
               <Button variant="danger" className="hf-gap-above" onClick={onRecover}>
-                Go on with this node alone…
+                <Trans>Recover from loss of quorum…</Trans>
               </Button>
             )}
           </div>
@@ -96,7 +105,7 @@ function Faults({ view }: { view: ClusterView }) {
   const faults = view.members.flatMap((member) => faultsOf(view, member).map((fault) => ({ member, fault })))
   if (faults.length === 0) return null
   return (
-    <ul className={css.faults} aria-label="What needs attention">
+    <ul className={css.faults} aria-label={t`Problems`}>
       {faults.map(({ member, fault }) => (
         <li key={`${member.nodeId} ${fault}`}>
           <strong dir="auto">{member.name}</strong> {fault}

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -25,35 +27,39 @@ export function CopyDecision() {
   return (
     <>
       <Button variant="link" isInline onClick={() => setDecision('keep')}>
-        This is the real one
+        <Trans>Keep this copy</Trans>
       </Button>
       <Button variant="link" isInline onClick={() => setDecision('renew')}>
-        Give this one a new identity
+        <Trans>Give this copy a new identity</Trans>
       </Button>
       {decision === 'keep' && (
         <ConfirmDialog
-          title="Is this the real one?"
-          confirm="This is the real one"
+          title={t`Keep this copy as the real node?`}
+          confirm={t`Keep this copy`}
           run={() => api.copies.keep.mutate()}
           onClose={onClose}
         >
           <Content component="p">
-            This node takes changes again, and the one at {address} takes none. Messages that people have sent
-            there since the copy was made are not here.
+            <Trans>
+              This node accepts writes again, and the copy at {address} becomes read-only. Messages sent to
+              that copy since the node was cloned are not on this node.
+            </Trans>
           </Content>
         </ConfirmDialog>
       )}
       {decision === 'renew' && (
         <ConfirmDialog
-          title="Give this copy a new identity?"
-          confirm="New identity"
+          title={t`Give this copy a new identity?`}
+          confirm={t`Create new identity`}
           run={() => api.copies.renew.mutate()}
           onClose={onClose}
         >
           <Content component="p">
-            It becomes a node of its own, with an id and keys of its own, and restarts. Everybody has to sign
-            in to it again, and messages are no longer the same in both. A member of a cluster has to join
-            again. The node at {address} goes on as it is.
+            <Trans>
+              This copy restarts as a separate node with its own ID and keys. Everyone must sign in to it
+              again, and the two nodes’ messages will differ from then on. If it is a cluster member, it must
+              rejoin. The node at {address} is not affected.
+            </Trans>
           </Content>
         </ConfirmDialog>
       )}

@@ -3,6 +3,8 @@
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { formerKeysText } from '@holdfast/api/contract/former-keys'
 import { spareVoters } from '@holdfast/api/contract/quorum'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, AlertActionLink } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -25,26 +27,28 @@ export function FormerKeysAlert({ view }: { view: ClusterView }) {
         variant="warning"
         isInline
         component="h2"
-        title="Keys of removed nodes are still accepted"
+        title={t`Keys of removed nodes are still accepted`}
         {...(waits && {
-          actionLinks: <AlertActionLink onClick={() => setAsking(true)}>Replace them now</AlertActionLink>,
+          actionLinks: <AlertActionLink onClick={() => setAsking(true)}><Trans>Rotate keys now</Trans></AlertActionLink>,
         })}
       >
         {text}
       </Alert>
       {isAsking && (
         <ConfirmDialog
-          title="Replace the keys between the nodes?"
-          confirm="Replace"
+          title={t`Rotate the keys between the nodes?`}
+          confirm={t`Rotate keys`}
           run={async () => {
             const by = await api.cluster.renewKeys.mutate()
-            toasts.success('The keys between the nodes are being replaced', doneBy(by))
+            toasts.success(t`Key rotation started`, doneBy(by))
             void refreshCluster()
           }}
           onClose={() => setAsking(false)}
         >
-          While a node restarts its etcd, nobody can write for some seconds. Messages that are sent meanwhile
-          wait.
+          <Trans>
+            Writes pause for a few seconds while each node restarts its etcd. Messages sent during that time
+            are queued.
+          </Trans>
         </ConfirmDialog>
       )}
     </>

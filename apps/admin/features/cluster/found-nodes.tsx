@@ -1,8 +1,9 @@
 'use client'
 
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardHeader, CardTitle } from '@patternfly/react-core'
 import { RelativeTime } from '../../components/relative-time.tsx'
-import { count } from '../../lib/format.ts'
 import css from './cluster.module.css'
 import type { FoundNode } from './waiting-nodes.ts'
 
@@ -12,33 +13,34 @@ export function FoundNodes({ nodes, onAdd }: { nodes: FoundNode[]; onAdd: (node:
     <Card isCompact>
       <CardHeader>
         <CardTitle component="h2">
-          {count(
-            nodes.length,
-            'node on the network waits for its set-up',
-            'nodes on the network wait for their set-up',
+          {plural(
+            { count: nodes.length },
+            { one: '# discovered node awaiting set-up', other: '# discovered nodes awaiting set-up' },
           )}
         </CardTitle>
       </CardHeader>
       <CardBody>
-        <ul className={css.found} aria-label="Nodes that wait for their set-up">
+        <ul className={css.found} aria-label={t`Nodes awaiting set-up`}>
           {nodes.map((node) => (
             <li key={node.key}>
               <div className={css.grow}>
                 <strong dir="auto">{node.name}</strong>
                 <div className="hf-subtle hf-code-wrap">
-                  {node.addresses.join(' · ')} · port {node.port}
+                  {node.addresses.join(' · ')} · {t`port ${{ port: node.port }}`}
                 </div>
               </div>
               <span className="hf-subtle">
-                seen <RelativeTime at={node.lastSeenAt} />
+                <Trans>
+                  last seen <RelativeTime at={node.lastSeenAt} />
+                </Trans>
               </span>
               <Button
                 size="sm"
                 variant="secondary"
-                aria-label={`Add ${node.name}`}
+                aria-label={t`Add ${{ name: node.name }}`}
                 onClick={() => onAdd(node)}
               >
-                Add…
+                <Trans>Add…</Trans>
               </Button>
             </li>
           ))}

@@ -1,6 +1,8 @@
 'use client'
 
 import type { InvitationView } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -14,21 +16,25 @@ import { useAllowed } from '../session/use-session.ts'
 import { refreshCluster } from './refresh.ts'
 
 const columns: Column<InvitationView>[] = [
-  { key: 'state', title: 'State', cell: (row) => <State row={row} /> },
-  { key: 'by', title: 'Made by', cell: (row) => row.createdBy, modifier: 'breakWord' },
-  { key: 'made', title: 'Made', cell: (row) => <RelativeTime at={row.createdAt} /> },
-  { key: 'until', title: 'Good until', cell: (row) => <Until row={row} /> },
-  { key: 'id', title: 'Id', cell: (row) => <span className="hf-code">{row.id}</span>, modifier: 'breakWord' },
+  { key: 'state', title: t`State`, cell: (row) => <State row={row} /> },
+  { key: 'by', title: t`Created by`, cell: (row) => row.createdBy, modifier: 'breakWord' },
+  { key: 'made', title: t`Created`, cell: (row) => <RelativeTime at={row.createdAt} /> },
+  { key: 'until', title: t`Expires`, cell: (row) => <Until row={row} /> },
+  { key: 'id', title: t`ID`, cell: (row) => <span className="hf-code">{row.id}</span>, modifier: 'breakWord' },
 ]
 
 function State({ row }: { row: InvitationView }) {
   const now = useNow()
   if (row.usedAt !== null)
-    return <StatusLabel status="done">{`Used by ${row.usedBy ?? 'a node'}`}</StatusLabel>
+    return (
+      <StatusLabel status="done">
+        {row.usedBy === null ? t`Used` : t`Used by ${{ name: row.usedBy }}`}
+      </StatusLabel>
+    )
   return row.expiresAt > now ? (
-    <StatusLabel status="pending">Open</StatusLabel>
+    <StatusLabel status="pending">{t`Unused`}</StatusLabel>
   ) : (
-    <StatusLabel status="offline">Expired</StatusLabel>
+    <StatusLabel status="offline">{t`Expired`}</StatusLabel>
   )
 }
 
@@ -45,10 +51,10 @@ export function InvitationsCard({ invitations }: { invitations: InvitationView[]
   const [revoking, setRevoking] = useState<InvitationView | null>(null)
   return (
     <Card isCompact>
-      <CardTitle component="h2">Invitations</CardTitle>
+      <CardTitle component="h2"><Trans>Invitations</Trans></CardTitle>
       <CardBody>
         <DataTable
-          label="Invitations"
+          label={t`Invitations`}
           columns={columns}
           rows={invitations}
           rowKey={(row) => row.id}
@@ -56,26 +62,28 @@ export function InvitationsCard({ invitations }: { invitations: InvitationView[]
             ? {
                 actions: (row: InvitationView) =>
                   row.usedAt === null && row.expiresAt > now
-                    ? [{ title: 'Revoke…', onClick: () => setRevoking(row) }]
+                    ? [{ title: t`Revoke…`, onClick: () => setRevoking(row) }]
                     : [],
               }
             : {})}
-          empty={{ title: 'No invitation', body: 'Codes for new nodes are listed here.' }}
+          empty={{ title: t`No invitations`, body: t`Join codes for new nodes are listed here.` }}
         />
       </CardBody>
       {revoking !== null && (
         <ConfirmDialog
           isDanger
-          title="Revoke this invitation?"
-          confirm="Revoke"
+          title={t`Revoke this invitation?`}
+          confirm={t`Revoke`}
           run={async () => {
             await api.cluster.revokeInvitation.mutate({ id: revoking.id })
-            toasts.success('The invitation is revoked', 'Its code is worth nothing any more.')
+            toasts.success(t`Invitation revoked`, t`Its code is no longer valid.`)
             void refreshCluster()
           }}
           onClose={() => setRevoking(null)}
         >
-          Its code is worth nothing from then on. A node that has joined with it already stays a member.
+          <Trans>
+            Its code will no longer be valid. A node that has already joined with it remains a member.
+          </Trans>
         </ConfirmDialog>
       )}
     </Card>

@@ -1,6 +1,8 @@
 'use client'
 
 import { clusterInvite, invitationMinutes } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content, StackItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -18,11 +20,11 @@ import { formatDuration } from '../../lib/format.ts'
 import { doneBy, refreshCluster } from './refresh.ts'
 
 const lives = [
-  { value: 15, label: '15 minutes' },
-  { value: 60, label: '1 hour' },
-  { value: 8 * 60, label: '8 hours' },
-  { value: 24 * 60, label: '1 day' },
-  { value: 7 * 24 * 60, label: '7 days' },
+  { value: 15, label: t`15 minutes` },
+  { value: 60, label: t`1 hour` },
+  { value: 8 * 60, label: t`8 hours` },
+  { value: 24 * 60, label: t`1 day` },
+  { value: 7 * 24 * 60, label: t`7 days` },
 ] as const
 
 type InvitationMade = Awaited<ReturnType<typeof api.cluster.invite.mutate>>
@@ -44,16 +46,18 @@ export function InviteDialog({ onClose }: { onClose: () => void }) {
   return (
     <FormDialog
       form={form}
-      title="Invite a node by code"
-      confirm="Make the code"
+      title={t`Invite a node by code`}
+      confirm={t`Create code`}
       variant="medium"
       onClose={onClose}
     >
       <Content component="p">
-        One new node can join with the code, once. Anyone who has it can bring a machine into the cluster:
-        hand it over like a password.
+        <Trans>
+          The code can be used once, by 1 new node. Anyone who has it can add a machine to the cluster, so
+          treat it like a password.
+        </Trans>
       </Content>
-      <SelectField field={form.field('minutes')} label="Good for" options={lives} />
+      <SelectField field={form.field('minutes')} label={t`Valid for`} options={lives} />
     </FormDialog>
   )
 }
@@ -65,16 +69,16 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
     trpc.cluster.revokeInvitation.mutationOptions({
       onSuccess: async () => {
         onClose()
-        toasts.success('The invitation is revoked', 'Its code is worth nothing any more.')
+        toasts.success(t`Invitation revoked`, t`Its code is no longer valid.`)
         await refreshCluster()
       },
     }),
   )
   return (
     <SecretDialog
-      title="Invite a node by code"
+      title={t`Invite a node by code`}
       secret={made.code}
-      what="code"
+      what={t`code`}
       warning={
         <>
           <Expiry at={made.expiresAt} /> {doneBy(made.by)}
@@ -87,17 +91,19 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
           isBusy={revoke.isPending}
           onClick={() => revoke.mutate({ id: made.id })}
         >
-          Revoke
+          <Trans>Revoke</Trans>
         </BusyButton>
       }
       onClose={onClose}
     >
       <StackItem>
         <Content component="p">
-          Open the new node in a browser, choose “Join a cluster” and paste the code. Or run on it, with no
-          data folder yet; it asks for the code:
+          <Trans>
+            Open the new node in a browser, choose “Join a cluster” and paste the code. Or run this command on
+            the new node before it has a data folder, and enter the code when prompted:
+          </Trans>
         </Content>
-        <CopyableText text={command} label="command" isWrapped />
+        <CopyableText text={command} label={t`command`} isWrapped />
         <FailureAlert error={revoke.error} />
       </StackItem>
     </SecretDialog>
@@ -108,6 +114,10 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
 export function Expiry({ at }: { at: number }) {
   const left = at - useNow()
   return (
-    <span>{left > 0 ? `Good for another ${formatDuration(left)}.` : 'It has expired; make a new one.'}</span>
+    <span>
+      {left > 0
+        ? t`The code expires in ${{ duration: formatDuration(left) }}.`
+        : t`The code has expired. Create a new one.`}
+    </span>
   )
 }

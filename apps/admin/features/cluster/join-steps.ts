@@ -1,11 +1,18 @@
 import type { ClusterView } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
 
 export const joinSteps = [
-  { title: 'Certificate', text: 'The new node gets its place and its certificate.' },
-  { title: 'Joining', text: 'It takes part, without a vote.' },
-  { title: 'Restoring', text: 'It takes the facility’s data from another node.' },
-  { title: 'Voter', text: 'It has everything and a vote.' },
+  { title: t`Certificate`, text: t`The new node is registered and receives its certificate.` },
+  { title: t`Joining`, text: t`The node joins as a learner, without a vote.` },
+  { title: t`Restoring`, text: t`The node copies the facility’s data from another node.` },
+  { title: t`Voter`, text: t`The node is up to date and counts towards the quorum.` },
 ] as const
+
+/** The accessible name of step `index` in a progress stepper whose current step is `at`. */
+export function stepLabel(title: string, index: number, at: number): string {
+  if (index < at) return t`${title}: done`
+  return index === at ? t`${title}: in progress` : t`${title}: pending`
+}
 
 /** How far a node is on its way in: the step that is under way, from 0; `joinSteps.length` when it has arrived. */
 export function joinStep(view: ClusterView, name: string): number {

@@ -1,9 +1,12 @@
 'use client'
 
 import type { ClusterMember, ClusterView } from '@holdfast/api/contract/cluster'
-import { Label, Tooltip } from '@patternfly/react-core'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { Label, Stack, Tooltip } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { type Column, DataTable } from '../../components/data-table.tsx'
+import { DetailPart } from '../../components/detail-part.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
@@ -24,22 +27,22 @@ export function MembersTable({ view, onRemove, onAddress }: MembersTableProps) {
   const may = useAllowed()
   const actions = (row: ClusterMember) => [
     ...(row.self && may('cluster.setAddress')
-      ? [{ title: 'Change address…', isDisabled: !view.writable, onClick: onAddress }]
+      ? [{ title: t`Change address…`, isDisabled: !view.writable, onClick: onAddress }]
       : []),
     ...(view.members.length > 1 && may('cluster.remove')
-      ? [{ title: 'Remove…', isDisabled: !view.writable, onClick: () => onRemove(row) }]
+      ? [{ title: t`Remove…`, isDisabled: !view.writable, onClick: () => onRemove(row) }]
       : []),
   ]
   const hasActions = may('cluster.setAddress') || may('cluster.remove')
   return (
     <DataTable
-      label="Members"
+      label={t`Members`}
       columns={columns}
       rows={view.members}
       rowKey={(row) => row.nodeId}
       expanded={(row) => <MemberFacts member={row} />}
       {...(hasActions ? { actions } : {})}
-      empty={{ title: 'No member is known', body: 'The node has not heard of the others yet.' }}
+      empty={{ title: t`No known members`, body: t`This node has not received the member list yet.` }}
     />
   )
 }
@@ -47,18 +50,18 @@ export function MembersTable({ view, onRemove, onAddress }: MembersTableProps) {
 const columns: Column<ClusterMember>[] = [
   {
     key: 'name',
-    title: 'Node',
+    title: t`Node`,
     cell: (row) => (
       <div className={css.tags}>
         <Ellipsis text={row.name} isShort />
         {row.leader && (
           <Label isCompact color="purple">
-            leader
+            <Trans>leader</Trans>
           </Label>
         )}
         {row.self && (
           <Label isCompact color="blue">
-            this node
+            <Trans>this node</Trans>
           </Label>
         )}
       </div>
@@ -67,7 +70,7 @@ const columns: Column<ClusterMember>[] = [
   },
   {
     key: 'state',
-    title: 'State',
+    title: t`State`,
     cell: (row) => (
       <Tooltip content={stateMeanings[row.state]}>
         <span>
@@ -77,19 +80,15 @@ const columns: Column<ClusterMember>[] = [
     ),
   },
   {
-    key: 'index',
-    title: 'Log',
-    cell: (row) => (
-      <span className={css.number}>
-        {formatNumber(row.index)}
-        {row.lag > 0 && <div className="hf-subtle">{formatNumber(row.lag)} behind</div>}
-      </span>
+    key: 'lag',
+    title: t`Replication lag`,
+    cell: ({ lag }) => (
+      <span className={css.number}>{plural(lag, { one: '# entry', other: '# entries' })}</span>
     ),
   },
-  { key: 'chain', title: 'State chain', cell: (row) => <Chain member={row} /> },
   {
     key: 'clock',
-    title: 'Clock',
+    title: t`Clock offset`,
     cell: (row) => (
       <span className={css.number}>
         {row.self
@@ -100,62 +99,79 @@ const columns: Column<ClusterMember>[] = [
       </span>
     ),
   },
-  { key: 'etcd', title: 'etcd', cell: (row) => <Etcd member={row} /> },
-  { key: 'version', title: 'Version', cell: (row) => <span className={css.number}>{row.version}</span> },
+  { key: 'version', title: t`Version`, cell: (row) => <span className={css.number}>{row.version}</span> },
 ]
 
 function Chain({ member }: { member: ClusterMember }) {
-  if (member.self) return <span className="hf-code">{member.chain.slice(0, 8)}</span>
-  if (member.state === 'unreachable') return <span className="hf-subtle">not heard</span>
-  if (member.chainAgrees === null) return <span className="hf-subtle">not yet</span>
+  if (member.state === 'unreachable') return <span className="hf-subtle"><Trans>unknown</Trans></span>
+  if (member.chainAgrees === null) return <span className="hf-subtle"><Trans>not compared yet</Trans></span>
   return member.chainAgrees ? (
-    <StatusLabel status="ok">Agrees</StatusLabel>
+    <StatusLabel status="ok">{t`Matches`}</StatusLabel>
   ) : (
-    <StatusLabel status="alert">Differs</StatusLabel>
+    <StatusLabel status="alert">{t`Differs`}</StatusLabel>
   )
 }
 
 function Etcd({ member }: { member: ClusterMember }) {
   const { etcd } = member
-  if (etcd === null) return <span className="hf-subtle">no answer</span>
-  return etcd.healthy ? <StatusLabel status="ok" /> : <StatusLabel status="alert">Not well</StatusLabel>
+  if (etcd === null) return <span className="hf-subtle"><Trans>no response</Trans></span>
+  return etcd.healthy ? <StatusLabel status="ok" /> : <StatusLabel status="alert">{t`Unhealthy`}</StatusLabel>
 }
 
 function MemberFacts({ member }: { member: ClusterMember }) {
-  const { etcd } = member
+  const { etcd, name } = member
   return (
-    <Facts
-      label={`More about ${member.name}`}
-      facts={[
-        { term: 'State', value: `${stateWords[member.state]}: ${stateMeanings[member.state]}` },
-        { term: 'Node id', value: <CopyableText text={member.nodeId} label="node id" isWrapped /> },
-        { term: 'Site', value: member.site },
-        { term: 'Address', value: member.address },
-        {
-          term: 'Open it at',
-          value: member.url !== null && (
-            <a href={member.url} className="hf-code hf-code-wrap">
-              {member.url}
-            </a>
-          ),
-        },
-        {
-          term: 'Log',
-          value: `applied ${formatNumber(member.index)} · on disk ${formatNumber(member.durableIndex)}`,
-        },
-        {
-          term: 'State chain',
-          value: member.chain !== '' && <CopyableText text={member.chain} label="state chain" isWrapped />,
-        },
-        { term: 'Started', value: <RelativeTime at={member.startedAt} never="not known" /> },
-        { term: 'Last heard', value: !member.self && <RelativeTime at={member.lastSeenAt} /> },
-        {
-          term: 'etcd',
-          value:
-            etcd !== null &&
-            `${etcd.version} · database ${formatBytes(etcd.databaseBytes)}, ${formatBytes(etcd.databaseInUseBytes)} in use · memory ${formatBytes(etcd.rssBytes)}${etcd.commitMs === null ? '' : ` · last write agreed on in ${formatMs(etcd.commitMs)}`}`,
-        },
-      ]}
-    />
+    <Stack hasGutter>
+      <Facts
+        label={t`Details of ${name}`}
+        facts={[
+          { term: t`State`, value: `${stateWords[member.state]}: ${stateMeanings[member.state]}` },
+          { term: t`Site`, value: member.site },
+          { term: t`Address`, value: member.address },
+          {
+            term: t`URL`,
+            value: member.url !== null && (
+              <a href={member.url} className="hf-code hf-code-wrap">
+                {member.url}
+              </a>
+            ),
+          },
+          { term: t`Started`, value: <RelativeTime at={member.startedAt} never={t`unknown`} /> },
+          { term: t`Last seen`, value: !member.self && <RelativeTime at={member.lastSeenAt} /> },
+        ]}
+      />
+      <DetailPart title={t`Technical details`} isEmpty={null}>
+        <Facts
+          label={t`Technical details of ${name}`}
+          facts={[
+            { term: t`Node ID`, value: <CopyableText text={member.nodeId} label={t`node ID`} isWrapped /> },
+            {
+              term: t`Log index`,
+              value: t`${{ applied: formatNumber(member.index) }} applied · ${{ durable: formatNumber(member.durableIndex) }} on disk`,
+            },
+            {
+              term: t`State hash`,
+              value: member.chain !== '' && (
+                <CopyableText text={member.chain} label={t`state hash`} isWrapped />
+              ),
+            },
+            { term: t`Hash check`, value: !member.self && <Chain member={member} /> },
+            { term: t`etcd health`, value: <Etcd member={member} /> },
+            { term: t`etcd version`, value: etcd?.version },
+            {
+              term: t`etcd database`,
+              value:
+                etcd !== null &&
+                t`${{ size: formatBytes(etcd.databaseBytes) }}, ${{ used: formatBytes(etcd.databaseInUseBytes) }} in use`,
+            },
+            { term: t`etcd memory`, value: etcd !== null && formatBytes(etcd.rssBytes) },
+            {
+              term: t`Last commit time`,
+              value: etcd !== null && etcd.commitMs !== null && formatMs(etcd.commitMs),
+            },
+          ]}
+        />
+      </DetailPart>
+    </Stack>
   )
 }

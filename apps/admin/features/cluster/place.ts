@@ -1,4 +1,5 @@
 import { clusterAdd } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 
 const target = clusterAdd.pick({ address: true, port: true })
@@ -14,6 +15,6 @@ export const placeSchema = z.string().transform((text, context) => {
   const [, address = bare, port] = bracketed ?? plain ?? []
   const place = target.safeParse({ address, port: port === undefined ? undefined : Number(port) })
   if (place.success) return place.data
-  context.addIssue('write an address such as 10.0.0.2 or 10.0.0.2:7443')
+  context.addIssue(t`Enter an address such as 10.0.0.2 or 10.0.0.2:7443.`)
   return z.NEVER
 })

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Banner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -37,19 +39,21 @@ export function QuorumBanner() {
       ? heard
       : status.data.writable
         ? null
-        : (status.data.reason ?? 'Too few nodes are there.')
+        : (status.data.reason ?? t`Too few nodes are available for a quorum.`)
   const isThere = pathname.replace(/\/$/, '') === paths.cluster()
   return (
     <div aria-live="assertive">
       {/* While the node is silent its last answer is old, and the banner above names the other nodes already. */}
       {reachable && reason !== null && (
-        <Banner status="danger" screenReaderText="Read-only">
+        <Banner status="danger" screenReaderText={t`Read-only`}>
           <span className="hf-banner">
             <span>
-              <strong>Read-only:</strong> {reason}
+              <Trans>
+                <strong>Read-only:</strong> {reason}
+              </Trans>
             </span>
             <CopyDecision />
-            {mayAsk && !isThere && <Link href={paths.cluster()}>See the cluster</Link>}
+            {mayAsk && !isThere && <Link href={paths.cluster()}><Trans>View cluster</Trans></Link>}
             <OtherNodesLinks reason="cut-off" />
           </span>
         </Banner>

@@ -1,6 +1,8 @@
 'use client'
 
 import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Alert,
   Button,
@@ -25,14 +27,15 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { api, trpc } from '../../lib/api.ts'
-import { count, formatNumber } from '../../lib/format.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 import css from './cluster.module.css'
+import { stepLabel } from './join-steps.ts'
 import { restarting } from './refresh.ts'
 
 /** A node that is started meanwhile changes the plan within this. */
 const refreshMs = 3_000
-const steps = ['Compare', 'What is lost', 'Confirm'] as const
+const steps = [t`Compare nodes`, t`Review data loss`, t`Confirm`] as const
 
 interface RecoveryWizardProps {
   onRestart: () => void
@@ -62,9 +65,9 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
   }
   return (
     <Dialog variant="medium" isOpen onClose={close} aria-labelledby="recovery-title">
-      <ModalHeader title="Go on without the lost nodes" titleIconVariant="danger" labelId="recovery-title" />
+      <ModalHeader title={t`Recover from loss of quorum`} titleIconVariant="danger" labelId="recovery-title" />
       <ModalBody>
-        <ProgressStepper aria-label="Steps of the recovery" className="hf-gap-below">
+        <ProgressStepper aria-label={t`Recovery steps`} className="hf-gap-below">
           {steps.map((title, index) => (
             <ProgressStep
               key={title}
@@ -72,7 +75,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
               titleId={`recovery-${index}-title`}
               variant={index < step ? 'success' : index === step ? 'info' : 'pending'}
               isCurrent={index === step}
-              aria-label={`${title}: ${index < step ? 'done' : index === step ? 'current step' : 'to do'}`}
+              aria-label={stepLabel(title, index, step)}
             >
               {title}
             </ProgressStep>
@@ -82,7 +85,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
           plan.error ? (
             <FailureAlert error={plan.error} onRetry={() => void plan.refetch()} />
           ) : (
-            <Skeleton height="10rem" screenreaderText="Asking the nodes that are left" />
+            <Skeleton height="10rem" screenreaderText={t`Querying the remaining nodes`} />
           )
         ) : step === 0 ? (
           <Compare plan={plan.data} />
@@ -91,9 +94,12 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
         ) : (
           <Form id="recovery" onSubmit={submit}>
             <Content component="p">
-              This node restarts as the only member, at entry {formatNumber(plan.data.index)}. The audit log
-              says who did it and what was lost. The other nodes must never be started again with their old
-              data; empty their folders and add them again.
+              <Trans>
+                This node restarts as the only member, at log entry{' '}
+                {ph({ index: formatNumber(plan.data.index) })}. The audit log records who ran the recovery and
+                what was lost. Never start the other nodes as members again with their old data: join them to
+                the cluster again instead.
+              </Trans>
             </Content>
             <TypedText wanted={facility ?? ''} text={typed} onChange={setTyped} />
             {plan.data !== undefined && !isPossible && (
@@ -106,7 +112,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
       <ModalFooter>
         {step < 2 ? (
           <Button isDisabled={!mayGoOn} onClick={() => setStep(step + 1)}>
-            {step === 0 ? 'The unreachable ones never come back' : 'Accept the loss'}
+            {step === 0 ? t`Confirm the nodes are permanently lost` : t`Accept data loss`}
           </Button>
         ) : (
           <BusyButton
@@ -116,16 +122,16 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
             form="recovery"
             isDisabled={!isTyped || !isPossible}
           >
-            Go on as the only member
+            <Trans>Recover as the only member</Trans>
           </BusyButton>
         )}
         {step > 0 && (
           <Button variant="secondary" onClick={() => setStep(step - 1)} isDisabled={recover.isPending}>
-            Back
+            <Trans>Back</Trans>
           </Button>
         )}
         <Button variant="link" onClick={close} isDisabled={recover.isPending}>
-          Cancel
+          <Trans>Cancel</Trans>
         </Button>
       </ModalFooter>
     </Dialog>
@@ -135,13 +141,13 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
 const columns: Column<RecoveryPlan['survivors'][number]>[] = [
   {
     key: 'name',
-    title: 'Node',
+    title: t`Node`,
     cell: (row) => (
       <div className={css.tags}>
         <Ellipsis text={row.name} isShort />
         {row.self && (
           <Label isCompact color="blue">
-            this node
+            <Trans>this node</Trans>
           </Label>
         )}
       </div>
@@ -150,29 +156,29 @@ const columns: Column<RecoveryPlan['survivors'][number]>[] = [
   },
   {
     key: 'reachable',
-    title: 'Answers',
+    title: t`Reachable`,
     cell: (row) =>
       row.reachable ? (
-        <StatusLabel status="ok">Yes</StatusLabel>
+        <StatusLabel status="ok">{t`Yes`}</StatusLabel>
       ) : (
-        <StatusLabel status="unreachable">No</StatusLabel>
+        <StatusLabel status="unreachable">{t`No`}</StatusLabel>
       ),
   },
   {
     key: 'index',
-    title: 'Newest entry',
+    title: t`Newest entry`,
     cell: (row) => <span className={css.number}>{formatNumber(row.index)}</span>,
     sort: (row) => row.index,
   },
   {
     key: 'written',
-    title: 'Written',
+    title: t`Written`,
     cell: (row) => <RelativeTime at={row.newestAt} />,
   },
   {
     key: 'seen',
-    title: 'Last seen',
-    cell: (row) => (row.self ? 'now' : <RelativeTime at={row.lastSeenAt} />),
+    title: t`Last seen`,
+    cell: (row) => (row.self ? t`now` : <RelativeTime at={row.lastSeenAt} />),
   },
 ]
 
@@ -181,16 +187,18 @@ function Compare({ plan }: { plan: RecoveryPlan }) {
   return (
     <div className={css.options}>
       <Content component="p">
-        If any of the missing nodes can be started again, start it and close this: the cluster goes on by
-        itself and nothing is lost.
+        <Trans>
+          If you can start any of the missing nodes, start it and close this dialog. The cluster resumes
+          automatically once it has a quorum, and no data is lost.
+        </Trans>
       </Content>
       <DataTable
-        label="What is left"
+        label={t`Cluster members`}
         columns={columns}
         rows={plan.survivors}
         rowKey={(row) => row.nodeId}
         initialSort={{ key: 'index', direction: 'desc' }}
-        empty={{ title: 'No member is known', body: 'This node has never heard of another one.' }}
+        empty={{ title: t`No known members`, body: t`This node has no record of any other member.` }}
       />
       {plan.survivors.map(
         ({ nodeId, name, loss }) =>
@@ -200,13 +208,13 @@ function Compare({ plan }: { plan: RecoveryPlan }) {
               variant="warning"
               isInline
               component="h2"
-              title={`${name} does not vote, because ${loss}.`}
+              title={t`${name} does not vote, because ${loss}.`}
             />
           ),
       )}
       <Alert variant={plan.possible ? 'info' : 'warning'} isInline component="h2" title={plan.reason} />
       {plan.possible && !may('cluster.recover') && (
-        <Alert variant="info" isInline component="h2" title="Only an owner can go on from here." />
+        <Alert variant="info" isInline component="h2" title={t`Only an owner can run the recovery.`} />
       )}
     </div>
   )
@@ -220,14 +228,19 @@ function Loss({ plan }: { plan: RecoveryPlan }) {
           variant="danger"
           isInline
           component="h2"
-          title={`${count(plan.knownLoss, 'entry', 'entries')} would be lost`}
+          title={plural(
+            { count: plan.knownLoss },
+            { one: '# log entry will be lost', other: '# log entries will be lost' },
+          )}
         >
-          Other members are known to have had them and this node has not: messages, changes of people and
-          devices, audit events.
+          <Trans>
+            Other members had entries that this node does not have. They can include messages, changes to
+            people and devices, and audit events.
+          </Trans>
         </Alert>
       ) : (
-        <Alert variant="success" isInline component="h2" title="No entry is known that this node has not">
-          Everything that it heard of from the others is on its own disk.
+        <Alert variant="success" isInline component="h2" title={t`No known data loss`}>
+          <Trans>This node has stored every entry that the other members reported.</Trans>
         </Alert>
       )}
       <Content component="p">{plan.warning}</Content>

@@ -1,4 +1,5 @@
 import type { CarriedOut } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 
@@ -13,8 +14,8 @@ export const refreshCluster = () =>
 /** Who did it: membership changes go through the leader, whichever node was asked. */
 export const doneBy = ({ nodeName, forwarded }: CarriedOut) =>
   forwarded
-    ? `Done by ${nodeName}, which leads; this node handed it on.`
-    : `Done by ${nodeName}, which leads.`
+    ? t`This node forwarded the request to the leader, ${nodeName}.`
+    : t`The leader, ${nodeName}, handled the request.`
 
 /** A call after which the node restarts: it may be gone before its answer is out, and the page sees whether it comes back. */
 export const restarting = (call: Promise<unknown>) =>

@@ -2,6 +2,8 @@
 
 import type { ClusterMember, ClusterView } from '@holdfast/api/contract/cluster'
 import { type Removal, removalOf } from '@holdfast/api/contract/quorum'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Checkbox, Content } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -25,22 +27,25 @@ export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialog
   return (
     <ConfirmDialog
       isDanger
-      title={`Remove “${member.name}”?`}
-      confirm="Remove"
+      title={t`Remove “${{ name: member.name }}”?`}
+      confirm={t`Remove`}
       typed={member.name}
       run={async () => {
         const by = await api.cluster.remove.mutate({ nodeId: member.nodeId, stolen: isStolen })
-        toasts.success(`${member.name} is no member any more`, doneBy(by))
+        toasts.success(t`${{ name: member.name }} was removed from the cluster`, doneBy(by))
         void refreshCluster()
       }}
       onClose={onClose}
     >
       <Content component="p">
-        The others no longer answer it, and replace the keys that it has. To come back, it has to join again.
+        <Trans>
+          The other nodes stop accepting its connections and rotate the keys that it holds. To return, it must
+          join the cluster again.
+        </Trans>
       </Content>
       <Checkbox
         id="remove-stolen"
-        label="Somebody else may have it: replace the keys without waiting for nodes that are away"
+        label={t`The node may be lost or stolen: rotate the keys without waiting for nodes that are down`}
         isChecked={isStolen}
         onChange={(_, checked) => setStolen(checked)}
       />
@@ -48,21 +53,14 @@ export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialog
       <div className={css.options}>
         <Risk removal={removal} />
         {member.self && (
-          <Alert variant="warning" isInline component="h2" title="You are signed in to this node">
-            It stops serving.{' '}
+          <Alert variant="warning" isInline component="h2" title={t`You are signed in to this node`}>
+            <Trans>It will stop serving clients.</Trans>{' '}
             {others.length > 0 ? (
-              <>
-                Go on at{' '}
-                {others.map((each, index) => (
-                  <span key={each.nodeId}>
-                    {index > 0 && ', '}
-                    <a href={each.url ?? ''}>{each.name}</a>
-                  </span>
-                ))}
-                .
-              </>
+              <Trans>
+                Continue on another node: <NodeLinks nodes={others} />.
+              </Trans>
             ) : (
-              'Go on at another one.'
+              t`Continue on another node.`
             )}
           </Alert>
         )}
@@ -71,20 +69,29 @@ export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialog
   )
 }
 
+function NodeLinks({ nodes }: { nodes: ClusterMember[] }) {
+  return nodes.map((each, index) => (
+    <span key={each.nodeId}>
+      {index > 0 && ', '}
+      <a href={each.url ?? ''}>{each.name}</a>
+    </span>
+  ))
+}
+
 function Sizes({ removal: { before, after } }: { removal: Removal }) {
   const rows = [
-    ['Voters', before.voters, after.voters],
-    ['Of them there', before.reachable, after.reachable],
-    ['Needed to write', before.quorum, after.quorum],
-    ['May fail', Math.max(0, before.reachable - before.quorum), Math.max(0, after.reachable - after.quorum)],
+    [t`Voters`, before.voters, after.voters],
+    [t`Available voters`, before.reachable, after.reachable],
+    [t`Quorum`, before.quorum, after.quorum],
+    [t`Failures tolerated`, Math.max(0, before.reachable - before.quorum), Math.max(0, after.reachable - after.quorum)],
   ] as const
   return (
-    <table className={css.sizes} aria-label="What changes">
+    <table className={css.sizes} aria-label={t`Effect on the quorum`}>
       <thead>
         <tr>
           <td />
-          <th scope="col">Now</th>
-          <th scope="col">Afterwards</th>
+          <th scope="col"><Trans>Now</Trans></th>
+          <th scope="col"><Trans>After removal</Trans></th>
         </tr>
       </thead>
       <tbody>
@@ -102,14 +109,17 @@ function Sizes({ removal: { before, after } }: { removal: Removal }) {
 
 function Risk({ removal: { after, risk } }: { removal: Removal }) {
   if (risk === 'fine') return null
+  const { reachable, voters, quorum } = after
   return risk === 'stops' ? (
-    <Alert variant="danger" isInline component="h2" title="The cluster would stop writing">
-      {after.reachable} of {after.voters} voters would be there and {after.quorum} are needed. Bring the
-      missing node back, or remove that one instead.
+    <Alert variant="danger" isInline component="h2" title={t`The cluster would lose its quorum`}>
+      <Trans>
+        {reachable} of {voters} voters would be available, but writes need {quorum}. Bring the unavailable
+        node back online, or remove that node instead.
+      </Trans>
     </Alert>
   ) : (
-    <Alert variant="warning" isInline component="h2" title="The next failure would stop the writing">
-      Add another node soon.
+    <Alert variant="warning" isInline component="h2" title={t`1 more failure would make the cluster read-only`}>
+      <Trans>Add another node soon.</Trans>
     </Alert>
   )
 }

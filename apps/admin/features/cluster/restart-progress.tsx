@@ -1,10 +1,13 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Card, CardBody, ProgressStep, ProgressStepper, Title } from '@patternfly/react-core'
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import { useNow } from '../../components/use-now.ts'
 import { nodeNow } from '../../lib/clock.ts'
 import { reachability, subscribeReachability } from '../../lib/reachability.ts'
+import { stepLabel } from './join-steps.ts'
 
 /** Longer than any restart seen; from then on somebody should look. */
 const lateMs = 90_000
@@ -36,7 +39,7 @@ export function RestartProgress(props: RestartProgressProps) {
   }, [isDone, onDone])
 
   const at = !reachable ? 1 : wasGone ? 2 : 1
-  const steps = [props.first, 'The node restarts', props.last]
+  const steps = [props.first, t`The node restarts`, props.last]
   return (
     <Card>
       <CardBody>
@@ -51,7 +54,7 @@ export function RestartProgress(props: RestartProgressProps) {
               titleId={`restart-${index}-title`}
               variant={index < at ? 'success' : index === at ? 'info' : 'pending'}
               isCurrent={index === at}
-              aria-label={`${step}: ${index < at ? 'done' : index === at ? 'under way' : 'to do'}`}
+              aria-label={stepLabel(step, index, at)}
             >
               {step}
             </ProgressStep>
@@ -62,14 +65,16 @@ export function RestartProgress(props: RestartProgressProps) {
             variant="warning"
             isInline
             className="hf-gap-above"
-            title="This takes longer than usual"
+            title={t`This is taking longer than usual`}
             actionLinks={
               <Button variant="link" isInline onClick={props.onLeave}>
-                Show the page as it is
+                <Trans>Stop waiting</Trans>
               </Button>
             }
           >
-            The log of the node says why. If it serves under another address now, open that one.
+            <Trans>
+              Check the node’s log for the cause. If the node’s address has changed, open the new address.
+            </Trans>
           </Alert>
         )}
       </CardBody>

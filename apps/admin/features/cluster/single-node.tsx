@@ -1,6 +1,8 @@
 'use client'
 
 import { clusterAddress } from '@holdfast/api/contract/cluster'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Content,
@@ -27,21 +29,23 @@ export function SingleNode({ name, onRestart }: { name: string; onRestart: () =>
       headingLevel="h2"
       icon={ClusterIcon}
       titleText={
-        <>
-          <span dir="auto">{name}</span> works alone
-        </>
+        <Trans>
+          <span dir="auto">{name}</span> is a single node
+        </Trans>
       }
     >
       <EmptyStateBody>
-        With three nodes the facility goes on when one of them fails, and whatever was acknowledged is on the
-        disks of at least two. Everybody can then use any of the nodes.
+        <Trans>
+          A cluster of 3 nodes keeps working when 1 node fails, and stores every acknowledged message on at
+          least 2 nodes. Users can connect to any node.
+        </Trans>
       </EmptyStateBody>
       <EmptyStateFooter>
         <EmptyStateActions>
           {may('cluster.create') ? (
-            <Button onClick={() => setIsAsking(true)}>Make this a cluster</Button>
+            <Button onClick={() => setIsAsking(true)}><Trans>Create cluster</Trans></Button>
           ) : (
-            <p className="hf-subtle">Only an owner can create a cluster.</p>
+            <p className="hf-subtle"><Trans>Only an owner can create a cluster.</Trans></p>
           )}
         </EmptyStateActions>
       </EmptyStateFooter>
@@ -61,14 +65,16 @@ function CreateDialog({ onClose, onRestart }: { onClose: () => void; onRestart: 
     },
   })
   return (
-    <FormDialog form={form} title="Make this a cluster" confirm="Make this a cluster" onClose={onClose}>
+    <FormDialog form={form} title={t`Create cluster`} confirm={t`Create cluster`} onClose={onClose}>
       <Content component="p">
-        This node becomes the first member and restarts, which takes some seconds. Nothing is lost; people are
-        connected again by themselves. The other nodes are added afterwards.
+        <Trans>
+          This node becomes the first member and restarts, which takes a few seconds. No data is lost, and
+          clients reconnect automatically. You can then add the other nodes.
+        </Trans>
       </Content>
       <AddressField
         field={form.field('address')}
-        label="Where will the other nodes reach this one?"
+        label={t`Address for the other nodes to connect to`}
         offered={offered}
       />
     </FormDialog>

@@ -1,7 +1,8 @@
 import type { ClusterMember, ClusterView, MemberState } from '@holdfast/api/contract/cluster'
 import { missingContact } from '@holdfast/api/contract/contact'
 import { spareVoters } from '@holdfast/api/contract/quorum'
-import { count, formatMs } from '../../lib/format.ts'
+import { plural, t } from '@lingui/core/macro'
+import { formatMs } from '../../lib/format.ts'
 
 type Look = 'success' | 'warning' | 'danger'
 
@@ -16,22 +17,22 @@ interface Verdict {
 const tolerableSkewMs = 2_000
 
 export const stateWords: Record<MemberState, string> = {
-  online: 'Online',
-  joining: 'Joining',
-  restoring: 'Restoring',
-  diverged: 'Diverged',
-  'read-only': 'Read-only',
-  unreachable: 'Unreachable',
+  online: t`Online`,
+  joining: t`Joining`,
+  restoring: t`Restoring`,
+  diverged: t`Diverged`,
+  'read-only': t`Read-only`,
+  unreachable: t`Unreachable`,
 }
 
 /** What each state means to the people who use that node. */
 export const stateMeanings: Record<MemberState, string> = {
-  online: 'Applies the log as it comes and serves everybody.',
-  joining: 'Takes part but has no vote yet; it becomes a voter by itself.',
-  restoring: 'Takes its state from another node and serves nobody until it has it.',
-  diverged: 'Its state differs from the others’. It serves nobody and is restored by itself.',
-  'read-only': 'Answers, but takes no part in Raft: what it has can be read there.',
-  unreachable: 'Gives no sign of life to the other nodes.',
+  online: t`Replicating and serving clients.`,
+  joining: t`Joined without a vote. It becomes a voter automatically.`,
+  restoring: t`Copying its state from another node. It serves no clients until the copy is complete.`,
+  diverged: t`Its state differs from the other nodes’. It serves no clients and is restored automatically.`,
+  'read-only': t`Responding, but not participating in Raft. Its data can still be read.`,
+  unreachable: t`The other nodes receive no heartbeat from it.`,
 }
 
 export function nameOf(view: ClusterView, nodeId: string | null): string | null {
@@ -40,36 +41,48 @@ export function nameOf(view: ClusterView, nodeId: string | null): string | null 
 
 /** How the cluster is, in one line and what follows from it. */
 export function verdictOf(view: ClusterView): Verdict {
-  const there = `${view.reachableVoters} of ${count(view.voters, 'voter')} ${view.reachableVoters === 1 ? 'is' : 'are'} there`
+  const { reachableVoters, voters, quorum } = view
+  const there = t`${reachableVoters} of ${plural(voters, { one: '# voter', other: '# voters' })} available; a quorum needs ${quorum}.`
   if (!view.writable)
     return {
       look: 'danger',
-      title: 'Read-only: nothing new is accepted',
-      text: `${there}, ${view.quorum} are needed. ${view.reason ?? ''}`,
+      title: t`Read-only: the cluster rejects writes`,
+      text: `${there} ${view.reason ?? ''}`,
     }
   const leader = nameOf(view, view.leader)
-  const led = leader === null ? 'A leader is being elected.' : `${leader} leads.`
+  const led = leader === null ? t`A leader is being elected.` : t`The leader is ${leader}.`
+  const withLeader = (text: string) => `${led} ${text}`
   const diverged = view.members.filter((member) => member.state === 'diverged')
   if (diverged.length > 0)
     return {
       look: 'danger',
-      title: `${listed(diverged)} ${diverged.length === 1 ? 'holds' : 'hold'} another state than the others`,
-      text: `${led} Nothing that was acknowledged is lost: the others have it.`,
+      title: t`State diverged on ${{ names: listed(diverged) }}`,
+      text: withLeader(t`No acknowledged data is lost: the other nodes have it.`),
     }
+  const own = nameOf(view, view.nodeId) ?? t`this node`
   const odd = view.members.filter((member) => member.state === 'online' && member.chainAgrees === false)
   if (odd.length > 0)
     return {
       look: 'danger',
-      title: `${listed(odd)} and ${nameOf(view, view.nodeId) ?? 'this node'} hold different states`,
-      text: `${led} A majority of equal states decides, and the odd one restores itself. With two voters nobody can: verify the audit log on both, remove the wrong node, then join it again.`,
+      title: t`${{ names: listed(odd) }} and ${own} have different states`,
+      text: withLeader(
+        t`The majority’s state wins, and the node that differs is restored automatically. With 2 voters there is no majority: verify the audit log on both, remove the faulty node, then join it again.`,
+      ),
     }
   const missing = view.voters - view.reachableVoters
   const spare = view.reachableVoters - view.quorum
   if (missing > 0)
     return {
       look: spare > 0 ? 'warning' : 'danger',
-      title: `${count(missing, 'voter')} ${missing === 1 ? 'is' : 'are'} missing`,
-      text: `${led} ${spare > 0 ? `${spare} more may fail.` : 'The next failure makes the cluster read-only.'}`,
+      title: plural(missing, { one: '# voter is unavailable', other: '# voters are unavailable' }),
+      text: withLeader(
+        spare > 0
+          ? plural(spare, {
+              one: 'The cluster can tolerate # more failure.',
+              other: 'The cluster can tolerate # more failures.',
+            })
+          : t`The next failure will make the cluster read-only.`,
+      ),
     }
   const absent = view.members.filter(
     (member) => member.state === 'joining' && missingContact(member) !== null,
@@ -77,37 +90,48 @@ export function verdictOf(view: ClusterView): Verdict {
   if (absent.length > 0)
     return {
       look: 'warning',
-      title: `${listed(absent)} ${absent.length === 1 ? 'has' : 'have'} not come yet`,
-      text: `${led} Start what is off, and remove what is gone for good.`,
+      title: t`Waiting for ${{ names: listed(absent) }} to connect`,
+      text: withLeader(t`Start any node that is off, and remove any that is permanently lost.`),
     }
   const busy = view.members.filter((member) => member.state === 'joining' || member.state === 'restoring')
+  const names = listed(busy)
   if (busy.length > 0)
     return {
       look: 'warning',
-      title: `${listed(busy)} ${busy.length === 1 ? 'is' : 'are'} catching up`,
-      text: `${led} This ends by itself; nothing needs to be done.`,
+      title: plural(
+        { count: busy.length },
+        { one: `${names} is catching up`, other: `${names} are catching up` },
+      ),
+      text: withLeader(t`No action is needed.`),
     }
   if (spareVoters(view.voters) === 0)
     return {
       look: 'warning',
-      title: 'Working, but without a spare',
+      title: t`No fault tolerance`,
       text:
         view.voters === 1
-          ? 'Add two more nodes, so that one may fail.'
-          : 'Both voters are needed. Add a third node: with three, one may fail at any time.',
+          ? t`Add 2 more nodes to tolerate 1 failure.`
+          : t`Both voters are needed for a quorum. Add a third node to tolerate 1 failure.`,
     }
   const faults = view.members.filter((member) => faultsOf(view, member).length > 0)
   if (faults.length > 0)
     return {
       look: 'warning',
-      title: `${listed(faults)} ${faults.length === 1 ? 'needs' : 'need'} a look`,
-      text: `${led} What is wrong stands below.`,
+      title: t`Problems on ${{ names: listed(faults) }}`,
+      text: withLeader(t`The problems are listed below.`),
     }
-  if (view.pace?.slow) return { look: 'warning', title: 'Working, but slowly', text: view.pace.slow }
+  if (view.pace?.slow) return { look: 'warning', title: t`High latency`, text: view.pace.slow }
   return {
     look: 'success',
-    title: 'Healthy',
-    text: `All ${view.voters} voters are there and hold the same state. ${led} ${spare === 1 ? 'One node' : `${spare} nodes`} may fail at any time.`,
+    title: t`Healthy`,
+    text: [
+      t`All ${voters} voters are available and have the same state.`,
+      led,
+      plural(spare, {
+        one: 'The cluster can tolerate # node failure.',
+        other: 'The cluster can tolerate # node failures.',
+      }),
+    ].join(' '),
   }
 }
 
@@ -119,23 +143,30 @@ function listed(members: readonly ClusterMember[]): string {
 export function faultsOf(view: ClusterView, member: ClusterMember): string[] {
   const faults: string[] = []
   if (member.state === 'unreachable')
-    faults.push('Gives no sign of life. See to its power and network, or replace it.')
+    faults.push(t`No heartbeat. Check its power and network, or replace it.`)
   const missing = missingContact(member)
   if (missing !== null) faults.push(`${missing.charAt(0).toUpperCase()}${missing.slice(1)}.`)
   if (member.state === 'diverged')
-    faults.push('Holds another state than the others, serves nobody, and is restored by itself.')
+    faults.push(t`Its state differs from the other nodes’. It serves no clients and is restored automatically.`)
   else if (member.chainAgrees === false)
-    faults.push('Its state chain differs from this node’s: one of the two holds altered or damaged data.')
+    faults.push(t`Its state hash differs from this node’s: one of the two has altered or corrupt data.`)
   if (member.etcd?.healthy === false)
-    faults.push(`Its etcd is not well: ${member.etcd.problem ?? 'it does not say why'}`)
+    faults.push(
+      member.etcd.problem === null
+        ? t`Its etcd is unhealthy and reports no cause.`
+        : t`Its etcd is unhealthy: ${{ problem: member.etcd.problem }}`,
+    )
   const skew = member.clockSkewMs ?? 0
+  const offset = formatMs(Math.abs(skew))
   if (Math.abs(skew) > tolerableSkewMs)
     faults.push(
-      `Its clock is ${formatMs(Math.abs(skew))} ${skew > 0 ? 'ahead of' : 'behind'} this node’s. Set whichever of the two is wrong.`,
+      skew > 0
+        ? t`Its clock is ${offset} ahead of this node’s. Correct whichever clock is wrong.`
+        : t`Its clock is ${offset} behind this node’s. Correct whichever clock is wrong.`,
     )
   if (member.version !== '' && member.version !== view.commonVersion)
     faults.push(
-      `It runs version ${member.version}, the oldest member ${view.commonVersion}; what needs the newer one waits.`,
+      t`It runs version ${{ version: member.version }}, but the oldest member runs ${{ oldest: view.commonVersion }}. Features of the newer version are unavailable until all members are updated.`,
     )
   return faults
 }

@@ -2,6 +2,8 @@
 
 import { edgeInvitationMinutes, edgeInvite } from '@holdfast/api/contract/edges'
 import { limits } from '@holdfast/api/contract/limits'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Alert,
   Button,
@@ -67,32 +69,32 @@ export function EdgeInviteDialog({ onClose }: { onClose: () => void }) {
   return (
     <FormDialog
       form={form}
-      title="Invite an edge node"
-      confirm="Make the code"
+      title={t`Invite an edge node`}
+      confirm={t`Create code`}
       variant="medium"
       onClose={onClose}
     >
       <TextField
         field={form.field('name')}
-        label="Name"
-        help="Such as that of its site: “pier”."
+        label={t`Name`}
+        help={t`For example, the name of its site: “pier”.`}
         isRequired
         autoFocus
       />
       <ChoicesField
         field={form.field('channels')}
-        label="Which channels it gets"
+        label={t`Channels to replicate`}
         choices={({ value, onChange }) => [
           {
             key: 'all',
-            label: 'All',
+            label: t`All channels`,
             isChosen: value === null && groups === null && !isRelay,
             onChoose: () => choose(onChange, {}),
           },
           {
             key: 'groups',
-            label: 'Those of some groups',
-            description: 'Every channel that their people are in, also later.',
+            label: t`Channels of selected groups`,
+            description: t`All current and future channels of the groups’ members.`,
             isChosen: groups !== null,
             onChoose: () => choose(onChange, { groups: [] }),
             body: (
@@ -104,17 +106,17 @@ export function EdgeInviteDialog({ onClose }: { onClose: () => void }) {
           },
           {
             key: 'some',
-            label: 'Only some',
-            description: 'Also the direct conversations of everyone who uses the site.',
+            label: t`Selected channels`,
+            description: t`Also replicates the direct conversations of everyone who uses the site.`,
             isChosen: value !== null,
             onChoose: () => choose(onChange, { channels: [] }),
             body: <ChannelPicker picked={value ?? []} onChange={onChange} />,
           },
           {
             key: 'none',
-            label: 'None: only a relay',
+            label: t`None (relay only)`,
             description:
-              'It hands on connections to this facility, for people whose network does not reach it.',
+              t`Forwards connections from a network that cannot reach the core.`,
             isChosen: isRelay,
             onChoose: () => choose(onChange, { isRelay: true }),
           },
@@ -123,16 +125,16 @@ export function EdgeInviteDialog({ onClose }: { onClose: () => void }) {
       {!isRelay && (
         <ChoicesField
           field={form.field('days')}
-          label="What it gets of their past"
+          label={t`History to replicate`}
           choices={({ control, value, onChange }) => [
-            { key: 'all', label: 'Everything', isChosen: value === null, onChoose: () => onChange(null) },
+            { key: 'all', label: t`Full history`, isChosen: value === null, onChoose: () => onChange(null) },
             daysChoice(
               { control, value, onChange },
               {
-                label: 'The newest days',
-                description: 'For a slow line.',
+                label: t`Recent history only`,
+                description: t`For a slow link.`,
                 suggested: suggestedDays,
-                name: 'Days of the past',
+                name: t`Days of history`,
               },
             ),
           ]}
@@ -155,8 +157,8 @@ function GroupPicker({
   const groups = useQuery(trpc.groups.list.queryOptions({ limit: limits.listRows }))
   if (groups.error !== null)
     return <FailureAlert error={groups.error} onRetry={() => void groups.refetch()} />
-  if (groups.data === undefined) return <Skeleton screenreaderText="Loading the groups" />
-  return <Checklist of="groups" items={groups.data.rows} picked={picked} onChange={onChange} />
+  if (groups.data === undefined) return <Skeleton screenreaderText={t`Loading the groups`} />
+  return <Checklist of={t`groups`} items={groups.data.rows} picked={picked} onChange={onChange} />
 }
 
 function ChannelPicker({
@@ -169,31 +171,36 @@ function ChannelPicker({
   const channels = useQuery(trpc.channels.listAll.queryOptions({ limit: limits.listRows, archived: false }))
   if (channels.error !== null)
     return <FailureAlert error={channels.error} onRetry={() => void channels.refetch()} />
-  if (channels.data === undefined) return <Skeleton screenreaderText="Loading the channels" />
+  if (channels.data === undefined) return <Skeleton screenreaderText={t`Loading the channels`} />
   const items = channels.data.rows.map(({ id, title }) => ({ id, name: title }))
-  return <Checklist of="channels" items={items} picked={picked} onChange={onChange} />
+  return <Checklist of={t`channels`} items={items} picked={picked} onChange={onChange} />
 }
 
 /** The code, which is shown once. */
 function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => void }) {
   return (
     <OnceDialog variant="medium" isOpen aria-labelledby="edge-title">
-      <ModalHeader title={`Invite ${name}`} labelId="edge-title" />
+      <ModalHeader title={t`Invite ${name}`} labelId="edge-title" />
       <ModalBody>
         <Stack hasGutter>
-          <Alert variant="warning" isInline component="h2" title="The code is shown only now">
-            It is good for a day. Anyone who has it can make one node that gets these messages.
+          <Alert variant="warning" isInline component="h2" title={t`The code is shown only once`}>
+            <Trans>
+              The code is valid for 24 hours. Anyone who has it can join 1 node that receives the selected
+              messages.
+            </Trans>
           </Alert>
-          <CopyableText text={code} label="code of the edge node" isWrapped />
+          <CopyableText text={code} label={t`join code`} isWrapped />
           <Content component="p">
-            Open the new node in a browser, choose “Join a cluster” and paste the code. Or run on it, while it
-            is not set up and does not run:
+            <Trans>
+              Open the new node in a browser, choose “Join a cluster” and paste the code. Or run this command
+              on the new node while it is stopped and not yet set up:
+            </Trans>
           </Content>
-          <CopyableText text={`holdfast edge join --data DIR --node ${name}`} label="command" isWrapped />
+          <CopyableText text={`holdfast edge join --data DIR --node ${name}`} label={t`command`} isWrapped />
         </Stack>
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}>I have copied the code</Button>
+        <Button onClick={onClose}><Trans>I have copied the code</Trans></Button>
       </ModalFooter>
     </OnceDialog>
   )

@@ -1,6 +1,8 @@
 'use client'
 
 import type { EdgeView } from '@holdfast/api/contract/edges'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -18,31 +20,31 @@ import { RemoveDialog } from './remove-dialogs.tsx'
 const refreshMs = 5_000
 
 const columns: Column<EdgeView>[] = [
-  { key: 'name', title: 'Name', cell: (row) => row.name, modifier: 'breakWord' },
-  { key: 'state', title: 'State', cell: (row) => <State row={row} /> },
-  { key: 'since', title: 'Since', cell: (row) => <RelativeTime at={row.since} /> },
-  { key: 'node', title: 'Follows', cell: (row) => row.node ?? '–', modifier: 'breakWord' },
+  { key: 'name', title: t`Name`, cell: (row) => row.name, modifier: 'breakWord' },
+  { key: 'state', title: t`State`, cell: (row) => <State row={row} /> },
+  { key: 'since', title: t`Since`, cell: (row) => <RelativeTime at={row.since} /> },
+  { key: 'node', title: t`Core node`, cell: (row) => row.node ?? '–', modifier: 'breakWord' },
   {
     key: 'channels',
-    title: 'Channels',
+    title: t`Channels`,
     cell: ({ isRelay, channels, groups }) => {
-      if (isRelay) return 'none: a relay'
-      if (channels === null && groups === null) return 'all'
-      return [...(channels ?? []), ...(groups ?? []).map((name) => `those of ${name}`)].join(', ')
+      if (isRelay) return t`none (relay)`
+      if (channels === null && groups === null) return t`all`
+      return [...(channels ?? []), ...(groups ?? []).map((name) => t`channels of group ${name}`)].join(', ')
     },
     modifier: 'breakWord',
   },
-  { key: 'version', title: 'Version', cell: (row) => row.version || '–' },
+  { key: 'version', title: t`Version`, cell: (row) => row.version || '–' },
 ]
 
 function State({ row }: { row: EdgeView }) {
   const now = useNow()
-  if (row.state === 'connected') return <StatusLabel status="online">Connected</StatusLabel>
-  if (row.state === 'cut') return <StatusLabel status="unreachable">Cut off</StatusLabel>
+  if (row.state === 'connected') return <StatusLabel status="online">{t`Connected`}</StatusLabel>
+  if (row.state === 'cut') return <StatusLabel status="unreachable">{t`Link down`}</StatusLabel>
   return row.expiresAt > now ? (
-    <StatusLabel status="pending">Invited</StatusLabel>
+    <StatusLabel status="pending">{t`Invited`}</StatusLabel>
   ) : (
-    <StatusLabel status="offline">Never joined</StatusLabel>
+    <StatusLabel status="offline">{t`Never joined`}</StatusLabel>
   )
 }
 
@@ -55,19 +57,22 @@ export function EdgesCard() {
   const [setting, setSetting] = useState<EdgeView | null>(null)
   return (
     <Card isCompact>
-      <CardTitle component="h2">Edge nodes</CardTitle>
+      <CardTitle component="h2"><Trans>Edge nodes</Trans></CardTitle>
       <CardBody>
         <Content component="p">
-          An edge node serves another site or network. When its line is cut, people there go on reading and
-          writing; what they wrote comes here when the line is back.
+          <Trans>
+            An edge node serves a remote site or a separate network. While its link is down, people at the
+            site can still read and send messages. Their messages are queued and forwarded to the core when
+            the link returns.
+          </Trans>
         </Content>
         {may('edges.invite') && (
           <Button variant="secondary" onClick={() => setIsInviting(true)}>
-            Invite an edge node
+            <Trans>Invite an edge node</Trans>
           </Button>
         )}
         <DataTable
-          label="Edge nodes"
+          label={t`Edge nodes`}
           columns={columns}
           rows={edges.data}
           rowKey={(row) => row.id}
@@ -76,12 +81,12 @@ export function EdgesCard() {
           {...(may('edges.remove')
             ? {
                 actions: (row: EdgeView) => [
-                  { title: 'Line…', onClick: () => setSetting(row) },
-                  { title: 'Remove…', onClick: () => setRemoving(row) },
+                  { title: t`Link settings…`, onClick: () => setSetting(row) },
+                  { title: t`Remove…`, onClick: () => setRemoving(row) },
                 ],
               }
             : {})}
-          empty={{ title: 'No edge node', body: 'Those that were invited are listed here.' }}
+          empty={{ title: t`No edge nodes`, body: t`Invited edge nodes are listed here.` }}
         />
         <FormerEdges />
       </CardBody>

@@ -1,6 +1,7 @@
 'use client'
 
 import type { FormerEdgeView } from '@holdfast/api/contract/edges'
+import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -10,12 +11,12 @@ import { useAllowed } from '../session/use-session.ts'
 import { FoundDialog, LostDialog } from './remove-dialogs.tsx'
 
 const columns: Column<FormerEdgeView>[] = [
-  { key: 'name', title: 'Removed', cell: (row) => row.name, modifier: 'breakWord' },
-  { key: 'removedAt', title: 'When', cell: (row) => <RelativeTime at={row.removedAt} /> },
+  { key: 'name', title: t`Removed edge node`, cell: (row) => row.name, modifier: 'breakWord' },
+  { key: 'removedAt', title: t`Removed`, cell: (row) => <RelativeTime at={row.removedAt} /> },
   {
     key: 'lostAt',
-    title: 'Lost',
-    cell: (row) => (row.lostAt === null ? 'no' : <RelativeTime at={row.lostAt} />),
+    title: t`Lost since`,
+    cell: (row) => (row.lostAt === null ? t`not lost` : <RelativeTime at={row.lostAt} />),
   },
 ]
 
@@ -26,21 +27,21 @@ export function FormerEdges() {
   const [dialog, setDialog] = useState<{ kind: 'lost' | 'found'; edge: FormerEdgeView } | null>(null)
   if (former.data === undefined || former.data.length === 0) return null
   const actions = (edge: FormerEdgeView) => [
-    { title: 'Lost…', onClick: () => setDialog({ kind: 'lost', edge }) },
+    { title: t`Mark as lost…`, onClick: () => setDialog({ kind: 'lost', edge }) },
     ...(edge.lostAt === null
       ? []
-      : [{ title: 'Not lost…', onClick: () => setDialog({ kind: 'found', edge }) }]),
+      : [{ title: t`Mark as not lost…`, onClick: () => setDialog({ kind: 'found', edge }) }]),
   ]
   const Dialog = dialog?.kind === 'found' ? FoundDialog : LostDialog
   return (
     <>
       <DataTable
-        label="Removed edge nodes"
+        label={t`Removed edge nodes`}
         columns={columns}
         rows={former.data}
         rowKey={(row) => row.id}
         {...(may('edges.remove') && { actions })}
-        empty={{ title: 'None', body: '' }}
+        empty={{ title: t`None`, body: '' }}
       />
       {dialog !== null && <Dialog edge={dialog.edge} onClose={() => setDialog(null)} />}
     </>

@@ -1,6 +1,8 @@
 'use client'
 
-import { type EdgeView, lineClasses, lineHour, lineSettings } from '@holdfast/api/contract/edges'
+import { type EdgeView, lineHour, lineSettings } from '@holdfast/api/contract/edges'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { CustomField, type FieldProps } from '../../components/forms/custom-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -12,7 +14,6 @@ import { refreshEdges } from './refresh.ts'
 import { ScopeCost } from './scope-cost.tsx'
 
 const schema = lineHour.extend({ kbits: lineSettings.shape.kbits }).required()
-const titles = { urgent: 'urgent messages', text: 'messages', marks: 'marks and presence', files: 'files' }
 
 /** What the line to an edge node carries, and may carry. */
 export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => void }) {
@@ -28,24 +29,29 @@ export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => v
     },
   })
   return (
-    <FormDialog form={form} title={`Line to ${name}`} confirm="Save" variant="small" onClose={onClose}>
+    <FormDialog form={form} title={t`Link to ${name}`} confirm={t`Save`} variant="small" onClose={onClose}>
       <Content component="p">
-        The most urgent goes first. Whatever has used up its hour waits for the next one; urgent messages go
-        on, within the share of their writer.
+        <Trans>
+          Traffic is sent in order of priority. Traffic over an hourly quota is queued until the next hour.
+          Urgent messages still pass, within their sender’s rate limit.
+        </Trans>
       </Content>
       <OptionalNumber
         field={form.field('kbits')}
-        label="Speed"
+        label={t`Bandwidth`}
         unit="kbit/s"
-        help="Empty: it is found out. Say it for a line that is sometimes quicker than it can stay."
+        help={t`Leave empty to measure it automatically. Set it if the link cannot sustain its peak speed.`}
       />
-      <OptionalNumber field={form.field('text')} label="Messages in an hour" unit="KB" />
-      <OptionalNumber field={form.field('marks')} label="Marks and presence in an hour" unit="KB" />
-      <OptionalNumber field={form.field('files')} label="Files in an hour" unit="KB" />
+      <OptionalNumber field={form.field('text')} label={t`Hourly quota for messages`} unit="KB" />
+      <OptionalNumber field={form.field('marks')} label={t`Hourly quota for receipts and presence`} unit="KB" />
+      <OptionalNumber field={form.field('files')} label={t`Hourly quota for files`} unit="KB" />
       {sent !== null && (
         <Content component="p">
-          Sent to it in the last hour:{' '}
-          {lineClasses.map((kind) => `${titles[kind]} ${formatBytes(sent[kind])}`).join(', ')}.
+          <Trans>
+            Sent to this edge node in the last hour: urgent messages {ph({ urgent: formatBytes(sent.urgent) })},
+            messages {ph({ text: formatBytes(sent.text) })}, receipts and presence{' '}
+            {ph({ receipts: formatBytes(sent.marks) })}, files {ph({ files: formatBytes(sent.files) })}.
+          </Trans>
         </Content>
       )}
       <ScopeCost scope={{ id }} />

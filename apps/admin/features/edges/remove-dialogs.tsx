@@ -2,6 +2,8 @@
 
 import { impossibleDate } from '@holdfast/api/contract/date-text'
 import { type EdgeView, edgeRemove, type FormerEdgeView } from '@holdfast/api/contract/edges'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content, TextInput } from '@patternfly/react-core'
 import * as z from 'zod'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -11,7 +13,7 @@ import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { type FormField, useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
-import { count, formatDateTime } from '../../lib/format.ts'
+import { formatDateTime } from '../../lib/format.ts'
 import { refreshEdges } from './refresh.ts'
 
 const minuteMs = 60_000
@@ -26,17 +28,17 @@ function localTime(at: number): string {
 const moment = (proposed: number) =>
   z
     .string()
-    .refine((text) => impossibleDate(text) === null, 'must be a date and a time that exist')
+    .refine((text) => impossibleDate(text) === null, t`Enter a date and time that exist.`)
     .transform((text) => (text === localTime(proposed) ? proposed : new Date(text).getTime()))
-    .pipe(z.number({ error: 'must be a date and a time' }))
+    .pipe(z.number({ error: t`Enter a date and time.` }))
     .pipe(edgeRemove.shape.since.unwrap().unwrap())
 
 function SinceField({ field }: { field: FormField<string> }) {
   return (
     <CustomField
       field={field}
-      label="In good hands until"
-      help="Messages that came through it later say that it is not certain who wrote them. Proposed is its last contact before it was away."
+      label={t`Lost since`}
+      help={t`Messages sent through the node after this time are flagged, because their sender cannot be verified. The default is its last contact before it was disconnected.`}
     >
       {({ control, value, onChange }) => (
         <TextInput
@@ -50,7 +52,8 @@ function SinceField({ field }: { field: FormField<string> }) {
   )
 }
 
-const markedText = (marked: number) => `${count(marked, 'message')} marked.`
+const markedText = (marked: number) =>
+  plural(marked, { one: '# message was flagged.', other: '# messages were flagged.' })
 
 export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () => void }) {
   const { id, name, state, isRelay, trustedAt } = edge
@@ -65,8 +68,9 @@ export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () =>
     values: { isLost: false, since: localTime(proposed) },
     send: async (loss) => {
       const { marked } = await api.edges.remove.mutate({ id, ...loss })
+      const revoked = t`Its key is revoked.`
       const more = loss.since === undefined ? '' : ` ${markedText(marked)}`
-      toasts.success(`${name} is removed`, `Its key is worth nothing any more.${more}`)
+      toasts.success(t`${name} was removed`, `${revoked}${more}`)
       await refreshEdges()
       onClose()
     },
@@ -76,19 +80,19 @@ export function RemoveDialog({ edge, onClose }: { edge: EdgeView; onClose: () =>
       form={form}
       isDanger
       isQuestion
-      title={`Remove “${name}”?`}
-      confirm="Remove"
+      title={t`Remove “${name}”?`}
+      confirm={t`Remove`}
       onClose={onClose}
     >
       <Content component="p">
         {state === 'invited'
-          ? 'Its code is worth nothing from then on.'
-          : 'It gets nothing from then on. What was written there and has not come here stays there.'}
+          ? t`Its code will no longer be valid.`
+          : t`Replication to it stops. Messages still queued on the edge node stay there.`}
       </Content>
       {state !== 'invited' && (
         <CheckboxField
           field={form.field('isLost')}
-          label="Somebody else may have it: end the sessions that were used through it"
+          label={t`The node may be lost or stolen: end the sessions that were used through it`}
         />
       )}
       {form.watch('isLost') && !isRelay && <SinceField field={form.field('since')} />}
@@ -106,14 +110,14 @@ export function LostDialog({ edge, onClose }: { edge: FormerEdgeView; onClose: (
     values: { since: localTime(proposed) },
     send: async ({ since }) => {
       const { marked } = await api.edges.remove.mutate({ id, isLost: true, since })
-      toasts.success(`${name} was lost on ${formatDateTime(since)}`, markedText(marked))
+      toasts.success(t`${name} is marked as lost since ${{ time: formatDateTime(since) }}`, markedText(marked))
       await refreshEdges()
       onClose()
     },
   })
   return (
-    <FormDialog form={form} isQuestion title={`Was “${name}” lost?`} confirm="Mark" onClose={onClose}>
-      <Content component="p">The sessions that were used through it end.</Content>
+    <FormDialog form={form} isQuestion title={t`Mark “${name}” as lost?`} confirm={t`Mark as lost`} onClose={onClose}>
+      <Content component="p"><Trans>All sessions that were used through this edge node will end.</Trans></Content>
       <SinceField field={form.field('since')} />
     </FormDialog>
   )
@@ -122,8 +126,8 @@ export function LostDialog({ edge, onClose }: { edge: FormerEdgeView; onClose: (
 export function FoundDialog({ edge: { id, name }, onClose }: { edge: FormerEdgeView; onClose: () => void }) {
   return (
     <ConfirmDialog
-      title={`Was “${name}” in good hands?`}
-      confirm="Take the marks away"
+      title={t`Mark “${name}” as not lost?`}
+      confirm={t`Mark as not lost`}
       run={async () => {
         await api.edges.remove.mutate({ id, isLost: true, since: null })
         await refreshEdges()
@@ -131,7 +135,9 @@ export function FoundDialog({ edge: { id, name }, onClose }: { edge: FormerEdgeV
       onClose={onClose}
     >
       <Content component="p">
-        Messages that came through it are trusted again, and their channels are told.
+        <Trans>
+          Messages sent through this edge node are no longer flagged, and each affected channel gets a notice.
+        </Trans>
       </Content>
     </ConfirmDialog>
   )

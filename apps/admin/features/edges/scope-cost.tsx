@@ -1,6 +1,7 @@
 'use client'
 
 import type { edgeCost } from '@holdfast/api/contract/edges'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type * as z from 'zod'
@@ -13,11 +14,14 @@ export function ScopeCost({ scope }: { scope: z.input<typeof edgeCost> }) {
   const cost = useQuery(trpc.edges.cost.queryOptions(scope, { placeholderData: (before) => before }))
   if (cost.error !== null) return <FailureAlert error={cost.error} onRetry={() => void cost.refetch()} />
   if (cost.data === undefined) return null
-  const { firstBytes, dayBytes } = cost.data
+  const initial = formatBytes(cost.data.firstBytes)
+  const daily = formatBytes(cost.data.dayBytes)
   return (
     <Content component="p">
-      The line carries about {formatBytes(firstBytes)} at first, then {formatBytes(dayBytes)} a day if it goes
-      on as in the last week. Files come on top, when somebody opens them.
+      <Trans>
+        Estimated link traffic: {initial} for the initial replication, then {daily} per day, based on the last
+        7 days. Files add to this when someone opens them.
+      </Trans>
     </Content>
   )
 }

@@ -1,7 +1,7 @@
 /** What a facility still lacks, or somebody waits for: shown until it is done. */
 import type { BackupStatus } from '@holdfast/api/contract/backups'
 import type { StatusView } from '@holdfast/api/contract/overview'
-import { count } from '../../lib/format.ts'
+import { plural, t } from '@lingui/core/macro'
 import { paths } from '../../lib/paths.ts'
 
 interface NextStep {
@@ -24,36 +24,39 @@ export function nextSteps({ status, backups, may }: Known): NextStep[] {
     {
       isOpen: devices.pending > 0,
       action: 'devices.approve',
-      title: `${count(devices.pending, 'device')} waiting for approval`,
-      text: 'Compare the key thumbprint with the person, then approve or refuse.',
+      title: plural(
+        { count: devices.pending },
+        { one: '# device waiting for approval', other: '# devices waiting for approval' },
+      ),
+      text: t`Verify the key thumbprint with the device’s user, then approve or reject the device.`,
       path: paths.devices(),
     },
     {
       isOpen: backups !== undefined && backups.settings.recipient === null,
       action: 'backups.setKey',
-      title: 'Make a recovery key',
-      text: 'Backups are encrypted for it. Without one there are none, and a broken disk takes everything.',
+      title: t`Create a backup key`,
+      text: t`Backups are encrypted with this key. Without it there are no backups, and a disk failure can destroy all data.`,
       path: paths.settings('backups'),
     },
     {
       isOpen: backups !== undefined && backups.settings.recipient !== null && backups.last.length === 0,
       action: 'backups.create',
-      title: 'Make the first backup',
-      text: 'Then choose when the next ones are made, and keep a copy on another machine.',
+      title: t`Create the first backup`,
+      text: t`Then set a backup schedule, and keep a copy on another machine.`,
       path: paths.settings('backups'),
     },
     {
       isOpen: people <= 1,
       action: 'people.add',
-      title: 'Add people',
-      text: 'One by one, or all at once from a table (CSV).',
+      title: t`Add people`,
+      text: t`Add them one at a time, or import a CSV file.`,
       path: paths.people(),
     },
     {
       isOpen: channels === 0,
       action: 'channels.create',
-      title: 'Create a channel',
-      text: 'People can write to each other without one; a channel is for a team, a place or a topic.',
+      title: t`Create a channel`,
+      text: t`Channels are for teams, places or topics. Direct messages work without one.`,
       path: paths.channels(),
     },
   ]

@@ -1,6 +1,7 @@
 'use client'
 
 import type { LiveSample } from '@holdfast/api/contract/overview'
+import { t } from '@lingui/core/macro'
 import { Card, CardBody, Gallery, Skeleton } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { LiveChart } from '../../components/live-chart.tsx'
@@ -21,7 +22,7 @@ export function OverviewCharts({ samples }: { samples: LiveSample[] }) {
     return (
       <ChartGrid>
         {['messages', 'latency', 'connections', 'memory'].map((each) => (
-          <Skeleton key={each} height={`${chartHeightPx + 30}px`} screenreaderText="Loading the chart" />
+          <Skeleton key={each} height={`${chartHeightPx + 30}px`} screenreaderText={t`Loading the chart`} />
         ))}
       </ChartGrid>
     )
@@ -29,50 +30,50 @@ export function OverviewCharts({ samples }: { samples: LiveSample[] }) {
   return (
     <ChartGrid>
       <LiveChart
-        title="Messages per second"
+        title={t`Messages per second`}
         times={times}
         format={formatRate}
         atLeast={leastRate}
         heightPx={chartHeightPx}
         series={[
           {
-            label: 'stored',
+            label: t`stored`,
             color: 'blue',
             isFilled: true,
             values: samples.map((sample) => sample.messagesPerSecond),
           },
-          { label: 'delivered', color: 'teal', values: samples.map((sample) => sample.deliveriesPerSecond) },
+          { label: t`delivered`, color: 'teal', values: samples.map((sample) => sample.deliveriesPerSecond) },
         ]}
       />
       <LiveChart
-        title="Time to acknowledge"
+        title={t`Time to store`}
         times={times}
         format={formatMs}
         atLeast={leastLatencyMs}
         heightPx={chartHeightPx}
         series={[
-          { label: 'median', color: 'blue', values: samples.map((sample) => sample.ackP50Ms) },
-          { label: '99th percentile', color: 'orange', values: samples.map((sample) => sample.ackP99Ms) },
+          { label: t`median`, color: 'blue', values: samples.map((sample) => sample.ackP50Ms) },
+          { label: t`99th percentile`, color: 'orange', values: samples.map((sample) => sample.ackP99Ms) },
         ]}
       />
       <LiveChart
-        title="Connected"
+        title={t`Connections`}
         times={times}
         format={formatNumber}
         atLeast={leastConnections}
         heightPx={chartHeightPx}
         series={[
           {
-            label: 'connections',
+            label: t`connections`,
             color: 'blue',
             isFilled: true,
             values: samples.map((sample) => sample.connections),
           },
-          { label: 'people', color: 'purple', values: samples.map((sample) => sample.peopleOnline) },
+          { label: t`people`, color: 'purple', values: samples.map((sample) => sample.peopleOnline) },
         ]}
       />
       <LiveChart
-        title="Memory of the daemon"
+        title={t`Memory use`}
         times={times}
         format={formatBytes}
         atLeast={leastMemoryBytes}
@@ -80,7 +81,7 @@ export function OverviewCharts({ samples }: { samples: LiveSample[] }) {
         heightPx={chartHeightPx}
         series={[
           {
-            label: 'resident',
+            label: t`used by Holdfast`,
             color: 'teal',
             isFilled: true,
             values: samples.map((sample) => sample.rssBytes),

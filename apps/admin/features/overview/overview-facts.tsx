@@ -1,6 +1,7 @@
 'use client'
 
 import type { LiveSample, StatusView } from '@holdfast/api/contract/overview'
+import { plural, t } from '@lingui/core/macro'
 import {
   Card,
   CardBody,
@@ -23,7 +24,6 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { trpc } from '../../lib/api.ts'
 import {
-  count,
   formatBytes,
   formatDate,
   formatDuration,
@@ -33,7 +33,7 @@ import {
 } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
-import { PaceText } from './pace-text.tsx'
+import { PaceStages, PaceText } from './pace-text.tsx'
 
 interface Facts {
   status: StatusView
@@ -51,17 +51,17 @@ export function OverviewFacts(facts: Facts) {
   return (
     <Grid hasGutter>
       <GridItem md={6}>
-        <FactCard title="This node">
+        <FactCard title={t`This node`}>
           <NodeFacts {...facts} />
         </FactCard>
       </GridItem>
       <GridItem md={6}>
-        <FactCard title="What it holds">
+        <FactCard title={t`Stored data`}>
           <ContentFacts {...facts} />
         </FactCard>
       </GridItem>
       <GridItem>
-        <FactCard title="Log and audit" isWide>
+        <FactCard title={t`Technical details`} isWide>
           <ProofFacts {...facts} />
         </FactCard>
       </GridItem>
@@ -108,27 +108,24 @@ function NodeFacts({ status, sample }: Facts) {
   const now = useNow()
   return (
     <>
-      <Fact term="Facility">{status.facility}</Fact>
-      <Fact term="Node">{status.nodeName}</Fact>
-      <Fact term="Addresses">
+      <Fact term={t`Facility`}>{status.facility}</Fact>
+      <Fact term={t`Node`}>{status.nodeName}</Fact>
+      <Fact term={t`Addresses`}>
         {status.addresses.map((address) => (
           <div key={address} className="hf-code hf-code-wrap">
             {address}
           </div>
         ))}
       </Fact>
-      <Fact term="Version">{status.version}</Fact>
-      <Fact term="Up for">{formatDuration(now - status.startedAt)}</Fact>
-      <Fact term="Processor">
-        {formatPercent(sample.cpuPercent)}{' '}
-        <span className="hf-subtle">· event loop p99 {formatMs(sample.eventLoopP99Ms)}</span>
-      </Fact>
-      <Fact term="Messages take">
+      <Fact term={t`Version`}>{status.version}</Fact>
+      <Fact term={t`Uptime`}>{formatDuration(now - status.startedAt)}</Fact>
+      <Fact term={t`CPU`}>{formatPercent(sample.cpuPercent)}</Fact>
+      <Fact term={t`Time to store`}>
         <PaceText pace={status.pace} />
       </Fact>
-      <Fact term="Certificate until">{formatDate(status.certificateExpiresAt)}</Fact>
-      <Fact term="CA fingerprint">
-        <CopyableText text={status.caFingerprint} label="CA fingerprint" shown={23} />
+      <Fact term={t`Certificate expires`}>{formatDate(status.certificateExpiresAt)}</Fact>
+      <Fact term={t`CA fingerprint`}>
+        <CopyableText text={status.caFingerprint} label={t`CA fingerprint`} shown={23} />
       </Fact>
     </>
   )
@@ -140,11 +137,11 @@ function NewestBackup() {
   const backups = useQuery(trpc.backups.status.queryOptions(undefined, { refetchInterval: backupRefreshMs }))
   if (backups.data === undefined) return '…'
   const { last, settings } = backups.data
-  const age = <RelativeTime at={last[0]?.at ?? null} never="none yet" />
+  const age = <RelativeTime at={last[0]?.at ?? null} never={t`none yet`} />
   return (
     <>
       {may('backups.list') ? <Link href={paths.settings('backups')}>{age}</Link> : age}
-      {settings.schedule.kind === 'off' && <span className="hf-subtle"> · no schedule</span>}
+      {settings.schedule.kind === 'off' && <span className="hf-subtle"> · {t`no schedule`}</span>}
     </>
   )
 }
@@ -153,42 +150,47 @@ function ContentFacts({ status, sample }: Facts) {
   const may = useAllowed()
   const linked = (text: string, path: string, action: string) =>
     may(action) ? <Link href={path}>{text}</Link> : text
+  const { approved, pending } = status.devices
+  const people = plural({ count: status.people }, { one: '# person', other: '# people' })
   const used = status.diskTotalBytes - status.diskFreeBytes
   const share = status.diskTotalBytes > 0 ? used / status.diskTotalBytes : 0
   return (
     <>
-      <Fact term="People">
-        {linked(count(status.people, 'person', 'people'), paths.people(), 'people.get')}{' '}
-        <span className="hf-subtle">· {formatNumber(sample.peopleOnline)} online</span>
+      <Fact term={t`People`}>
+        {linked(people, paths.people(), 'people.get')}{' '}
+        <span className="hf-subtle">· {t`${{ count: formatNumber(sample.peopleOnline) }} online`}</span>
       </Fact>
-      <Fact term="Devices">
-        {linked(`${formatNumber(status.devices.approved)} approved`, paths.devices(), 'devices.list')}
-        {status.devices.pending > 0 && (
-          <> · {linked(`${formatNumber(status.devices.pending)} waiting`, paths.devices(), 'devices.list')}</>
+      <Fact term={t`Devices`}>
+        {linked(t`${{ count: formatNumber(approved) }} approved`, paths.devices(), 'devices.list')}
+        {pending > 0 && (
+          <> · {linked(t`${{ count: formatNumber(pending) }} pending`, paths.devices(), 'devices.list')}</>
         )}
       </Fact>
-      <Fact term="Channels">
+      <Fact term={t`Channels`}>
         {linked(formatNumber(status.channels), paths.channels(), 'channels.listAll')}
       </Fact>
-      <Fact term="Messages">
+      <Fact term={t`Messages`}>
         {formatNumber(status.messages)}
         {status.searchLag > 0 && (
-          <span className="hf-subtle"> · {formatNumber(status.searchLag)} not searchable yet</span>
+          <span className="hf-subtle"> · {t`${{ count: formatNumber(status.searchLag) }} not yet indexed for search`}</span>
         )}
       </Fact>
       {status.files !== undefined && (
-        <Fact term="Files">
+        <Fact term={t`Files`}>
           {linked(formatNumber(status.files.count), paths.storedFiles(), 'storedFiles.list')}{' '}
           <span className="hf-subtle">· {formatBytes(status.files.bytes)}</span>
         </Fact>
       )}
-      <Fact term="Database">{formatBytes(status.dataBytes)}</Fact>
-      <Fact term="Disk">
+      <Fact term={t`Audit events`}>
+        {linked(formatNumber(status.auditEvents), paths.audit(), 'audit.search')}
+      </Fact>
+      <Fact term={t`Database`}>{formatBytes(status.dataBytes)}</Fact>
+      <Fact term={t`Disk`}>
         <Progress
           value={Math.round(share * 100)}
           measureLocation={ProgressMeasureLocation.outside}
           size="sm"
-          aria-label="Disk in use"
+          aria-label={t`Disk in use`}
           {...(share >= diskDangerShare
             ? { variant: ProgressVariant.danger }
             : share >= diskWarningShare
@@ -196,10 +198,10 @@ function ContentFacts({ status, sample }: Facts) {
               : {})}
         />
         <span className="hf-subtle">
-          {formatBytes(status.diskFreeBytes)} free of {formatBytes(status.diskTotalBytes)}
+          {t`${{ free: formatBytes(status.diskFreeBytes) }} free of ${{ total: formatBytes(status.diskTotalBytes) }}`}
         </span>
       </Fact>
-      <Fact term="Newest backup">
+      <Fact term={t`Newest backup`}>
         <NewestBackup />
       </Fact>
     </>
@@ -207,24 +209,20 @@ function ContentFacts({ status, sample }: Facts) {
 }
 
 function ProofFacts({ status, sample }: Facts) {
-  const may = useAllowed()
   return (
     <>
-      <Fact term="Log index">{formatNumber(Math.max(status.logIndex, sample.logIndex))}</Fact>
-      <Fact term="State chain">
-        <CopyableText text={status.stateChain} label="state chain" shown={24} />
+      <Fact term={t`Log index`}>{formatNumber(Math.max(status.logIndex, sample.logIndex))}</Fact>
+      <Fact term={t`State hash`}>
+        <CopyableText text={status.stateChain} label={t`state hash`} shown={24} />
       </Fact>
-      <Fact term="Audit events">
-        {may('audit.search') ? (
-          <Link href={paths.audit()}>{formatNumber(status.auditEvents)}</Link>
-        ) : (
-          formatNumber(status.auditEvents)
-        )}
+      <Fact term={t`Audit head`}>
+        <CopyableText text={status.auditHead} label={t`audit head`} shown={24} />
       </Fact>
-      <Fact term="Audit head">
-        <CopyableText text={status.auditHead} label="audit head" shown={24} />
+      <Fact term={t`Event loop delay (p99)`}>{formatMs(sample.eventLoopP99Ms)}</Fact>
+      <Fact term={t`Write stages`}>
+        <PaceStages pace={status.pace} />
       </Fact>
-      <Fact term="As of">
+      <Fact term={t`As of`}>
         <RelativeTime at={status.now} />
       </Fact>
     </>

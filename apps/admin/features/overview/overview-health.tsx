@@ -1,6 +1,8 @@
 'use client'
 
 import type { Alert as NodeAlert } from '@holdfast/api/contract/overview'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, AlertGroup, Card, CardBody, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
@@ -8,7 +10,7 @@ import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/
 import { HelpLink } from '../../components/help-link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
-import { count, formatDuration } from '../../lib/format.ts'
+import { formatDuration } from '../../lib/format.ts'
 import { alertHelp, alertTable } from '../../lib/help.ts'
 
 interface OverviewHealthProps {
@@ -24,28 +26,29 @@ const variants = { alert: 'danger', warning: 'warning', info: 'info' } as const
 /** One sentence on how the node is, then each thing that needs attention, the gravest first. */
 export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps) {
   const offset = clockOffsetMs()
+  const difference = formatDuration(Math.abs(offset))
   const grave = alerts.filter((alert) => alert.level === 'alert').length
   const warnings = alerts.filter((alert) => alert.level === 'warning').length
   const summary =
     alerts.length > 0
-      ? 'Each entry says what happened and how to fix it.'
-      : 'No problems. Updated every second.'
+      ? t`Each alert describes the problem and how to fix it.`
+      : t`No problems. Updated every second.`
   const state =
     isStale || lastAt === null
-      ? ({ look: 'warning', icon: ExclamationTriangleIcon, text: 'No news from the node' } as const)
+      ? ({ look: 'warning', icon: ExclamationTriangleIcon, text: t`No response from the node` } as const)
       : grave > 0
         ? ({
             look: 'danger',
             icon: ExclamationCircleIcon,
-            text: `${count(grave, 'alert')} to act on now`,
+            text: plural(grave, { one: '# alert needs immediate action', other: '# alerts need immediate action' }),
           } as const)
         : warnings > 0
           ? ({
               look: 'warning',
               icon: ExclamationTriangleIcon,
-              text: `${count(warnings, 'warning')} to look at`,
+              text: plural(warnings, { one: '# warning', other: '# warnings' }),
             } as const)
-          : ({ look: 'success', icon: CheckCircleIcon, text: 'Healthy' } as const)
+          : ({ look: 'success', icon: CheckCircleIcon, text: t`Healthy` } as const)
   return (
     <Card isCompact className="hf-health" data-state={state.look}>
       <CardBody>
@@ -59,9 +62,9 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
             </Title>
             <p className="hf-subtle">
               {isStale || lastAt === null ? (
-                <>
-                  Last heard <RelativeTime at={lastAt} />. What follows may be out of date.
-                </>
+                <Trans>
+                  Last update: <RelativeTime at={lastAt} />. This page may be out of date.
+                </Trans>
               ) : (
                 summary
               )}
@@ -69,7 +72,7 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
           </FlexItem>
         </Flex>
         {(alerts.length > 0 || Math.abs(offset) > tolerableOffsetMs) && (
-          <AlertGroup className="hf-gap-above" aria-label="Alerts">
+          <AlertGroup className="hf-gap-above" aria-label={t`Alerts`}>
             {alerts.map((alert) => (
               <Alert
                 key={alert.code}
@@ -79,9 +82,12 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
                 title={alert.message}
               >
                 <span className="hf-subtle">
-                  Since <RelativeTime at={alert.since} /> · {alert.code}
+                  <Trans>
+                    Raised <RelativeTime at={alert.since} />
+                  </Trans>{' '}
+                  · {alert.code}
                 </span>{' '}
-                <HelpLink section={alertHelp[alert.code] ?? alertTable}>How to fix this</HelpLink>
+                <HelpLink section={alertHelp[alert.code] ?? alertTable}><Trans>How to fix this</Trans></HelpLink>
               </Alert>
             ))}
             {Math.abs(offset) > tolerableOffsetMs && (
@@ -89,9 +95,15 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
                 variant="info"
                 isInline
                 component="h3"
-                title={`This computer’s clock is ${formatDuration(Math.abs(offset))} ${offset > 0 ? 'behind' : 'ahead of'} the node’s`}
+                title={
+                  offset > 0
+                    ? t`This computer’s clock is ${difference} behind the node’s`
+                    : t`This computer’s clock is ${difference} ahead of the node’s`
+                }
               >
-                Ages on these pages follow the node’s clock. Set whichever of the two is wrong.
+                <Trans>
+                  Relative times on these pages use the node’s clock. Correct whichever clock is wrong.
+                </Trans>
               </Alert>
             )}
           </AlertGroup>

@@ -1,6 +1,7 @@
 'use client'
 
 import type { StatusView } from '@holdfast/api/contract/overview'
+import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle, List, ListItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -16,7 +17,7 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
   if (steps.length === 0) return null
   return (
     <Card isCompact>
-      <CardTitle component="h2">Next steps</CardTitle>
+      <CardTitle component="h2"><Trans>Next steps</Trans></CardTitle>
       <CardBody>
         <List isPlain isBordered>
           {steps.map(({ title, text, path }) => (

@@ -1,12 +1,13 @@
 'use client'
 
 import type { Alert, StatusView } from '@holdfast/api/contract/overview'
+import { plural, t } from '@lingui/core/macro'
 import { PageSection, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { useNow } from '../../components/use-now.ts'
-import { count, formatDuration } from '../../lib/format.ts'
+import { formatDuration } from '../../lib/format.ts'
 import { OverviewCharts } from './overview-charts.tsx'
 import { OverviewFacts } from './overview-facts.tsx'
 import { OverviewHealth } from './overview-health.tsx'
@@ -21,8 +22,8 @@ export function OverviewPage() {
   return (
     <>
       <PageHeader
-        title="Overview"
-        description={status === undefined ? 'Health and traffic of this node' : <Summary status={status} />}
+        title={t`Overview`}
+        description={status === undefined ? t`Health and traffic of this node` : <Summary status={status} />}
         status={lastAt !== null && <Freshness lastAt={lastAt} isStale={isStale} />}
       />
       <PageSection hasBodyWrapper={false}>
@@ -34,7 +35,7 @@ export function OverviewPage() {
           )}
           <StackItem>
             {status === undefined && lastAt === null ? (
-              <Skeleton height="5rem" screenreaderText="Loading the state of the node" />
+              <Skeleton height="5rem" screenreaderText={t`Loading the node status`} />
             ) : (
               <OverviewHealth
                 alerts={[...cutLine(status), ...overview.alerts]}
@@ -49,7 +50,7 @@ export function OverviewPage() {
           </StackItem>
           <StackItem>
             {status === undefined || sample === undefined ? (
-              <Skeleton height="16rem" screenreaderText="Loading the facts" />
+              <Skeleton height="16rem" screenreaderText={t`Loading the node details`} />
             ) : (
               <OverviewFacts status={status} sample={sample} />
             )}
@@ -64,20 +65,25 @@ export function OverviewPage() {
 function cutLine(status: StatusView | undefined): Alert[] {
   if (status?.home === undefined || status.home.isConnected) return []
   const { refused, waiting, since = status.startedAt } = status.home
-  const message = refused ?? `Disconnected from home; ${count(waiting, 'message')} waiting`
+  const message = refused ??
+    plural(waiting, {
+      one: 'The link to the core is down; # message queued',
+      other: 'The link to the core is down; # messages queued',
+    })
   return [{ level: 'warning', code: 'line', message, since }]
 }
 
 function Summary({ status }: { status: StatusView }) {
   const now = useNow()
-  return `${status.nodeName} · version ${status.version} · up for ${formatDuration(now - status.startedAt)}`
+  const { nodeName, version } = status
+  return t`${nodeName} · version ${version} · up for ${{ uptime: formatDuration(now - status.startedAt) }}`
 }
 
 /** Live, or since when not. */
 function Freshness({ lastAt, isStale }: { lastAt: number; isStale: boolean }) {
   const now = useNow()
   return isStale ? (
-    <StatusLabel status="stale">{`Stale for ${formatDuration(now - lastAt)}`}</StatusLabel>
+    <StatusLabel status="stale">{t`Stale for ${{ duration: formatDuration(now - lastAt) }}`}</StatusLabel>
   ) : (
     <StatusLabel status="live" />
   )

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Title } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { PrintOrDownload } from '../../components/print-or-download.tsx'
@@ -10,17 +12,18 @@ import { kitText, type RecoveryKit } from './kit-text.ts'
 export function KitSheet({ kit }: { kit: RecoveryKit }) {
   return (
     <>
-      <section className="hf-kit-sheet" aria-label="Recovery kit">
+      <section className="hf-kit-sheet" aria-label={t`Recovery kit`}>
         <div className="hf-print-only">
-          <Title headingLevel="h2">Holdfast recovery kit</Title>
+          <Title headingLevel="h2"><Trans>Holdfast recovery kit</Trans></Title>
           <p>
-            {kit.facility} · {kit.nodeName} · owner {kit.owner} · {formatDateTime(kit.madeAt)}
+            {kit.facility} · {kit.nodeName} · {t`account ${{ name: kit.owner }}`} ·{' '}
+            {formatDateTime(kit.madeAt)}
           </p>
         </div>
         <Title headingLevel="h2" size="md">
-          Recovery codes, each for one use
+          <Trans>Single-use recovery codes</Trans>
         </Title>
-        <ol className="hf-codes" aria-label="Recovery codes">
+        <ol className="hf-codes" aria-label={t`Recovery codes`}>
           {kit.recoveryCodes.map((code) => (
             <li key={code} className="hf-code">
               {code}
@@ -28,14 +31,14 @@ export function KitSheet({ kit }: { kit: RecoveryKit }) {
           ))}
         </ol>
         <Title headingLevel="h2" size="md">
-          Fingerprint of this node’s certificate authority
+          <Trans>CA fingerprint (SHA-256)</Trans>
         </Title>
-        <p className="hf-subtle">Compare it before you trust the node on a new computer (SHA-256).</p>
-        <CopyableText text={kit.caFingerprint} label="CA fingerprint" isWrapped />
+        <p className="hf-subtle"><Trans>Compare this fingerprint before you trust the node’s certificate authority on a new computer.</Trans></p>
+        <CopyableText text={kit.caFingerprint} label={t`CA fingerprint`} isWrapped />
       </section>
 
       <PrintOrDownload
-        download="Download as text"
+        download={t`Download as text`}
         file={`holdfast-recovery-kit-${kit.nodeName}.txt`}
         text={() => kitText(kit)}
       />

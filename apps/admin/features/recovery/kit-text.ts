@@ -1,3 +1,4 @@
+import { t } from '@lingui/core/macro'
 import { formatDateTime } from '../../lib/format.ts'
 
 /** What an owner keeps under lock: the codes are shown once, and nobody can show them again. */
@@ -15,25 +16,27 @@ export interface RecoveryKit {
 
 /** The recovery kit as plain text with CR LF line ends, so that any program on any machine shows it properly. */
 export function kitText(kit: RecoveryKit): string {
+  const row = (label: string, value: string) => `${label.padEnd(10)} ${value}`
   return [
-    'HOLDFAST RECOVERY KIT',
+    t`HOLDFAST RECOVERY KIT`,
     '',
-    `Facility:  ${kit.facility}`,
-    `Node:      ${kit.nodeName}`,
-    ...(kit.url === undefined ? [] : [`Address:   ${kit.url}`]),
-    `Owner:     ${kit.owner}`,
-    `Made:      ${formatDateTime(kit.madeAt)}`,
+    row(t`Facility:`, kit.facility),
+    row(t`Node:`, kit.nodeName),
+    ...(kit.url === undefined ? [] : [row(t`Address:`, kit.url)]),
+    row(t`Account:`, kit.owner),
+    row(t`Created:`, formatDateTime(kit.madeAt)),
     '',
-    'Recovery codes. Each works once: choose "Use a recovery code" where you sign in.',
+    t`Recovery codes. Each works once: choose "Use a recovery code" on the sign-in page.`,
     '',
     ...kit.recoveryCodes.map((code, index) => `${String(index + 1).padStart(4)}.  ${code}`),
     '',
-    'Fingerprint of the certificate authority (SHA-256). Compare it before you trust',
-    'this node on a new computer:',
+    t`Compare this fingerprint before you trust the node on a new computer.`,
+    t`Fingerprint of the certificate authority (SHA-256):`,
     '',
     `  ${kit.caFingerprint}`,
     '',
-    'Keep this where only the owner can reach it. Anyone who has it can take over the node.',
+    t`Keep this kit where only you can access it.`,
+    t`Anyone who has it can take over the account, with all its permissions.`,
     '',
   ].join('\r\n')
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import { renewRecoveryCodesInput } from '@holdfast/api/contract/auth'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -10,7 +12,6 @@ import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { nodeNow } from '../../lib/clock.ts'
-import { count } from '../../lib/format.ts'
 import { refreshFactors } from '../factors/refresh.ts'
 import { useSession } from '../session/use-session.ts'
 import { KitSheet } from './kit-sheet.tsx'
@@ -31,7 +32,7 @@ export function RenewCodes() {
   const form = useSchemaForm({
     schema: hasPassword ? schema : noPasswordSchema,
     values: empty,
-    refusals: { 'wrong-credentials': ['password', 'This is not your password.'] },
+    refusals: { 'wrong-credentials': ['password', t`The password is incorrect.`] },
     send: async (checked) => {
       const { recoveryCodes } = await api.auth.renewRecoveryCodes.mutate(hasPassword ? checked : {})
       void refreshFactors()
@@ -51,12 +52,12 @@ export function RenewCodes() {
   if (kit !== null)
     return (
       <div className="hf-kit">
-        <Alert variant="warning" isInline title="These codes are shown only now">
-          All codes that you had before are void: destroy the old sheet.
+        <Alert variant="warning" isInline title={t`These codes are shown only once`}>
+          <Trans>Your previous codes are no longer valid. Destroy any copies of them.</Trans>
         </Alert>
         <KitSheet kit={kit} />
         <div>
-          <Button onClick={() => setKit(null)}>I have printed or saved them</Button>
+          <Button onClick={() => setKit(null)}><Trans>I have printed or saved them</Trans></Button>
         </div>
       </div>
     )
@@ -64,21 +65,28 @@ export function RenewCodes() {
   return (
     <SchemaForm
       form={form}
-      submit="Make new recovery codes"
+      submit={t`Create new recovery codes`}
       variant="secondary"
       isReady={state.data !== undefined}
     >
       <Content component="p">
-        If you forget your password or lose your second factor, a recovery code lets you in: “Use a recovery
-        code” on the sign-in page. Each code works once. New codes make all that you had before void.
+        <Trans>
+          If you forget your password or lose your second factor, choose “Use a recovery code” on the sign-in
+          page. Each code works once. Creating new codes invalidates all previous ones.
+        </Trans>
       </Content>
       {recoveryCodesLeft !== undefined && (
         <Content component="p">
-          You have {recoveryCodesLeft === 0 ? 'none' : count(recoveryCodesLeft, 'unused code')} now.
+          {recoveryCodesLeft === 0
+            ? t`You have no unused codes.`
+            : plural(recoveryCodesLeft, {
+                one: 'You have # unused code.',
+                other: 'You have # unused codes.',
+              })}
         </Content>
       )}
       <input type="text" name="username" autoComplete="username" value={session.name} readOnly hidden />
-      {hasPassword && <PasswordField field={form.field('password')} label="Your password" />}
+      {hasPassword && <PasswordField field={form.field('password')} label={t`Your password`} />}
     </SchemaForm>
   )
 }

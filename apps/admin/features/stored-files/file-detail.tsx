@@ -1,13 +1,14 @@
 'use client'
 
 import type { StoredFileDetail } from '@holdfast/api/contract/stored-files'
+import { plural, t } from '@lingui/core/macro'
 import { List, ListItem } from '@patternfly/react-core'
 import Link from 'next/link'
 import { DetailPart } from '../../components/detail-part.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
-import { formatBytes, formatNumber } from '../../lib/format.ts'
+import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 
 type Use = StoredFileDetail['uses'][number]
@@ -18,27 +19,27 @@ export function FileDetail({ file }: { file: StoredFileDetail }) {
   return (
     <>
       <Facts
-        label="File"
+        label={t`File`}
         facts={[
           {
-            term: 'Name',
-            value: file.name === null && 'Shown to those who read a message with the file',
+            term: t`Name`,
+            value: file.name === null && t`Visible only to people who can read a message with this file`,
           },
-          { term: 'Held back', value: file.held },
-          { term: 'Type', value: file.type },
-          { term: 'Size', value: formatBytes(file.size) },
+          { term: t`Quarantine reason`, value: file.held },
+          { term: t`Type`, value: file.type },
+          { term: t`Size`, value: formatBytes(file.size) },
           {
-            term: 'Sent by',
+            term: t`Sent by`,
             value: (
               <Link href={paths.people(file.personId)} dir="auto">
                 {file.personName}
               </Link>
             ),
           },
-          { term: 'Uploaded', value: <RelativeTime at={file.at} /> },
+          { term: t`Uploaded`, value: <RelativeTime at={file.at} /> },
         ]}
       />
-      <DetailPart title="Copies" isEmpty={null}>
+      <DetailPart title={t`Replicas`} isEmpty={null}>
         <List isPlain isBordered>
           {copies.map(({ node, isHere }) => (
             <ListItem key={node}>
@@ -48,8 +49,8 @@ export function FileDetail({ file }: { file: StoredFileDetail }) {
         </List>
       </DetailPart>
       <DetailPart
-        title="Messages"
-        isEmpty={messages === 0 ? 'Not sent yet. It is removed after a day.' : null}
+        title={t`Messages`}
+        isEmpty={messages === 0 ? t`Not sent yet. Unsent files are deleted after 1 day.` : null}
       >
         <List isPlain isBordered>
           {uses.map((use, at) => (
@@ -63,10 +64,15 @@ export function FileDetail({ file }: { file: StoredFileDetail }) {
           ))}
         </List>
         {messages > uses.length && (
-          <span className="hf-subtle">and {formatNumber(messages - uses.length)} older ones</span>
+          <span className="hf-subtle">
+            {plural(
+              { count: messages - uses.length },
+              { one: 'and # older message', other: 'and # older messages' },
+            )}
+          </span>
         )}
       </DetailPart>
-      <DetailPart title="Fetched by" isEmpty={fetched.length === 0 ? 'Nobody yet.' : null}>
+      <DetailPart title={t`Downloaded by`} isEmpty={fetched.length === 0 ? t`No downloads yet.` : null}>
         <List isPlain isBordered>
           {fetched.map(({ personId, personName, at }) => (
             <ListItem key={personId}>
@@ -84,11 +90,11 @@ export function FileDetail({ file }: { file: StoredFileDetail }) {
 
 function Copy({ isHere }: { isHere: boolean | null }) {
   if (isHere === null) return <StatusLabel status="unreachable" />
-  return isHere ? <StatusLabel status="ok" /> : <StatusLabel status="warning">Missing</StatusLabel>
+  return isHere ? <StatusLabel status="ok" /> : <StatusLabel status="warning">{t`Missing`}</StatusLabel>
 }
 
 function UseText({ use: { channelId, channelTitle, seq } }: { use: Use }) {
-  const title = channelTitle ?? 'Direct message'
+  const title = channelTitle ?? t`Direct message`
   if (channelId === null) return title
   return (
     <Link href={seq === null ? paths.channels(channelId) : paths.message(channelId, seq)} dir="auto">

@@ -1,6 +1,7 @@
 'use client'
 
 import type { HeldDecision, HeldFile } from '@holdfast/api/contract/stored-files'
+import { plural, t } from '@lingui/core/macro'
 import { Card, CardBody, CardHeader, CardTitle } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
@@ -8,43 +9,48 @@ import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
-import { count } from '../../lib/format.ts'
 
 const columns: Column<HeldFile>[] = [
   {
     key: 'name',
-    title: 'File',
+    title: t`File`,
     cell: (row) => <Ellipsis text={row.name} />,
     modifier: 'truncate',
     width: 30,
   },
   {
     key: 'held',
-    title: 'Found',
+    title: t`Reason`,
     cell: (row) => <Ellipsis text={row.held} />,
     modifier: 'truncate',
     width: 30,
   },
   {
     key: 'person',
-    title: 'Sent by',
+    title: t`Sent by`,
     cell: (row) => <Ellipsis text={row.personName} />,
     modifier: 'truncate',
     width: 20,
   },
-  { key: 'at', title: 'Uploaded', cell: (row) => <RelativeTime at={row.at} />, modifier: 'nowrap' },
+  { key: 'at', title: t`Uploaded`, cell: (row) => <RelativeTime at={row.at} />, modifier: 'nowrap' },
 ]
 
-const questions: Record<HeldDecision['decision'], { title: string; confirm: string; text: string }> = {
+interface Question {
+  title: (name: string) => string
+  confirm: string
+  text: string
+}
+
+const questions: Record<HeldDecision['decision'], Question> = {
   release: {
-    title: 'Release',
-    confirm: 'Release',
-    text: 'Everybody who reads a message with it can open it then. If it is malware, it can harm their computers.',
+    title: (name) => t`Release “${name}”?`,
+    confirm: t`Release`,
+    text: t`Everyone who can read a message with this file will be able to open it. If it is malware, it can harm their computers.`,
   },
   delete: {
-    title: 'Delete',
-    confirm: 'Delete',
-    text: 'It is gone for good, on every node. Its messages stay and say that there was a file.',
+    title: (name) => t`Delete “${name}”?`,
+    confirm: t`Delete`,
+    text: t`The file is permanently deleted from every node. Its messages remain and show that they had a file.`,
   },
 }
 
@@ -60,26 +66,28 @@ export function HeldFiles({ files, onOpen }: HeldFilesProps) {
   return (
     <Card isCompact>
       <CardHeader>
-        <CardTitle component="h2">{count(files.length, 'file')} held back</CardTitle>
+        <CardTitle component="h2">
+          {plural({ count: files.length }, { one: '# quarantined file', other: '# quarantined files' })}
+        </CardTitle>
       </CardHeader>
       <CardBody>
         <DataTable
-          label="Files held back"
+          label={t`Quarantined files`}
           columns={columns}
           rows={files}
           rowKey={(row) => row.id}
           onOpen={onOpen}
           actions={(file) => [
-            { title: 'Release…', onClick: () => setAsked({ file, decision: 'release' }) },
-            { title: 'Delete…', isDanger: true, onClick: () => setAsked({ file, decision: 'delete' }) },
+            { title: t`Release…`, onClick: () => setAsked({ file, decision: 'release' }) },
+            { title: t`Delete…`, isDanger: true, onClick: () => setAsked({ file, decision: 'delete' }) },
           ]}
-          empty={{ title: 'No file is held back', body: 'Files that may hold malware are listed here.' }}
+          empty={{ title: t`No quarantined files`, body: t`Files that may contain malware are listed here.` }}
         />
       </CardBody>
       {asked !== null && question && (
         <ConfirmDialog
           isDanger
-          title={`${question.title} “${asked.file.name}”?`}
+          title={question.title(asked.file.name)}
           confirm={question.confirm}
           run={async () => {
             await api.storedFiles.decide.mutate({ id: asked.file.id, decision: asked.decision })

@@ -1,6 +1,7 @@
 'use client'
 
 import type { StoredFile } from '@holdfast/api/contract/stored-files'
+import { plural, t } from '@lingui/core/macro'
 import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-open-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -9,13 +10,13 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { trpc } from '../../lib/api.ts'
-import { count, formatBytes } from '../../lib/format.ts'
+import { formatBytes } from '../../lib/format.ts'
 import { fileTitle } from './file-title.ts'
 
 const columns: Column<StoredFile>[] = [
   {
     key: 'name',
-    title: 'File',
+    title: t`File`,
     cell: (row) => <Ellipsis text={fileTitle(row)} />,
     sort: fileTitle,
     modifier: 'truncate',
@@ -23,14 +24,14 @@ const columns: Column<StoredFile>[] = [
   },
   {
     key: 'size',
-    title: 'Size',
+    title: t`Size`,
     cell: (row) => formatBytes(row.size),
     sort: (row) => row.size,
     modifier: 'nowrap',
   },
   {
     key: 'person',
-    title: 'Sent by',
+    title: t`Sent by`,
     cell: (row) => <Ellipsis text={row.personName} />,
     sort: (row) => row.personName,
     modifier: 'truncate',
@@ -38,7 +39,7 @@ const columns: Column<StoredFile>[] = [
   },
   {
     key: 'at',
-    title: 'Uploaded',
+    title: t`Uploaded`,
     cell: (row) => <RelativeTime at={row.at} />,
     sort: (row) => row.at,
     modifier: 'nowrap',
@@ -56,7 +57,7 @@ export function LargestFiles({ selectedId, onSelect }: LargestFilesProps) {
   const list = useQuery(trpc.storedFiles.list.queryOptions(query, { placeholderData: keepPreviousData }))
   return (
     <DataTable
-      label="Files"
+      label={t`Files`}
       columns={columns}
       {...table(list)}
       rowKey={(row) => row.id}
@@ -64,17 +65,17 @@ export function LargestFiles({ selectedId, onSelect }: LargestFilesProps) {
       openKey={selectedId}
       initialSort={{ key: 'size', direction: 'desc' }}
       empty={{
-        title: 'No file yet',
+        title: t`No files yet`,
         icon: FolderOpenIcon,
-        body: 'Files that people send with their messages are listed here.',
+        body: t`Files attached to messages are listed here.`,
       }}
       toolbar={
         <TableToolbar
-          label="Search files"
-          placeholder="Person or channel"
+          label={t`Search files`}
+          placeholder={t`Person or channel`}
           text={filters.text}
           onText={(text) => change({ text })}
-          found={list.data && count(list.data.total, 'file')}
+          found={list.data && plural({ count: list.data.total }, { one: '# file', other: '# files' })}
         />
       }
     />

@@ -1,6 +1,8 @@
 'use client'
 
 import type { FileCheck, FilesAtNode, RunningUpload, ScannerState } from '@holdfast/api/contract/stored-files'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Stack, StackItem, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -8,7 +10,7 @@ import { Ellipsis } from '../../components/ellipsis.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { trpc } from '../../lib/api.ts'
-import { count, formatBytes, formatNumber, formatPercent } from '../../lib/format.ts'
+import { formatBytes, formatNumber, formatPercent } from '../../lib/format.ts'
 
 const refetchMs = 5000
 
@@ -19,27 +21,27 @@ interface NodeRow {
 type UploadRow = RunningUpload & { node: string }
 
 const nodeColumns: Column<NodeRow>[] = [
-  { key: 'node', title: 'Node', cell: (row) => row.node, sort: (row) => row.node },
+  { key: 'node', title: t`Node`, cell: (row) => row.node, sort: (row) => row.node },
   {
     key: 'files',
-    title: 'Files',
+    title: t`Files`,
     cell: ({ state }) => (state === null ? <StatusLabel status="unreachable" /> : formatNumber(state.files)),
   },
   {
     key: 'missing',
-    title: 'Missing',
+    title: t`Missing`,
     cell: ({ state }) => state !== null && formatNumber(state.missing),
   },
   {
     key: 'scanner',
-    title: 'Malware scanner',
+    title: t`Malware scanner`,
     cell: ({ state }) => state !== null && <Scanner scanner={state.scanner} />,
     modifier: 'breakWord',
     width: 25,
   },
   {
     key: 'check',
-    title: 'Last check',
+    title: t`Last integrity check`,
     cell: ({ state }) => state !== null && <Check check={state.check} />,
     modifier: 'breakWord',
     width: 35,
@@ -49,22 +51,22 @@ const nodeColumns: Column<NodeRow>[] = [
 const uploadColumns: Column<UploadRow>[] = [
   {
     key: 'person',
-    title: 'Person',
+    title: t`Person`,
     cell: (row) => <Ellipsis text={row.personName} />,
     modifier: 'truncate',
     width: 30,
   },
-  { key: 'node', title: 'To', cell: (row) => row.node, modifier: 'nowrap' },
+  { key: 'node', title: t`Node`, cell: (row) => row.node, modifier: 'nowrap' },
   {
     key: 'done',
-    title: 'Stored',
+    title: t`Progress`,
     cell: ({ done, size }) =>
-      `${formatBytes(done)} of ${formatBytes(size)} (${formatPercent((done / Math.max(1, size)) * 100)})`,
+      t`${{ done: formatBytes(done) }} of ${{ size: formatBytes(size) }} (${{ percent: formatPercent((done / Math.max(1, size)) * 100) }})`,
     modifier: 'nowrap',
   },
   {
     key: 'expires',
-    title: 'Given up',
+    title: t`Expires`,
     cell: (row) => <RelativeTime at={row.expiresAt} />,
     modifier: 'nowrap',
   },
@@ -81,27 +83,27 @@ export function NodesFiles() {
     <Stack hasGutter>
       <StackItem>
         <DataTable
-          label="Nodes"
+          label={t`Nodes`}
           columns={nodeColumns}
           rows={nodes.data}
           rowKey={(row) => row.node}
           {...failure}
-          empty={{ title: 'No node', body: 'Every node of the facility is listed here.' }}
+          empty={{ title: t`No nodes`, body: t`The facility’s nodes are listed here.` }}
         />
       </StackItem>
       {uploads !== undefined && (
         <StackItem>
           <Title headingLevel="h2" size="md">
-            Uploads in progress
+            <Trans>Uploads in progress</Trans>
           </Title>
           <DataTable
-            label="Uploads in progress"
+            label={t`Uploads in progress`}
             columns={uploadColumns}
             rows={uploads}
             rowKey={(row) => row.id}
             empty={{
-              title: 'Nobody sends a file now',
-              body: 'An upload that broke off stays here for a day, to be continued.',
+              title: t`No uploads in progress`,
+              body: t`An interrupted upload can be resumed for 1 day.`,
             }}
           />
         </StackItem>
@@ -111,25 +113,33 @@ export function NodesFiles() {
 }
 
 function Scanner({ scanner }: { scanner: ScannerState | null }) {
-  if (scanner === null) return <span className="hf-subtle">none</span>
-  if (!scanner.answers) return <StatusLabel status="alert">Does not answer</StatusLabel>
-  if (scanner.signaturesAt === null) return 'Signatures of unknown age'
+  if (scanner === null) return <span className="hf-subtle"><Trans>none</Trans></span>
+  if (!scanner.answers) return <StatusLabel status="alert">{t`Not responding`}</StatusLabel>
+  if (scanner.signaturesAt === null) return t`Signatures of unknown age`
   return (
-    <>
-      Signatures of <RelativeTime at={scanner.signaturesAt} />
-    </>
+    <Trans>
+      Signatures published <RelativeTime at={scanner.signaturesAt} />
+    </Trans>
   )
 }
 
 function Check({ check }: { check: FileCheck | null }) {
-  if (check === null) return <span className="hf-subtle">none yet</span>
+  if (check === null) return <span className="hf-subtle"><Trans>none yet</Trans></span>
   const { startedAt, finishedAt, files, bytes, repaired, lost } = check
   return (
     <>
-      {finishedAt === null ? 'Under way since ' : ''}
-      <RelativeTime at={finishedAt ?? startedAt} />, {count(files, 'file')}, {formatBytes(bytes)}
-      {repaired > 0 && `, ${formatNumber(repaired)} repaired`}{' '}
-      {lost.length > 0 && <StatusLabel status="alert">{`${formatNumber(lost.length)} damaged`}</StatusLabel>}
+      {finishedAt === null ? (
+        <Trans>
+          In progress, started <RelativeTime at={startedAt} />
+        </Trans>
+      ) : (
+        <RelativeTime at={finishedAt} />
+      )}
+      , {plural(files, { one: '# file', other: '# files' })}, {formatBytes(bytes)}
+      {repaired > 0 && <>, {t`${{ count: formatNumber(repaired) }} repaired`}</>}{' '}
+      {lost.length > 0 && (
+        <StatusLabel status="alert">{t`${{ count: formatNumber(lost.length) }} damaged`}</StatusLabel>
+      )}
     </>
   )
 }

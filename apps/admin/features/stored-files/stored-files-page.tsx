@@ -1,5 +1,7 @@
 'use client'
 
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   PageSection,
   Skeleton,
@@ -18,7 +20,7 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { trpc } from '../../lib/api.ts'
-import { count, formatBytes } from '../../lib/format.ts'
+import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
@@ -30,7 +32,7 @@ import { LargestFiles } from './largest-files.tsx'
 import { NodesFiles } from './nodes-files.tsx'
 import { UsageTable } from './usage-table.tsx'
 
-const tabs = { files: 'Files', channels: 'Channels', people: 'People', nodes: 'Nodes' }
+const tabs = { files: t`Files`, channels: t`Channels`, people: t`People`, nodes: t`Nodes` }
 type TabKey = keyof typeof tabs
 /** A file that was just held back shows up within this. */
 const heldRefetchMs = 5000
@@ -70,18 +72,18 @@ export function StoredFilesPage() {
   return (
     <DetailDrawer
       isOpen={selectedId !== null}
-      title={file ? fileTitle(file) : 'File'}
-      status={file && file.held !== null && <StatusLabel status="alert">Held back</StatusLabel>}
+      title={file ? fileTitle(file) : t`File`}
+      status={file && file.held !== null && <StatusLabel status="alert">{t`Quarantined`}</StatusLabel>}
       onClose={() => select(null)}
       detail={
         <Stack hasGutter>
           <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
-          {file === undefined && detail.error === null && <Skeleton screenreaderText="Loading the file" />}
+          {file === undefined && detail.error === null && <Skeleton screenreaderText={t`Loading the file`} />}
           {file && <FileDetail file={file} />}
           {file && may('audit.search') && (
             <StackItem>
               <Title headingLevel="h3" size="md">
-                History
+                <Trans>History</Trans>
               </Title>
               <TargetHistory target={file.id} />
             </StackItem>
@@ -90,12 +92,12 @@ export function StoredFilesPage() {
       }
     >
       <PageHeader
-        title="Files"
-        description="What people send with their messages. Only those who may read a file see its name."
+        title={t`Files`}
+        description={t`Files attached to messages. A file’s name is visible only to people who can read the file.`}
         status={
           usage.data && (
             <span className="hf-subtle">
-              {formatBytes(usage.data.bytes)} in {count(usage.data.files, 'file')}
+              {t`${{ size: formatBytes(usage.data.bytes) }} in ${plural({ count: usage.data.files }, { one: '# file', other: '# files' })}`}
             </span>
           )
         }
@@ -103,7 +105,7 @@ export function StoredFilesPage() {
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={tab}
-          aria-label="What is shown of the files"
+          aria-label={t`File views`}
           onSelect={(_event, key) => {
             setTab(key as TabKey)
             select(null)

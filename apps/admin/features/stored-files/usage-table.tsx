@@ -1,6 +1,7 @@
 'use client'
 
 import type { FilesOf } from '@holdfast/api/contract/stored-files'
+import { t } from '@lingui/core/macro'
 import Link from 'next/link'
 import type { Column } from '../../components/data-table.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
@@ -19,7 +20,7 @@ export function UsageTable({ label, rows, limitBytes, pathOf }: UsageTableProps)
   const columns: Column<FilesOf>[] = [
     {
       key: 'title',
-      title: label === 'People' ? 'Person' : 'Channel',
+      title: label === 'People' ? t`Person` : t`Channel`,
       cell: ({ id, title }) =>
         id === null ? (
           title
@@ -34,18 +35,18 @@ export function UsageTable({ label, rows, limitBytes, pathOf }: UsageTableProps)
     },
     {
       key: 'bytes',
-      title: 'Size',
+      title: t`Size`,
       cell: (row) => formatBytes(row.bytes),
       sort: (row) => row.bytes,
       modifier: 'nowrap',
     },
-    { key: 'files', title: 'Files', cell: (row) => formatNumber(row.files), sort: (row) => row.files },
+    { key: 'files', title: t`Files`, cell: (row) => formatNumber(row.files), sort: (row) => row.files },
     ...(limitBytes === null
       ? []
       : [
           {
             key: 'share',
-            title: `Of ${formatBytes(limitBytes)}`,
+            title: t`Quota used (of ${{ quota: formatBytes(limitBytes) }})`,
             // Direct messages are many channels, each with the limit for itself.
             cell: (row: FilesOf) => row.id !== null && formatPercent((row.bytes / limitBytes) * 100),
           },
@@ -53,13 +54,13 @@ export function UsageTable({ label, rows, limitBytes, pathOf }: UsageTableProps)
   ]
   return (
     <SearchedTable
-      label={label}
+      label={label === 'People' ? t`People` : t`Channels`}
       columns={columns}
       rows={rows}
       rowKey={(row) => row.id ?? ''}
       textOf={(row) => row.title}
       initialSort={{ key: 'bytes', direction: 'desc' }}
-      empty={{ title: 'No file yet', body: 'What each of them has is listed here.' }}
+      empty={{ title: t`No files yet`, body: t`Storage use is listed here.` }}
     />
   )
 }

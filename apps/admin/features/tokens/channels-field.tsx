@@ -1,6 +1,7 @@
 'use client'
 
 import { limits } from '@holdfast/api/contract/limits'
+import { t } from '@lingui/core/macro'
 import { Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { Checklist } from '../../components/checklist.tsx'
@@ -26,7 +27,7 @@ function ChannelPicker({
 }) {
   const query = useQuery(trpc.channels.listAll.queryOptions({ archived: false, limit: limits.listRows }))
   if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText="Loading the channels" />
+  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the channels`} />
   const items = query.data.rows.map(({ id, title }) => ({ id, name: title }))
-  return <Checklist of="channels" items={items} picked={picked} onChange={onChange} />
+  return <Checklist of={t`channels`} items={items} picked={picked} onChange={onChange} />
 }

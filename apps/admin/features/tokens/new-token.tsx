@@ -1,6 +1,8 @@
 'use client'
 
 import { hookAddress, type NewToken } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content, StackItem } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { SecretDialog } from '../../components/secret-dialog.tsx'
@@ -15,18 +17,20 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
   const channels = program.can.includes('post') ? program.channels : []
   return (
     <SecretDialog
-      title={`Token of ${program.name}`}
+      title={t`Token for ${{ name: program.name }}`}
       secret={token}
-      what="token"
-      warning={`Anyone who has it can do what ${program.name} may. Keep it in a file that only the program can read.`}
+      what={t`token`}
+      warning={t`Anyone who has this token has the permissions of ${{ name: program.name }}. Store it in a file that only the program can read.`}
       onClose={onClose}
     >
       {channels.map(({ id, name }) => (
         <StackItem key={id}>
-          <Content component="p">A request to this address posts what it brings into {name}:</Content>
+          <Content component="p">
+            <Trans>A request to this URL posts its body to {name}:</Trans>
+          </Content>
           <CopyableText
             text={`curl --cacert ca.pem -d 'Pump 3 is hot' ${hookAddress(location.origin, id, token)}`}
-            label={`command for ${name}`}
+            label={t`command for ${name}`}
             isWrapped
           />
         </StackItem>

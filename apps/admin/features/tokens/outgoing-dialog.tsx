@@ -1,6 +1,7 @@
 'use client'
 
 import { type NewToken, pushCaSchema, tokenCreate } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
 import { useState } from 'react'
 import * as z from 'zod'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -17,7 +18,7 @@ const { name, channels, pushTo } = tokenCreate.shape
 const schema = z.object({
   name,
   pushTo: z.string().trim().pipe(pushTo.unwrap()),
-  channels: channels.element.array().min(1, 'choose a channel'),
+  channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
   pushCa: optional(pushCaSchema.optional()),
 })
 const empty: z.input<typeof schema> = { name: '', pushTo: '', channels: [], pushCa: '' }
@@ -36,22 +37,22 @@ export function OutgoingDialog({ onClose }: { onClose: () => void }) {
   })
   if (made !== null) return <NewTokenDialog made={made} onClose={onClose} />
   return (
-    <FormDialog form={form} title="Add an outgoing webhook" confirm="Add" variant="medium" onClose={onClose}>
+    <FormDialog form={form} title={t`Add an outgoing webhook`} confirm={t`Add`} variant="medium" onClose={onClose}>
       <TextField
         field={form.field('name')}
-        label="Name"
-        help="Such as pager. It appears in the channels' member lists."
+        label={t`Name`}
+        help={t`For example, pager. It appears in the channels’ member lists.`}
         isRequired
         autoFocus
       />
       <TextField
         field={form.field('pushTo')}
-        label="URL"
-        help="Each new message of the channels is posted to this URL as JSON."
+        label={t`URL`}
+        help={t`Each new message in the channels is posted to this URL as JSON.`}
         placeholder="https://pager.internal/alarms"
         isRequired
       />
-      <ChannelsField field={form.field('channels')} label="Channels" isRequired />
+      <ChannelsField field={form.field('channels')} label={t`Channels`} isRequired />
       <PushCaField field={form.field('pushCa')} />
     </FormDialog>
   )

@@ -1,6 +1,7 @@
 'use client'
 
 import { type ProgramView, pushCaSchema } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import type { FieldProps } from '../../components/forms/custom-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -15,8 +16,8 @@ export function PushCaField({ field }: Pick<FieldProps<string>, 'field'>) {
   return (
     <TextAreaField
       field={field}
-      label="CA certificate"
-      help="In PEM format. Leave it empty if the receiver's certificate comes from a public CA or one that the nodes' system trusts."
+      label={t`CA certificate`}
+      help={t`In PEM format. Leave it empty if the receiver’s certificate comes from a public CA or one that the nodes’ operating system trusts.`}
       rows={5}
     />
   )
@@ -36,8 +37,8 @@ export function PushCaDialog({ program, onClose }: { program: ProgramView; onClo
   return (
     <FormDialog
       form={form}
-      title={`Trusted CA of ${program.name}`}
-      confirm="Save"
+      title={t`Trusted CA for ${{ name: program.name }}`}
+      confirm={t`Save`}
       variant="medium"
       onClose={onClose}
     >

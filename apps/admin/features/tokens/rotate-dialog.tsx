@@ -1,6 +1,8 @@
 'use client'
 
 import { type NewToken, type ProgramView, tokenOverlapMs } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { useState } from 'react'
 import * as z from 'zod'
@@ -13,9 +15,9 @@ import { refreshTokens } from './refresh.ts'
 import { lifeMsOf, lives } from './token-form.ts'
 
 const overlaps = [
-  { value: tokenOverlapMs.usual, label: 'For 7 days' },
-  { value: 3_600_000, label: 'For an hour' },
-  { value: 0, label: 'Not at all: it may have been copied' },
+  { value: tokenOverlapMs.usual, label: t`In 7 days` },
+  { value: 3_600_000, label: t`In 1 hour` },
+  { value: 0, label: t`Immediately (it may be compromised)` },
 ]
 const schema = z.object({ days: z.number(), overlapMs: z.number() })
 
@@ -34,17 +36,17 @@ export function RotateDialog({ program, onClose }: { program: ProgramView; onClo
   return (
     <FormDialog
       form={form}
-      title={`New token for ${program.name}`}
-      confirm="Make the token"
+      title={t`New token for ${{ name: program.name }}`}
+      confirm={t`Create token`}
       onClose={onClose}
     >
-      <Content component="p">Give it to the program while the one before still works.</Content>
+      <Content component="p"><Trans>Configure the program with the new token before the previous token expires.</Trans></Content>
       <SelectField
         field={form.field('overlapMs')}
-        label="The token of before stays good"
+        label={t`Previous token expires`}
         options={overlaps}
       />
-      <SelectField field={form.field('days')} label="The new one is good" options={lives} />
+      <SelectField field={form.field('days')} label={t`New token lifetime`} options={lives} />
     </FormDialog>
   )
 }

@@ -2,6 +2,8 @@
 
 import { snmpAuthProtocols, snmpPrivProtocols } from '@holdfast/api/contract/snmp-users'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { SelectField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -13,10 +15,10 @@ import { refreshTokens } from './refresh.ts'
 import { snmpUserForm } from './snmp-user-form.ts'
 
 const levels = [
-  { value: 'authPriv', label: 'Authentication and privacy (authPriv)' },
-  { value: 'authNoPriv', label: 'Authentication only (authNoPriv)' },
+  { value: 'authPriv', label: t`Authentication and privacy (authPriv)` },
+  { value: 'authNoPriv', label: t`Authentication only (authNoPriv)` },
 ] as const
-const removal = { value: 'none', label: 'None: remove the user' } as const
+const removal = { value: 'none', label: t`None: remove the user` } as const
 const optionsOf = <Value extends string>(protocols: readonly Value[]) =>
   protocols.map((value) => ({ value, label: value.toUpperCase() }))
 
@@ -41,26 +43,26 @@ export function SnmpUserDialog({ program, onClose }: { program: ProgramView; onC
   })
   const level = form.watch('level')
   return (
-    <FormDialog form={form} title={`SNMPv3 user of ${program.name}`} confirm="Save" onClose={onClose}>
+    <FormDialog form={form} title={t`SNMPv3 user for ${{ name: program.name }}`} confirm={t`Save`} onClose={onClose}>
       <Content component="p">
-        Enter the same values as on the device. Saved passwords are never shown.
+        <Trans>Enter the same values as on the device. Saved passwords are never shown.</Trans>
       </Content>
       <SelectField
         field={form.field('level')}
-        label="Security level"
+        label={t`Security level`}
         options={current ? [...levels, removal] : levels}
       />
       {level !== 'none' && (
         <>
-          <TextField field={form.field('name')} label="User name" isRequired />
+          <TextField field={form.field('name')} label={t`User name`} isRequired />
           <SelectField
             field={form.field('auth')}
-            label="Authentication protocol"
+            label={t`Authentication protocol`}
             options={optionsOf(snmpAuthProtocols)}
           />
           <PasswordField
             field={form.field('authPassword')}
-            label="Authentication password"
+            label={t`Authentication password`}
             autoComplete="new-password"
           />
         </>
@@ -69,12 +71,12 @@ export function SnmpUserDialog({ program, onClose }: { program: ProgramView; onC
         <>
           <SelectField
             field={form.field('priv')}
-            label="Privacy protocol"
+            label={t`Privacy protocol`}
             options={optionsOf(snmpPrivProtocols)}
           />
           <PasswordField
             field={form.field('privPassword')}
-            label="Privacy password"
+            label={t`Privacy password`}
             autoComplete="new-password"
           />
         </>

@@ -1,6 +1,7 @@
 'use client'
 
 import type { NewToken } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
 import { useState } from 'react'
 import { RadioField, SelectField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -31,32 +32,32 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
   })
   if (made !== null) return <NewTokenDialog made={made} onClose={onClose} />
   return (
-    <FormDialog form={form} title="Add a program" confirm="Make its token" variant="medium" onClose={onClose}>
+    <FormDialog form={form} title={t`Add a program`} confirm={t`Create token`} variant="medium" onClose={onClose}>
       <TextField
         field={form.field('name')}
-        label="Name"
-        help="Such as pump-station; it stands beside what the program writes, and is never given again."
+        label={t`Name`}
+        help={t`For example, pump-station. It appears beside the program’s messages and cannot be reused later.`}
         isRequired
         autoFocus
       />
       <TextField
         field={form.field('displayName')}
-        label="Display name"
-        help="As people see it; the name when empty."
+        label={t`Display name`}
+        help={t`The name that people see. Leave empty to use the name above.`}
       />
-      <RadioField field={form.field('purpose')} label="What it may do" options={purposeOptions} />
+      <RadioField field={form.field('purpose')} label={t`Permissions`} options={purposeOptions} />
       <ChannelsField
         field={form.field('channels')}
-        label="In which channels"
-        help="It becomes a member of them, and gets into no others."
+        label={t`Channels`}
+        help={t`The program becomes a member of these channels and cannot access any others.`}
         isRequired
       />
       <TextField
         field={form.field('networks')}
-        label="Only from these addresses"
-        help="Addresses and networks such as 10.0.1.0/24; from anywhere when empty."
+        label={t`Allowed addresses`}
+        help={t`IP addresses and networks, such as 10.0.1.0/24. Leave empty to allow any address.`}
       />
-      <SelectField field={form.field('days')} label="The token is good" options={lives} />
+      <SelectField field={form.field('days')} label={t`Token lifetime`} options={lives} />
     </FormDialog>
   )
 }

@@ -1,18 +1,19 @@
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type TokenCreate, tokenCreate } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 
 const dayMs = 86_400_000
 
 /** What a program is for, in the words of the form. */
 export const purposes = {
-  post: { label: 'Post messages', description: 'An alarm system, a script.' },
-  read: { label: 'Read messages', description: 'A display on a wall.' },
-  'read post': { label: 'Read and post', description: 'A program that answers.' },
+  post: { label: t`Post messages`, description: t`For example, an alarm system or a script.` },
+  read: { label: t`Read messages`, description: t`For example, a wall display.` },
+  'read post': { label: t`Read and post`, description: t`For example, a bot that replies to messages.` },
   'post device': {
-    label: 'Post as a device',
+    label: t`Post as a device`,
     description:
-      'By syslog, SNMP, mail or MQTT, without a token. Needs its address below, and a port in the settings of the node.',
+      t`Uses syslog, SNMP, mail or MQTT, without a token. Enter the device’s address below, and enable the port in the node’s settings.`,
   },
 } as const
 type Purpose = keyof typeof purposes
@@ -21,14 +22,14 @@ type Purpose = keyof typeof purposes
 export function purposeOf(can: readonly Ability[]): string {
   const mixture = abilities.filter((each) => can.includes(each))
   const known = Object.entries(purposes).find(([purpose]) => purpose === mixture.join(' '))
-  return known?.[1].label ?? mixture.join(' and ')
+  return known?.[1].label ?? mixture.join(', ')
 }
 
 /** Days that a token lives; 0: it has no end. */
 export const lives = [
-  { value: 0, label: 'Until it is revoked' },
-  { value: 30, label: '30 days' },
-  { value: 365, label: 'One year' },
+  { value: 0, label: t`Until revoked` },
+  { value: 30, label: t`30 days` },
+  { value: 365, label: t`1 year` },
 ]
 export const lifeMsOf = (days: number): number | null => (days === 0 ? null : days * dayMs)
 
@@ -38,7 +39,7 @@ const fields = z.object({
   name,
   displayName: z.string(),
   purpose: z.custom<Purpose>(),
-  channels: channels.element.array().min(1, 'choose a channel'),
+  channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
   networks: z.string(),
   days: z.number(),
 })

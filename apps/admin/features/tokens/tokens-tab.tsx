@@ -1,6 +1,8 @@
 'use client'
 
 import type { ProgramView } from '@holdfast/api/contract/tokens'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -22,7 +24,7 @@ import { purposeOf } from './token-form.ts'
 const columns: Column<ProgramView>[] = [
   {
     key: 'name',
-    title: 'Program',
+    title: t`Program`,
     cell: ({ name, displayName }) => (
       <>
         {displayName}
@@ -33,28 +35,28 @@ const columns: Column<ProgramView>[] = [
   },
   {
     key: 'can',
-    title: 'May',
+    title: t`Permissions`,
     cell: (program) => (
       <>
         <Purpose program={program} />
-        {program.snmpUser && <div className="hf-subtle">SNMPv3 user {program.snmpUser.name}</div>}
+        {program.snmpUser && <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>}
       </>
     ),
   },
   {
     key: 'channels',
-    title: 'In',
+    title: t`Channels`,
     cell: ({ channels }) => channels.map(({ name }) => name).join(', ') || '–',
     modifier: 'breakWord',
   },
   {
     key: 'networks',
-    title: 'From',
+    title: t`Allowed addresses`,
     cell: ({ networks }) =>
-      networks.length === 0 ? 'anywhere' : <span className="hf-code">{networks.join(', ')}</span>,
+      networks.length === 0 ? t`any` : <span className="hf-code">{networks.join(', ')}</span>,
   },
-  { key: 'used', title: 'Last used', cell: ({ tokens }) => <RelativeTime at={lastUse(tokens)} /> },
-  { key: 'until', title: 'Good until', cell: (program) => <End program={program} /> },
+  { key: 'used', title: t`Last used`, cell: ({ tokens }) => <RelativeTime at={lastUse(tokens)} /> },
+  { key: 'until', title: t`Expires`, cell: (program) => <End program={program} /> },
 ]
 
 const lastUse = (tokens: ProgramView['tokens']): number | null =>
@@ -64,9 +66,9 @@ function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }
   if (pushTo === null) return purposeOf(can)
   return (
     <>
-      Outgoing webhook
+      <Trans>Outgoing webhook</Trans>
       <div className="hf-subtle">
-        {new URL(pushTo).host}, {waiting} waiting
+        {t`${{ host: new URL(pushTo).host }}, ${{ count: waiting }} queued`}
       </div>
     </>
   )
@@ -74,9 +76,9 @@ function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }
 
 function End({ program: { status, tokens } }: { program: ProgramView }) {
   const [newest] = tokens
-  if (status !== 'active') return 'The program is suspended'
-  if (newest === undefined) return 'It has no token'
-  return newest.expiresAt === null ? 'No end' : <RelativeTime at={newest.expiresAt} />
+  if (status !== 'active') return t`Suspended`
+  if (newest === undefined) return t`No token`
+  return newest.expiresAt === null ? t`Never` : <RelativeTime at={newest.expiresAt} />
 }
 
 /** Programs that take part, and the tokens by which they come in. */
@@ -90,46 +92,48 @@ export function TokensTab() {
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
   const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
-    ...(may('tokens.rotate') ? [{ title: 'New token…', onClick: () => setRotating(program) }] : []),
+    ...(may('tokens.rotate') ? [{ title: t`New token…`, onClick: () => setRotating(program) }] : []),
     ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
-      ? [{ title: 'Trusted CA…', onClick: () => setTrusting(program) }]
+      ? [{ title: t`Trusted CA…`, onClick: () => setTrusting(program) }]
       : []),
     ...(may('tokens.setSnmpUser') && program.can.includes('device')
-      ? [{ title: 'SNMPv3 user…', onClick: () => setSnmpDevice(program) }]
+      ? [{ title: t`SNMPv3 user…`, onClick: () => setSnmpDevice(program) }]
       : []),
     ...(may('tokens.revoke') && program.tokens.length > 0
-      ? [{ title: 'Revoke…', onClick: () => setRevoking(program) }]
+      ? [{ title: t`Revoke…`, onClick: () => setRevoking(program) }]
       : []),
   ]
   return (
     <Card>
-      <CardTitle component="h2">Tokens for programs</CardTitle>
+      <CardTitle component="h2"><Trans>Tokens for programs</Trans></CardTitle>
       <CardBody>
         <Content component="p">
-          Alarm systems, displays and scripts come in with a token. It opens the channels that you choose, and
-          nothing else. For Node, browsers and Python there is a{' '}
-          <a href={paths.sdk()} target="_blank" rel="noreferrer">
-            client with its documentation
-          </a>
-          .
+          <Trans>
+            Alarm systems, displays and scripts authenticate with a token, which gives access only to the
+            channels that you choose. For Node.js, browsers and Python, see the{' '}
+            <a href={paths.sdk()} target="_blank" rel="noreferrer">
+              SDK and its documentation
+            </a>
+            .
+          </Trans>
         </Content>
         {may('tokens.create') && (
           <Flex gap={{ default: 'gapSm' }}>
-            <Button onClick={() => setIsAdding(true)}>Add a program</Button>
+            <Button onClick={() => setIsAdding(true)}><Trans>Add a program</Trans></Button>
             <Button variant="secondary" onClick={() => setIsAddingWebhook(true)}>
-              Add an outgoing webhook
+              <Trans>Add an outgoing webhook</Trans>
             </Button>
           </Flex>
         )}
         <FailureAlert error={programs.error} onRetry={() => void programs.refetch()} />
         {programs.data && (
           <DataTable
-            label="Programs"
+            label={t`Programs`}
             columns={columns}
             rows={programs.data}
             rowKey={({ id }) => id}
             actions={actionsOf}
-            empty={{ title: 'No program', body: 'Programs with tokens are listed here.' }}
+            empty={{ title: t`No programs`, body: t`Programs with tokens are listed here.` }}
           />
         )}
       </CardBody>
@@ -141,15 +145,15 @@ export function TokensTab() {
       {revoking !== null && (
         <ConfirmDialog
           isDanger
-          title={`Revoke the tokens of ${revoking.displayName}?`}
-          confirm="Revoke"
+          title={t`Revoke the tokens of ${{ name: revoking.displayName }}?`}
+          confirm={t`Revoke`}
           run={async () => {
             await api.tokens.revoke.mutate({ program: revoking.id })
             await refreshTokens()
           }}
           onClose={() => setRevoking(null)}
         >
-          Its connections end at once, and it cannot come in until it has a new token.
+          <Trans>The program is disconnected immediately and cannot connect until it has a new token.</Trans>
         </ConfirmDialog>
       )}
     </Card>

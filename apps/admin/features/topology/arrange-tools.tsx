@@ -6,6 +6,8 @@ import {
   type TopologyView,
   topologyArrange,
 } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, Flex, FormGroup, TextInput } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { type FormEvent, useRef } from 'react'
@@ -61,12 +63,14 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
   return (
     <div className={css.tools}>
       <Content component="p">
-        Drag the nodes to where they are, or move them with the arrow keys. A floor plan or chart can lie
-        behind them.
+        <Trans>
+          Drag the nodes into position, or move them with the arrow keys. You can add a floor plan or map as a
+          background image.
+        </Trans>
       </Content>
       <Flex gap={{ default: 'gapSm' }}>
         <Button isLoading={form.isPending} isDisabled={isBusy} onClick={(event) => save(event, draft.places)}>
-          Save
+          <Trans>Save</Trans>
         </Button>
         <Button
           variant="secondary"
@@ -74,25 +78,25 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
           isDisabled={isBusy}
           onClick={() => field.current?.click()}
         >
-          {view.drawing.picture === null ? 'Choose a picture' : 'Choose another picture'}
+          {view.drawing.picture === null ? t`Choose image` : t`Replace image`}
         </Button>
         {view.drawing.picture !== null && (
           <Button variant="secondary" isDisabled={isBusy} onClick={() => paint.mutate(null)}>
-            Remove the picture
+            <Trans>Remove image</Trans>
           </Button>
         )}
         <Button variant="secondary" isDisabled={isBusy} onClick={(event) => save(event, {})}>
-          Let it arrange itself
+          <Trans>Use automatic layout</Trans>
         </Button>
         <Button variant="link" isDisabled={isBusy} onClick={onEnd}>
-          Cancel
+          <Trans>Cancel</Trans>
         </Button>
       </Flex>
       <input
         ref={field}
         type="file"
         hidden
-        aria-label="Picture behind the nodes"
+        aria-label={t`Background image`}
         accept="image/png,image/jpeg,image/webp,image/svg+xml"
         onChange={(event) => {
           const [file] = event.target.files ?? []
@@ -104,13 +108,13 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
       <FailureAlert error={form.error ?? paint.error} />
       <div className={css.networks}>
         {networks.map((network) => (
-          <FormGroup key={network} label={`Name of ${network}`} fieldId={`${id}-${network}`}>
+          <FormGroup key={network} label={t`Name of ${network}`} fieldId={`${id}-${network}`}>
             <TextInput
               id={`${id}-${network}`}
               value={input.value[network] ?? ''}
               aria-describedby={input.control['aria-describedby']}
               maxLength={networkNameLength}
-              placeholder="Pier, VLAN 20"
+              placeholder={t`Pier, VLAN 20`}
               onChange={(_event, name) => rename(network, name)}
             />
           </FormGroup>

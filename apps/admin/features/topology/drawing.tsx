@@ -1,6 +1,7 @@
 'use client'
 
 import type { TopologyNode, TopologyView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
 import { ExchangeAltIcon } from '@patternfly/react-icons/dist/esm/icons/exchange-alt-icon'
 import { NetworkWiredIcon } from '@patternfly/react-icons/dist/esm/icons/network-wired-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
@@ -51,7 +52,7 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
     <div ref={holder} className={css.holder}>
       {scene !== null && (
         <section
-          aria-label="Drawing of the nodes"
+          aria-label={t`Topology diagram`}
           className={css.scene}
           style={{ width: scene.width, height: scene.height }}
         >
@@ -63,7 +64,7 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
             isBlank={onMove !== undefined}
           />
           {scene.boxes.map(({ network, x, y, nameWidth }) => {
-            const name = drawing.networks[network] ?? (network || 'Network not known')
+            const name = drawing.networks[network] ?? (network || t`Unknown network`)
             return (
               <span
                 key={`${network} ${x} ${y}`}

@@ -1,6 +1,8 @@
 'use client'
 
 import type { Passage, TopologyView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Card,
   CardBody,
@@ -15,36 +17,36 @@ import css from './topology.module.css'
 const places = (all: Passage['to']) => all.map(({ name, address }) => `${name} (${address})`).join(', ')
 
 const columns: Column<Passage>[] = [
-  { key: 'from', title: 'From', cell: ({ from }) => places(from), modifier: 'breakWord' },
-  { key: 'to', title: 'To', cell: ({ to }) => places(to), modifier: 'breakWord' },
-  { key: 'ports', title: 'TCP ports', cell: ({ ports }) => ports.join(', ') },
+  { key: 'from', title: t`From`, cell: ({ from }) => places(from), modifier: 'breakWord' },
+  { key: 'to', title: t`To`, cell: ({ to }) => places(to), modifier: 'breakWord' },
+  { key: 'ports', title: t`TCP ports`, cell: ({ ports }) => ports.join(', ') },
 ]
 
 /** For those who look after the firewall: as a table, and ready to be copied. */
 export function FirewallCard({ view: { passages, nftables } }: { view: TopologyView }) {
   return (
     <Card isCompact>
-      <CardTitle component="h2">What firewalls have to let through</CardTitle>
+      <CardTitle component="h2"><Trans>Required firewall rules</Trans></CardTitle>
       <CardBody>
         <DataTable
-          label="What firewalls have to let through"
+          label={t`Required firewall rules`}
           columns={columns}
           rows={passages}
           rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
-          empty={{ title: 'Nothing', body: 'There is one node alone.' }}
+          empty={{ title: t`No rules needed`, body: t`The facility has only 1 node.` }}
         />
         {nftables.length > 0 && (
           <div className={css.faults}>
-            <Content component="p">The same for the chain “forward” of nftables:</Content>
+            <Content component="p"><Trans>The same rules for the nftables “forward” chain:</Trans></Content>
             <ClipboardCopy
               key={nftables.join()}
               variant={ClipboardCopyVariant.expansion}
               isExpanded
               isCode
               isReadOnly
-              hoverTip="Copy"
-              clickTip="Copied"
-              textAriaLabel="Rules for nftables"
+              hoverTip={t`Copy`}
+              clickTip={t`Copied`}
+              textAriaLabel={t`nftables rules`}
             >
               {nftables.join('\n')}
             </ClipboardCopy>

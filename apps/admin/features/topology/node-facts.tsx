@@ -1,6 +1,7 @@
 'use client'
 
 import type { TopologyNode, TopologyView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { useNow } from '../../components/use-now.ts'
@@ -18,23 +19,26 @@ export function NodeFacts({ node, view }: { node: TopologyNode; view: TopologyVi
       <Facts
         label={node.name}
         facts={[
-          { term: 'State', value: describeNode(node, view, now).text },
-          { term: 'Since', value: node.since !== null && <RelativeTime at={node.since} /> },
-          { term: 'Address', value: node.address },
+          { term: t`State`, value: describeNode(node, view, now).text },
+          { term: t`Since`, value: node.since !== null && <RelativeTime at={node.since} /> },
+          { term: t`Address`, value: node.address },
           {
-            term: 'Networks',
+            term: t`Networks`,
             value: node.networks
               .map((each) => (networks[each] ? `${networks[each]} (${each})` : each))
               .join(', '),
           },
-          { term: 'Follows', value: nameOf(node.follows) },
-          { term: 'Waits for it', value: node.waiting.atHome || null },
-          { term: 'Waits there', value: node.waiting.there || null },
-          { term: 'Version', value: node.version },
+          { term: t`Core node`, value: nameOf(node.follows) },
+          { term: t`Queued at the core`, value: node.waiting.atHome || null },
+          { term: t`Queued at the site`, value: node.waiting.there || null },
+          { term: t`Version`, value: node.version },
           {
-            term: 'Cannot reach',
+            term: t`Cannot reach`,
             value: closed
-              .map(({ to, number, problem }) => `${nameOf(to)}, port ${number}: ${problem}`)
+              .map(
+                ({ to, number, problem }) =>
+                  t`${{ name: nameOf(to) ?? to }}, port ${{ port: number }}: ${{ problem: problem ?? '' }}`,
+              )
               .join(' · '),
           },
         ]}

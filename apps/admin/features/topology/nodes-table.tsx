@@ -1,6 +1,7 @@
 'use client'
 
 import type { TopologyNode, TopologyView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
 import type { Column } from '../../components/data-table.tsx'
 import { SearchedTable } from '../../components/searched-table.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
@@ -16,11 +17,11 @@ export function NodesTable({ view }: { view: TopologyView }) {
   const now = useNow()
   const { nodes, drawing } = view
   const columns: Column<TopologyNode>[] = [
-    { key: 'name', title: 'Name', cell: (row) => row.name, sort: (row) => row.name, modifier: 'breakWord' },
-    { key: 'kind', title: 'Kind', cell: (row) => kindTitles[row.kind] },
+    { key: 'name', title: t`Name`, cell: (row) => row.name, sort: (row) => row.name, modifier: 'breakWord' },
+    { key: 'kind', title: t`Type`, cell: (row) => kindTitles[row.kind] },
     {
       key: 'state',
-      title: 'State',
+      title: t`State`,
       cell: (row) => {
         const { text, look } = describeNode(row, view, now)
         return <StatusLabel status={labels[look]}>{text}</StatusLabel>
@@ -28,35 +29,35 @@ export function NodesTable({ view }: { view: TopologyView }) {
     },
     {
       key: 'network',
-      title: 'Network',
+      title: t`Network`,
       cell: (row) => {
         const network = networkOf(row, nodes)
         return drawing.networks[network] ?? (network || '–')
       },
       modifier: 'breakWord',
     },
-    { key: 'address', title: 'Address', cell: (row) => row.address || '–', modifier: 'breakWord' },
+    { key: 'address', title: t`Address`, cell: (row) => row.address || '–', modifier: 'breakWord' },
     {
       key: 'follows',
-      title: 'Follows',
+      title: t`Core node`,
       cell: (row) => nodes.find(({ id }) => id === row.follows)?.name ?? '–',
       modifier: 'breakWord',
     },
     {
       key: 'waiting',
-      title: 'Waiting',
+      title: t`Queued`,
       cell: ({ waiting: { atHome, there } }) =>
         atHome === null && there === null ? '–' : formatNumber((atHome ?? 0) + (there ?? 0)),
     },
   ]
   return (
     <SearchedTable
-      label="Nodes"
+      label={t`Nodes`}
       columns={columns}
       rows={nodes}
       rowKey={({ id }) => id}
       textOf={({ name }) => name}
-      empty={{ title: 'No node', body: 'The nodes of the facility are listed here.' }}
+      empty={{ title: t`No nodes`, body: t`The facility’s nodes are listed here.` }}
     />
   )
 }

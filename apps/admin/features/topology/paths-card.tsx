@@ -6,6 +6,8 @@ import {
   type TopologyNode,
   type TopologyView,
 } from '@holdfast/api/contract/topology'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content, List, ListItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -25,11 +27,11 @@ export function PathsCard({ view }: { view: TopologyView }) {
   const { nodes, paths } = view
   const targets = nodes.filter(({ id }) => paths.some(({ to }) => to === id))
   const columns: Column<TopologyNode>[] = [
-    { key: 'from', title: 'From', cell: (row) => row.name, modifier: 'breakWord' },
+    { key: 'from', title: t`From`, cell: (row) => row.name, modifier: 'breakWord' },
     ...targets.map(
       (to): Column<TopologyNode> => ({
         key: to.id,
-        title: `to ${to.name}`,
+        title: t`To ${{ name: to.name }}`,
         cell: (from) => <Ways ways={paths.filter((path) => path.from === from.id && path.to === to.id)} />,
       }),
     ),
@@ -38,10 +40,10 @@ export function PathsCard({ view }: { view: TopologyView }) {
   const faults = faultsOf(paths)
   return (
     <Card isCompact>
-      <CardTitle component="h2">Who reaches whom</CardTitle>
+      <CardTitle component="h2"><Trans>Network paths</Trans></CardTitle>
       <CardBody>
         <Content component="p">
-          Each node tries the ports of the others that it needs, by itself every ten minutes.
+          <Trans>Every 10 minutes, each node tests the ports that it needs on the other nodes.</Trans>
         </Content>
         {may('topology.test') && (
           <Button
@@ -50,23 +52,27 @@ export function PathsCard({ view }: { view: TopologyView }) {
             isDisabled={test.isPending}
             onClick={() => test.mutate()}
           >
-            Try all now
+            <Trans>Test now</Trans>
           </Button>
         )}
         <FailureAlert error={test.error} />
         <DataTable
-          label="Who reaches whom"
+          label={t`Network paths`}
           columns={columns}
           rows={nodes.filter(({ id }) => paths.some(({ from }) => from === id))}
           rowKey={({ id }) => id}
-          empty={{ title: 'Nobody', body: 'No node has to reach another one.' }}
+          empty={{ title: t`No network paths`, body: t`No node needs to connect to another.` }}
         />
         {faults.length > 0 && (
           <List className={css.faults}>
             {faults.map(({ from, to, ports, problem }) => (
               <ListItem key={[to, ports, problem].join()}>
-                <strong>{`${nameOf(to)}, port ${ports.join(', ')}`}</strong>
-                {` from ${from.map(nameOf).join(', ')}: ${problem}`}
+                <Trans>
+                  <strong>
+                    {ph({ target: nameOf(to) })}, port {ph({ ports: ports.join(', ') })}
+                  </strong>{' '}
+                  from {ph({ sources: from.map(nameOf).join(', ') })}: {problem}
+                </Trans>
               </ListItem>
             ))}
           </List>
@@ -82,7 +88,7 @@ function Ways({ ways }: { ways: readonly PathView[] }) {
   const numbers = (state: PathView['state']) =>
     ways.filter((way) => way.state === state).map(({ number }) => number)
   const [closed, unknown] = [numbers('closed'), numbers('unknown')]
-  if (closed.length > 0) return <StatusLabel status="alert">{`${closed.join(', ')} closed`}</StatusLabel>
-  if (unknown.length > 0) return <StatusLabel status="offline">Not known</StatusLabel>
+  if (closed.length > 0) return <StatusLabel status="alert">{t`${{ ports: closed.join(', ') }} closed`}</StatusLabel>
+  if (unknown.length > 0) return <StatusLabel status="offline">{t`Unknown`}</StatusLabel>
   return <StatusLabel status="ok" />
 }

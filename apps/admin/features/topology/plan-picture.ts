@@ -1,4 +1,5 @@
 import { pictureBytes, type TopologyPicture } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
 import { base64 } from '../../lib/upload.ts'
 import { drawSmaller } from '../files/pictures.ts'
 
@@ -22,5 +23,5 @@ export async function planPicture(file: Blob): Promise<TopologyPicture> {
     if (picture.size <= pictureBytes)
       return { type: 'image/jpeg', data: await base64(picture), width, height }
   }
-  throw new Error('This picture is too large. Choose a smaller part of the plan.')
+  throw new Error(t`This image is too large. Choose a smaller part of the plan.`)
 }

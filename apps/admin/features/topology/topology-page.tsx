@@ -1,6 +1,8 @@
 'use client'
 
 import type { DrawingView } from '@holdfast/api/contract/topology'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   Card,
@@ -45,14 +47,14 @@ export function TopologyPage() {
   return (
     <>
       <PageHeader
-        title="Topology"
-        description="The nodes of this facility, their networks, and the lines between them."
+        title={t`Topology`}
+        description={t`The facility’s nodes, their networks and the links between them.`}
         actions={
           view !== undefined &&
           draft === null &&
           may('topology.arrange') && (
             <Button variant="secondary" onClick={arrange}>
-              Arrange
+              <Trans>Arrange</Trans>
             </Button>
           )
         }
@@ -67,7 +69,7 @@ export function TopologyPage() {
           {view === undefined ? (
             error === null && (
               <StackItem>
-                <Skeleton height="24rem" screenreaderText="Loading the nodes" />
+                <Skeleton height="24rem" screenreaderText={t`Loading the nodes`} />
               </StackItem>
             )
           ) : (
@@ -114,7 +116,7 @@ export function TopologyPage() {
               )}
               <StackItem>
                 <Card isCompact>
-                  <CardTitle component="h2">All nodes</CardTitle>
+                  <CardTitle component="h2"><Trans>All nodes</Trans></CardTitle>
                   <CardBody>
                     <NodesTable view={view} />
                   </CardBody>

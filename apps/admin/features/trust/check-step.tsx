@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Content } from '@patternfly/react-core'
 import { useEffect } from 'react'
 import { api } from '../../lib/api.ts'
@@ -20,17 +22,20 @@ export function CheckStep({ host, code }: CheckStepProps) {
     // A code that has ended changes nothing for the person, who has done all there is to do.
     if (isThere && code !== null) api.ca.confirm.mutate({ code }).catch(() => {})
   }, [isThere, code])
+  const url = urlOf(host)
   if (isThere)
     return (
-      <Alert variant="success" isInline component="h3" title="You are done if the browser did not warn you">
-        This page opens without a warning only in browsers that trust the CA.
+      <Alert variant="success" isInline component="h3" title={t`If the browser showed no warning, you are done`}>
+        <Trans>This page opens without a warning only in browsers that trust the CA.</Trans>
       </Alert>
     )
   return (
     <Content component="p">
-      Open <a href={`${urlOf(host)}${paths.trust(code ?? undefined)}`}>{urlOf(host)}</a>. If the browser does
-      not warn you, you are done. If it does not find the page, your network’s DNS does not know the facility;
-      then go on by the address that you know.
+      <Trans>
+        Open <a href={`${url}${paths.trust(code ?? undefined)}`}>{url}</a>. If the browser shows no warning,
+        you are done. If the page is not found, your network’s DNS has no records for the facility: continue
+        to use your current address.
+      </Trans>
     </Content>
   )
 }

@@ -1,4 +1,5 @@
 /** How each system learns to trust the facility's CA, and how its own tools show the fingerprint of the file. */
+import { t } from '@lingui/core/macro'
 import { paths } from '../../lib/paths.ts'
 
 interface Step {
@@ -26,17 +27,17 @@ export const guides = {
     check: 'Get-FileHash "$HOME\\Downloads\\holdfast-ca.crt"',
     steps: [
       {
-        text: 'Open PowerShell as administrator and enter:',
+        text: t`Open PowerShell as administrator and enter:`,
         command:
           'Import-Certificate "$HOME\\Downloads\\holdfast-ca.crt" -CertStoreLocation Cert:\\LocalMachine\\Root',
       },
       {
-        text: 'Without administrator’s rights: open the file, choose Install Certificate, Current User, and the store Trusted Root Certification Authorities.',
+        text: t`Without administrator rights: open the file, then choose Install Certificate > Current User and the store Trusted Root Certification Authorities.`,
       },
-      { text: 'Restart the browser.' },
+      { text: t`Restart the browser.` },
     ],
     many: {
-      text: 'For all computers of a domain: Group Policy, Computer Configuration, Windows Settings, Security Settings, Public Key Policies, Trusted Root Certification Authorities.',
+      text: t`For all computers in a domain, use Group Policy: Computer Configuration > Windows Settings > Security Settings > Public Key Policies > Trusted Root Certification Authorities.`,
     },
   },
   mac: {
@@ -45,23 +46,23 @@ export const guides = {
     check: 'shasum -a 256 ~/Downloads/holdfast-ca.crt',
     steps: [
       {
-        text: 'Open Terminal and enter:',
+        text: t`Open Terminal and enter:`,
         command:
           'sudo security add-trusted-cert -d -r trustRoot -k /Library/Keychains/System.keychain ~/Downloads/holdfast-ca.crt',
       },
-      { text: 'Restart the browser.' },
+      { text: t`Restart the browser.` },
     ],
-    many: { text: 'With a device management, distribute the profile for iPhone and iPad.' },
+    many: { text: t`With mobile device management (MDM), distribute the profile for iPhone and iPad.` },
   },
   ios: {
     title: 'iPhone, iPad',
     file: { path: paths.caCertificate('mobileconfig'), name: 'holdfast-ca.mobileconfig' },
     steps: [
-      { text: 'Download the profile in Safari, and allow it.' },
+      { text: t`Open this page in Safari and allow the profile to download.` },
       {
-        text: 'Open Settings, Profile Downloaded. Under More Details the certificate shows its fingerprint; then choose Install.',
+        text: t`Open Settings > Profile Downloaded. Compare the certificate’s fingerprint under More Details, then choose Install.`,
       },
-      { text: 'Open Settings, General, About, Certificate Trust Settings, and switch the CA on.' },
+      { text: t`Open Settings > General > About > Certificate Trust Settings, and turn on full trust for the CA.` },
     ],
   },
   android: {
@@ -69,10 +70,10 @@ export const guides = {
     file: crt,
     steps: [
       {
-        text: 'Open Settings, search for “CA certificate”, choose it and Install anyway, and pick the file in Downloads.',
+        text: t`Open Settings, search for “CA certificate” and select it. Choose Install anyway, then select the file in Downloads.`,
       },
       {
-        text: 'Settings, Trusted credentials, User shows the certificate with its fingerprint: remove it if that is another one.',
+        text: t`Open Settings > Trusted credentials > User and compare the certificate’s fingerprint. If it differs, remove the certificate.`,
       },
     ],
   },
@@ -82,16 +83,16 @@ export const guides = {
     check: 'sha256sum ~/Downloads/holdfast-ca.crt',
     steps: [
       {
-        text: 'For programs:',
+        text: t`For programs:`,
         command:
           'openssl x509 -in ~/Downloads/holdfast-ca.crt | sudo tee /usr/local/share/ca-certificates/holdfast-{id}.crt && sudo update-ca-certificates',
       },
       {
-        text: 'For Chromium and Chrome, which have a list of their own (certutil is in libnss3-tools):',
+        text: t`For Chromium and Chrome, which have their own certificate store (certutil is in libnss3-tools):`,
         command:
           'mkdir -p ~/.pki/nssdb && certutil -d sql:$HOME/.pki/nssdb -A -t C,, -n holdfast-{id} -i ~/Downloads/holdfast-ca.crt',
       },
-      { text: 'For Firefox, choose Firefox in the list above.' },
+      { text: t`For Firefox, choose Firefox in the list above.` },
     ],
   },
   fedora: {
@@ -100,10 +101,10 @@ export const guides = {
     check: 'sha256sum ~/Downloads/holdfast-ca.crt',
     steps: [
       {
-        text: 'For programs, Firefox and Chromium:',
+        text: t`For programs, Firefox and Chromium:`,
         command: 'sudo trust anchor ~/Downloads/holdfast-ca.crt',
       },
-      { text: 'Restart the browser.' },
+      { text: t`Restart the browser.` },
     ],
   },
   firefox: {
@@ -111,14 +112,14 @@ export const guides = {
     file: pem,
     steps: [
       {
-        text: 'On Windows, macOS and Fedora it trusts what the system trusts. Elsewhere open Settings, search for “certificates”, and choose View Certificates, Authorities, Import.',
+        text: t`On Windows, macOS and Fedora, Firefox uses the system’s certificate store. On other systems, open Settings, search for “certificates”, and choose View Certificates > Authorities > Import.`,
       },
       {
-        text: 'View the certificate and compare its SHA-256, then tick “Trust this CA to identify websites”.',
+        text: t`View the certificate and compare its SHA-256 fingerprint, then tick “Trust this CA to identify websites”.`,
       },
     ],
     many: {
-      text: 'For all people of a computer: put the file into /usr/lib/mozilla/certificates, and this into /etc/firefox/policies/policies.json:',
+      text: t`For all users of a computer, copy the file to /usr/lib/mozilla/certificates and add this to /etc/firefox/policies/policies.json:`,
       command: '{"policies": {"Certificates": {"Install": ["holdfast-ca.pem"]}}}',
     },
   },
@@ -128,9 +129,9 @@ export const guides = {
     file: crt,
     check: 'sha256sum holdfast-ca.crt',
     steps: [
-      { text: 'Programs take it as PEM:', command: 'openssl x509 -in holdfast-ca.crt -out holdfast-ca.pem' },
+      { text: t`Convert it to PEM format for programs:`, command: 'openssl x509 -in holdfast-ca.crt -out holdfast-ca.pem' },
       {
-        text: 'The command shows the fingerprint when you sign in, and asks. A script names the file:',
+        text: t`When you sign in, the command shows the fingerprint and asks you to confirm it. In a script, pass the file instead:`,
         command: 'holdfast login --url https://NODE --user NAME --password-file FILE --ca holdfast-ca.pem',
       },
     ],

@@ -1,5 +1,7 @@
 'use client'
 
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Banner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
@@ -16,13 +18,16 @@ export function NewCaBanner() {
   return (
     <div aria-live="polite">
       {data && (
-        <Banner status="warning" screenReaderText="New CA">
+        <Banner status="warning" screenReaderText={t`New CA`}>
           <span className="hf-banner">
             <span>
-              This facility has a new CA. Add it to this computer before {formatDate(data.endsAt)}; from then
-              on browsers without it warn.
+              <Trans>
+                This facility has a new CA. Add it to this computer before{' '}
+                {ph({ date: formatDate(data.endsAt) })}. After that date, browsers without it show a
+                certificate warning.
+              </Trans>
             </span>
-            <Link href={paths.trust(data.code)}>Show me how</Link>
+            <Link href={paths.trust(data.code)}><Trans>Show instructions</Trans></Link>
           </span>
         </Banner>
       )}

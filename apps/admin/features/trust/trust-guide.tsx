@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content, FormSelect, FormSelectOption } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { useEffect, useState } from 'react'
@@ -11,12 +13,13 @@ export function TrustGuide({ fingerprint }: { fingerprint: string }) {
   const [system, setSystem] = useState<System>('windows')
   useEffect(() => setSystem(systemOf(navigator.userAgent, navigator.maxTouchPoints)), [])
   const { file, check, steps, many }: Guide = guides[system]
+  const expected = fingerprint.replaceAll(':', '').toLowerCase()
   return (
     <>
       <FormSelect
         value={system}
         onChange={(_event, chosen) => setSystem(systems.find((each) => each === chosen) ?? system)}
-        aria-label="System"
+        aria-label={t`System`}
         className="hf-gap-below"
       >
         {systems.map((each) => (
@@ -33,12 +36,12 @@ export function TrustGuide({ fingerprint }: { fingerprint: string }) {
             size="sm"
             icon={<DownloadIcon />}
           >
-            Download {file.name}
+            {t`Download ${{ fileName: file.name }}`}
           </Button>
         </li>
         {check !== undefined && (
           <li>
-            Compare its fingerprint. This shows it:
+            <Trans>Run this command and compare the file’s fingerprint:</Trans>
             <Command text={check} />
           </li>
         )}
@@ -58,9 +61,10 @@ export function TrustGuide({ fingerprint }: { fingerprint: string }) {
         </Content>
       )}
       <Content component="p">
-        The fingerprint must be{' '}
-        <span className="hf-code hf-code-wrap">{fingerprint.replaceAll(':', '').toLowerCase()}</span>, with or
-        without colons, in capitals or not.
+        <Trans>
+          The fingerprint must be <span className="hf-code hf-code-wrap">{expected}</span>. Colons and letter
+          case do not matter.
+        </Trans>
       </Content>
     </>
   )
@@ -68,6 +72,6 @@ export function TrustGuide({ fingerprint }: { fingerprint: string }) {
 
 const Command = ({ text }: { text: string }) => (
   <div>
-    <CopyableText text={text} label="command" isWrapped />
+    <CopyableText text={text} label={t`command`} isWrapped />
   </div>
 )

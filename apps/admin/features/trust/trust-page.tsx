@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content, Spinner, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useSearchParams } from 'next/navigation'
@@ -18,9 +20,9 @@ export function TrustPage() {
   const state = useQuery(trpc.setup.state.queryOptions())
   if (state.data === undefined)
     return (
-      <EntryFrame title="Trust this facility">
+      <EntryFrame title={t`Trust this facility`}>
         {state.error === null ? (
-          <Spinner aria-label="Loading" />
+          <Spinner aria-label={t`Loading`} />
         ) : (
           <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         )}
@@ -30,35 +32,37 @@ export function TrustPage() {
   const here = `${window.location.origin}${paths.trust()}`
   return (
     <EntryFrame
-      title={`Trust ${facility ?? 'this node'}`}
-      description="The facility signs its own certificates, because it needs no internet. Once your computer or phone knows its CA, the browser warns no more, except when somebody intercepts the connection."
+      title={facility === null ? t`Trust this node` : t`Trust ${facility}`}
+      description={t`The facility works without the internet, so it has its own certificate authority (CA). Once your computer or phone trusts this CA, the browser warns you only if someone intercepts the connection.`}
       isWide
-      footer={<a href={paths.overview()}>Go to Holdfast</a>}
+      footer={<a href={paths.overview()}><Trans>Go to Holdfast</Trans></a>}
     >
       <Title headingLevel="h2" size="md" className="hf-gap-below">
-        1. Compare the fingerprint
+        <Trans>1. Compare the fingerprint</Trans>
       </Title>
       <Content component="p">
-        Somebody who intercepts this page can show you another one. Compare it with the node’s console or the
-        recovery kit, or ask an administrator in person.
+        <Trans>
+          An attacker who intercepts this page can show you a false fingerprint. Compare it with the node’s
+          console or the recovery kit, or ask an administrator in person.
+        </Trans>
       </Content>
       <p className="hf-gap-below">
-        <CopyableText text={caFingerprint} label="CA fingerprint" isWrapped />
+        <CopyableText text={caFingerprint} label={t`CA fingerprint`} isWrapped />
       </p>
       <Title headingLevel="h2" size="md" className="hf-gap-below">
-        2. Add the CA
+        <Trans>2. Add the CA</Trans>
       </Title>
       <TrustGuide fingerprint={caFingerprint} />
       {checkHost !== null && (
         <>
           <Title headingLevel="h2" size="md" className="hf-gap-below">
-            3. Check
+            <Trans>3. Test the connection</Trans>
           </Title>
           <CheckStep host={checkHost} code={query.get('code')} />
         </>
       )}
-      <QrPlace text={here} label="The address of this page">
-        For a phone: point its camera at this code to open this page there.
+      <QrPlace text={here} label={t`The address of this page`}>
+        <Trans>To open this page on a phone, scan this QR code.</Trans>
       </QrPlace>
     </EntryFrame>
   )
