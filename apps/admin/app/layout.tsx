@@ -1,6 +1,7 @@
 import '@patternfly/react-core/dist/styles/base.css'
 import './globals.css'
 import './patternfly.css'
+import { t } from '@lingui/core/macro'
 import type { Metadata, Viewport } from 'next'
 import type { ReactNode } from 'react'
 import { themeScript } from '../lib/theme.ts'
@@ -8,7 +9,7 @@ import { Providers } from './providers.tsx'
 
 export const metadata: Metadata = {
   title: { default: 'Holdfast', template: '%s · Holdfast' },
-  description: 'Secure messaging for places with no internet',
+  description: t`Secure messaging for places with no internet`,
   robots: { index: false, follow: false },
 }
 

@@ -1,5 +1,6 @@
 'use client'
 
+import { Trans } from '@lingui/react/macro'
 import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { type FormEvent, type ReactNode, useId } from 'react'
 import { BusyButton } from './busy-button.tsx'
@@ -60,7 +61,7 @@ export function ActionDialog(props: ActionDialogProps) {
         </BusyButton>
         {props.actions}
         <Button variant="link" onClick={close} isDisabled={isPending}>
-          Cancel
+          <Trans>Cancel</Trans>
         </Button>
       </ModalFooter>
     </Dialog>

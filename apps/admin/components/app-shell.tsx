@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Masthead,
   MastheadBrand,
@@ -64,7 +66,7 @@ export function AppShell(props: AppShellProps) {
     <Masthead display={{ default: 'inline' }}>
       <MastheadMain>
         <MastheadToggle>
-          <PageToggleButton isHamburgerButton aria-label="Navigation" />
+          <PageToggleButton isHamburgerButton aria-label={t`Navigation`} />
         </MastheadToggle>
         <MastheadBrand>
           <MastheadLogo
@@ -97,7 +99,7 @@ export function AppShell(props: AppShellProps) {
   const sidebar = (
     <PageSidebar>
       <PageSidebarBody>
-        <Nav aria-label="Pages">
+        <Nav aria-label={t`Pages`}>
           {groups.map((group) => (
             <NavGroup key={group.title} title={group.title}>
               {group.entries.map((entry) => (
@@ -126,7 +128,7 @@ export function AppShell(props: AppShellProps) {
         <>
           {masthead}
           {notices.drawer !== null && (
-            <aside className={css.notices} aria-label="Account notices">
+            <aside className={css.notices} aria-label={t`Account notices`}>
               {notices.drawer}
             </aside>
           )}
@@ -138,7 +140,7 @@ export function AppShell(props: AppShellProps) {
       isContentFilled
       mainContainerId={mainId}
       mainTabIndex={-1}
-      skipToContent={<SkipToContent href={`#${mainId}`}>Skip to the page</SkipToContent>}
+      skipToContent={<SkipToContent href={`#${mainId}`}><Trans>Skip to content</Trans></SkipToContent>}
       banner={banner}
     >
       {children}

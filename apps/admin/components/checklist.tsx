@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Checkbox, SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
 import css from './checklist.module.css'
@@ -23,7 +24,7 @@ export function Checklist({ of, items, picked, onChange }: ChecklistProps) {
     <>
       {items.length >= searchFrom && (
         <SearchInput
-          aria-label={`Search ${of}`}
+          aria-label={t`Search ${{ items: of }}`}
           value={text}
           onChange={(_event, value) => setText(value)}
           onClear={() => setText('')}

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { FormGroup, TextInput } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { type FormEvent, type ReactNode, useId, useState } from 'react'
@@ -55,7 +56,7 @@ interface TypedTextProps {
 export function TypedText({ wanted, text, onChange }: TypedTextProps) {
   const id = useId()
   return (
-    <FormGroup label={`Type “${wanted}” to confirm`} fieldId={id}>
+    <FormGroup label={t`Type “${wanted}” to confirm`} fieldId={id}>
       <TextInput
         id={id}
         value={text}

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Button, Tooltip } from '@patternfly/react-core'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
 import { CopyIcon } from '@patternfly/react-icons/dist/esm/icons/copy-icon'
@@ -40,7 +41,7 @@ export function CopyableText({ text, label, shown, isWrapped = false }: Copyable
         variant="plain"
         size="sm"
         hasNoPadding
-        aria-label={copied ? `${label} copied` : `Copy ${label}`}
+        aria-label={copied ? t`${label} copied` : t`Copy ${label}`}
         icon={copied ? <CheckIcon /> : <CopyIcon />}
         onClick={() => void navigator.clipboard.writeText(text).then(() => setCopied(true))}
       />

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   EmptyState,
@@ -118,7 +120,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
           >
             <Thead>
               <Tr>
-                {expanded && <Th screenReaderText="Unfold" modifier="fitContent" />}
+                {expanded && <Th screenReaderText={t`Expand row`} modifier="fitContent" />}
                 {columns.map((column, index) => (
                   <Th
                     key={column.key}
@@ -143,7 +145,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
                     {column.isTitleHidden ? null : column.title}
                   </Th>
                 ))}
-                {actions && <Th screenReaderText="Actions" />}
+                {actions && <Th screenReaderText={t`Actions`} />}
               </Tr>
             </Thead>
             {shown === undefined ? (
@@ -228,7 +230,7 @@ function SkeletonBody({ columns }: { columns: number }) {
           {Array.from({ length: columns }, (_, column) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: placeholders have no identity
             <Td key={column}>
-              <Skeleton screenreaderText={row === 0 && column === 0 ? 'Loading' : ''} />
+              <Skeleton screenreaderText={row === 0 && column === 0 ? t`Loading` : ''} />
             </Td>
           ))}
         </Tr>
@@ -240,12 +242,12 @@ function SkeletonBody({ columns }: { columns: number }) {
 function EmptyTable<Row>({ empty, onClearFilters }: DataTableProps<Row>) {
   if (onClearFilters)
     return (
-      <EmptyState headingLevel="h2" variant="sm" titleText="Nothing matches">
-        <EmptyStateBody>No entry fits the filters that are set.</EmptyStateBody>
+      <EmptyState headingLevel="h2" variant="sm" titleText={t`No results`}>
+        <EmptyStateBody><Trans>No rows match the current filters.</Trans></EmptyStateBody>
         <EmptyStateFooter>
           <EmptyStateActions>
             <Button variant="link" onClick={onClearFilters}>
-              Clear filters
+              <Trans>Clear filters</Trans>
             </Button>
           </EmptyStateActions>
         </EmptyStateFooter>

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import {
   Drawer,
   DrawerActions,
@@ -59,7 +60,7 @@ export function DetailDrawer({
               </Title>
               {status !== undefined && <div className={css.status}>{status}</div>}
               <DrawerActions>
-                <DrawerCloseButton aria-label="Close the detail" onClose={onClose} />
+                <DrawerCloseButton aria-label={t`Close details`} onClose={onClose} />
               </DrawerActions>
             </DrawerHead>
             {actions !== undefined && <DrawerPanelBody className={css.actions}>{actions}</DrawerPanelBody>}

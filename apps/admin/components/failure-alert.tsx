@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Alert, AlertActionLink } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { failureOf } from '../lib/errors.ts'
@@ -13,7 +14,7 @@ interface FailureAlertProps {
 }
 
 /** A failure in the place where it happened: what, to what, and what to do. */
-export function FailureAlert({ error, onRetry, retry = 'Try again', otherAction }: FailureAlertProps) {
+export function FailureAlert({ error, onRetry, retry = t`Try again`, otherAction }: FailureAlertProps) {
   if (error === null || error === undefined) return null
   const failure = failureOf(error)
   return (

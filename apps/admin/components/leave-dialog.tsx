@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { useEffect, useState } from 'react'
 import { ActionDialog } from './action-dialog.tsx'
@@ -65,8 +67,8 @@ export function LeaveDialog() {
     <ActionDialog
       isQuestion
       isDanger
-      title="Discard unsaved changes?"
-      confirm="Discard and leave"
+      title={t`Discard unsaved changes?`}
+      confirm={t`Discard and leave`}
       isPending={false}
       error={null}
       onSubmit={(event) => {
@@ -84,7 +86,7 @@ export function LeaveDialog() {
 function Warning() {
   return (
     <div ref={useOnTop()}>
-      <Content component="p">Anything that you have not saved on this page will be lost.</Content>
+      <Content component="p"><Trans>Your unsaved changes on this page will be lost.</Trans></Content>
     </div>
   )
 }

@@ -1,6 +1,7 @@
 'use client'
 
 import 'uplot/dist/uPlot.min.css'
+import { t } from '@lingui/core/macro'
 import { useEffect, useRef } from 'react'
 import uPlot from 'uplot'
 import { formatTime, formatTimeWithSeconds } from '../lib/format.ts'
@@ -116,7 +117,10 @@ export function LiveChart(props: LiveChartProps) {
 
   const words = series.map((each) => {
     const last = each.values.findLast((value) => value !== null)
-    return `${each.label}: ${last === undefined || last === null ? 'nothing measured yet' : `now ${format(last)}`}`
+    const { label } = each
+    return last === undefined || last === null
+      ? t`${label}: no data yet`
+      : t`${label}: now ${{ value: format(last) }}`
   })
   return (
     <figure className="hf-chart">

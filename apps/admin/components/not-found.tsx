@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   EmptyState,
@@ -13,12 +15,12 @@ import { BareFrame } from './bare-frame.tsx'
 export function NotFound() {
   return (
     <BareFrame>
-      <EmptyState headingLevel="h1" titleText="There is no page at this address" icon={SearchIcon}>
-        <EmptyStateBody>The link may be old or mistyped. Nothing was changed on the node.</EmptyStateBody>
+      <EmptyState headingLevel="h1" titleText={t`Page not found`} icon={SearchIcon}>
+        <EmptyStateBody><Trans>The link may be outdated or mistyped. Nothing was changed on the node.</Trans></EmptyStateBody>
         <EmptyStateFooter>
           <EmptyStateActions>
             <Button component="a" href="/">
-              Go to the start page
+              <Trans>Go to the start page</Trans>
             </Button>
           </EmptyStateActions>
         </EmptyStateFooter>

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { usePathname } from 'next/navigation'
 import { useSyncExternalStore } from 'react'
@@ -8,8 +9,8 @@ import { otherNodes, pageAt, subscribeOtherNodes } from '../lib/other-nodes.ts'
 const none: ReturnType<typeof otherNodes> = []
 
 const texts = {
-  away: 'Go on at another node, and sign in there:',
-  'cut-off': 'This node does not reach another one. If you do, go on there and sign in:',
+  away: t`To continue, sign in at another node:`,
+  'cut-off': t`This node cannot reach the following nodes. If you can reach one, sign in there:`,
 } as const
 
 /**

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Button,
   EmptyState,
@@ -23,22 +25,22 @@ export function PageFailure({ error, onRetry }: PageFailureProps) {
     <EmptyState
       status={isStale ? 'info' : 'danger'}
       headingLevel="h1"
-      titleText={isStale ? staleBuildText.title : 'This page could not be shown'}
+      titleText={isStale ? staleBuildText.title : t`This page could not be displayed`}
     >
       <EmptyStateBody>
         {isStale
           ? staleBuildText.text
-          : `The fault is in this page, not in your data: nothing was changed on the node. The browser says: “${error.message}”.`}
+          : t`An error occurred in this page. Your data is not affected, and nothing was changed on the node. Browser error: “${{ message: error.message }}”.`}
       </EmptyStateBody>
       <EmptyStateFooter>
         <EmptyStateActions>
           {isStale ? (
-            <Button onClick={reload}>Reload</Button>
+            <Button onClick={reload}><Trans>Reload</Trans></Button>
           ) : (
             <>
-              <Button onClick={onRetry}>Show it again</Button>
+              <Button onClick={onRetry}><Trans>Try again</Trans></Button>
               <Button variant="link" onClick={reload}>
-                Reload everything
+                <Trans>Reload page</Trans>
               </Button>
             </>
           )}

@@ -1,5 +1,6 @@
 'use client'
 
+import { Trans } from '@lingui/react/macro'
 import { Flex, FlexItem, PageSection, Title } from '@patternfly/react-core'
 import { usePathname } from 'next/navigation'
 import type { ReactNode } from 'react'
@@ -34,7 +35,7 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
               {title}
             </Title>
             {status}
-            {section !== undefined && <HelpLink section={section}>Help</HelpLink>}
+            {section !== undefined && <HelpLink section={section}><Trans>Help</Trans></HelpLink>}
           </Flex>
           {description !== undefined && <p className="hf-subtle">{description}</p>}
         </FlexItem>

@@ -1,4 +1,5 @@
 'use client'
+import { Trans } from '@lingui/react/macro'
 import { Button, Flex } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { PrintIcon } from '@patternfly/react-icons/dist/esm/icons/print-icon'
@@ -16,7 +17,7 @@ export function PrintOrDownload({ download, file, text }: PrintOrDownloadProps) 
   return (
     <Flex gap={{ default: 'gapSm' }}>
       <Button variant="secondary" icon={<PrintIcon />} onClick={() => window.print()}>
-        Print
+        <Trans>Print</Trans>
       </Button>
       <Button variant="secondary" icon={<DownloadIcon />} onClick={() => downloadText(file, text())}>
         {download}

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Tooltip } from '@patternfly/react-core'
 import { formatAge, formatDateTime } from '../lib/format.ts'
 import { useNow } from './use-now.ts'
@@ -12,7 +13,7 @@ interface RelativeTimeProps {
 }
 
 /** An age that keeps counting, with the exact time in its tooltip. */
-export function RelativeTime({ at, never = 'never' }: RelativeTimeProps) {
+export function RelativeTime({ at, never = t`never` }: RelativeTimeProps) {
   const now = useNow()
   if (at === null) return <span className="hf-subtle">{never}</span>
   return (

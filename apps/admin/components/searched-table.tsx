@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
 import { DataTable, type DataTableProps } from './data-table.tsx'
@@ -32,8 +33,8 @@ export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProp
       toolbar={
         rows.length >= searchFrom && (
           <SearchInput
-            aria-label={`Search ${props.label.toLowerCase()}`}
-            placeholder="Name"
+            aria-label={t`Search ${{ items: props.label.toLowerCase() }}`}
+            placeholder={t`Name`}
             value={text}
             onChange={(_event, value) => setText(value)}
             onClear={() => setText('')}

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader, Stack, StackItem } from '@patternfly/react-core'
 import { type ReactNode, useId } from 'react'
 import { CopyableText } from './copyable-text.tsx'
@@ -36,7 +38,7 @@ export function SecretDialog({
       <ModalBody>
         <Stack hasGutter>
           <StackItem>
-            <Alert variant="warning" isInline component="h2" title={`The ${what} is shown only now`}>
+            <Alert variant="warning" isInline component="h2" title={t`The ${what} is shown only once`}>
               {warning}
             </Alert>
           </StackItem>
@@ -47,7 +49,7 @@ export function SecretDialog({
         </Stack>
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}>I have copied the {what}</Button>
+        <Button onClick={onClose}><Trans>I have copied the {what}</Trans></Button>
         {actions}
       </ModalFooter>
     </OnceDialog>

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Pagination } from '@patternfly/react-core'
 import { useState } from 'react'
 
@@ -26,7 +27,7 @@ export function TablePagination({ label, paging }: { label: string; paging: Pagi
       perPageOptions={pageSizes}
       onSetPage={(_event, page) => paging.onChange((page - 1) * paging.limit, paging.limit)}
       onPerPageSelect={(_event, limit) => paging.onChange(0, limit)}
-      titles={{ paginationAriaLabel: `Pages of ${label.toLowerCase()}` }}
+      titles={{ paginationAriaLabel: t`Pages of ${{ items: label.toLowerCase() }}` }}
     />
   )
 }

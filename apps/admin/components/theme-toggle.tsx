@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { DesktopIcon } from '@patternfly/react-icons/dist/esm/icons/desktop-icon'
 import { MoonIcon } from '@patternfly/react-icons/dist/esm/icons/moon-icon'
@@ -8,15 +9,15 @@ import { useSyncExternalStore } from 'react'
 import { currentTheme, isDark, setTheme, subscribeTheme, type Theme } from '../lib/theme.ts'
 
 const choices: { theme: Theme; label: string; icon: typeof SunIcon }[] = [
-  { theme: 'light', label: 'Light theme', icon: SunIcon },
-  { theme: 'dark', label: 'Dark theme', icon: MoonIcon },
-  { theme: 'system', label: 'Theme of the operating system', icon: DesktopIcon },
+  { theme: 'light', label: t`Light theme`, icon: SunIcon },
+  { theme: 'dark', label: t`Dark theme`, icon: MoonIcon },
+  { theme: 'system', label: t`System theme`, icon: DesktopIcon },
 ]
 
 export function ThemeToggle() {
   const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
   return (
-    <ToggleGroup isCompact aria-label="Theme">
+    <ToggleGroup isCompact aria-label={t`Theme`}>
       {choices.map(({ theme, label, icon: Icon }) => (
         <ToggleGroupItem
           key={theme}

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Alert, AlertActionCloseButton, AlertGroup } from '@patternfly/react-core'
 import { createContext, type ReactNode, useCallback, useContext, useMemo, useRef, useState } from 'react'
 import type { Failure } from '../lib/errors.ts'
@@ -42,7 +43,7 @@ export function ToastProvider({ children }: { children: ReactNode }) {
   return (
     <ToastContext value={value}>
       {children}
-      <AlertGroup isToast isLiveRegion aria-label="Notices">
+      <AlertGroup isToast isLiveRegion aria-label={t`Notices`}>
         {toasts.map((toast) => (
           <Alert
             key={toast.id}

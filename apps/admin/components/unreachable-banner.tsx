@@ -1,5 +1,7 @@
 'use client'
 
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Banner, Button } from '@patternfly/react-core'
 import { useSyncExternalStore } from 'react'
 import { formatDuration } from '../lib/format.ts'
@@ -16,14 +18,13 @@ export function UnreachableBanner() {
 function Message({ since }: { since: number }) {
   useNow()
   return (
-    <Banner status="danger" screenReaderText="Node unreachable">
+    <Banner status="danger" screenReaderText={t`Node unreachable`}>
       <span className="hf-banner">
         <span>
-          The node has not answered for {formatDuration(Date.now() - since)}. What you see may be out of date;
-          trying again every few seconds.
+          <Trans>The node has not responded for {ph({ duration: formatDuration(Date.now() - since) })}. This page may be out of date. Retrying every few seconds.</Trans>
         </span>
         <Button variant="link" isInline onClick={probeNow}>
-          Try now
+          <Trans>Retry now</Trans>
         </Button>
         <OtherNodesLinks reason="away" />
       </span>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Divider,
   Dropdown,
@@ -21,7 +23,7 @@ interface UserMenuProps {
   onSignOut: () => void
 }
 
-const themeWords = { system: 'Theme of the system', light: 'Light theme', dark: 'Dark theme' } as const
+const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dark theme` } as const
 
 /** Who is signed in, with the way out. Holds the theme too, for screens too narrow for its buttons. */
 export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) {
@@ -39,7 +41,7 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
           isExpanded={isOpen}
           onClick={() => setIsOpen((open) => !open)}
           icon={<UserIcon />}
-          aria-label={`Account of ${name}`}
+          aria-label={t`Account menu for ${name}`}
         >
           <span className="hf-user-name">{name}</span>
         </MenuToggle>
@@ -47,14 +49,14 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
     >
       <DropdownGroup label={detail}>
         <DropdownList>
-          <DropdownItem onClick={onAccount}>My account</DropdownItem>
+          <DropdownItem onClick={onAccount}><Trans>My account</Trans></DropdownItem>
           <DropdownItem to={paths.manual()} isExternalLink>
-            Manual
+            <Trans>Manual</Trans>
           </DropdownItem>
         </DropdownList>
       </DropdownGroup>
       <Divider />
-      <DropdownGroup label="Theme">
+      <DropdownGroup label={t`Theme`}>
         <DropdownList>
           {themes.map((theme) => (
             <DropdownItem key={theme} onClick={() => setTheme(theme)}>
@@ -65,7 +67,7 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
       </DropdownGroup>
       <Divider />
       <DropdownList>
-        <DropdownItem onClick={onSignOut}>Sign out</DropdownItem>
+        <DropdownItem onClick={onSignOut}><Trans>Sign out</Trans></DropdownItem>
       </DropdownList>
     </Dropdown>
   )

@@ -1,4 +1,5 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { t } from '@lingui/core/macro'
 import { TRPCClientError } from '@trpc/client'
 import { isStaleBuild, staleBuildText } from './stale-build.ts'
 
@@ -15,47 +16,47 @@ export interface Failure {
 
 /** The one map from error codes to headings; the sentence itself comes from the node, which knows the particulars. */
 export const errorTitles: Record<ErrorCode | 'unreachable', string> = {
-  'bad-request': 'Check what you entered',
-  'too-large': 'Too large',
-  unauthenticated: 'You are not signed in',
-  'wrong-credentials': 'The name or password is wrong',
-  'code-needed': 'A code is needed as well',
-  'passkey-needed': 'Your passkey is needed as well',
-  'locked-out': 'Too many attempts',
-  'rate-limited': 'Too many requests',
-  'device-pending': 'This device waits for approval',
-  'device-revoked': 'This device was revoked',
-  'device-required': 'An approved device is needed',
-  'proof-invalid': 'The device could not prove its key',
-  'session-ended': 'Your session has ended',
-  'factor-required': 'Add a second factor first',
-  'must-change-password': 'Choose a password of your own first',
-  'proof-needed': 'Your password is needed again',
-  forbidden: 'Your role does not allow this',
-  'not-found': 'Not found',
-  'name-taken': 'That name is taken',
-  conflict: 'Somebody else changed this meanwhile',
-  'wrong-key': 'This key does not open the backup',
-  'already-set-up': 'This node is already set up',
-  'wrong-code': 'That code is not right',
-  'weak-password': 'Choose a stronger password',
-  'not-member': 'You are not a member of this channel',
-  'channel-archived': 'The channel is archived',
-  'too-many': 'A limit is reached',
-  busy: 'The node is busy',
-  'disk-full': 'The node’s disk is full',
-  'read-only': 'The node accepts no changes right now',
-  'no-quorum': 'Nothing can be stored right now',
-  'shutting-down': 'The node is shutting down',
-  internal: 'The node could not do this',
-  unreachable: 'The node does not answer',
+  'bad-request': t`Check your input`,
+  'too-large': t`Too large`,
+  unauthenticated: t`You are not signed in`,
+  'wrong-credentials': t`Incorrect login name or password`,
+  'code-needed': t`An authenticator code is required`,
+  'passkey-needed': t`Your passkey is required`,
+  'locked-out': t`Too many attempts`,
+  'rate-limited': t`Too many requests`,
+  'device-pending': t`This device is awaiting approval`,
+  'device-revoked': t`This device was revoked`,
+  'device-required': t`An approved device is required`,
+  'proof-invalid': t`The device key could not be verified`,
+  'session-ended': t`Your session has ended`,
+  'factor-required': t`Add a second factor first`,
+  'must-change-password': t`Change your password first`,
+  'proof-needed': t`Re-authentication is required`,
+  forbidden: t`Your role does not allow this`,
+  'not-found': t`Not found`,
+  'name-taken': t`That name is taken`,
+  conflict: t`Someone else has changed this`,
+  'wrong-key': t`This key cannot decrypt the backup`,
+  'already-set-up': t`This node is already set up`,
+  'wrong-code': t`Incorrect code`,
+  'weak-password': t`Choose a stronger password`,
+  'not-member': t`You are not a member of this channel`,
+  'channel-archived': t`The channel is archived`,
+  'too-many': t`Limit reached`,
+  busy: t`The node is busy`,
+  'disk-full': t`The node’s disk is full`,
+  'read-only': t`The node is currently read-only`,
+  'no-quorum': t`Changes cannot be saved right now`,
+  'shutting-down': t`The node is shutting down`,
+  internal: t`The node could not complete the request`,
+  unreachable: t`The node is not responding`,
 }
 
 /** Codes after which there is no session any more. */
 export const signedOutCodes: ReadonlySet<string> = new Set(['unauthenticated', 'session-ended'])
 
 const unreachableText =
-  'The browser got no answer. It tries again by itself; check the network if this stays.'
+  t`The browser received no response and will retry automatically. If the problem persists, check the network.`
 
 function isErrorCode(code: unknown): code is ErrorCode {
   return typeof code === 'string' && code in errorTitles
@@ -89,7 +90,7 @@ export function failureOf(error: unknown): Failure {
   }
   return {
     code: 'internal',
-    title: 'Something went wrong in this page',
+    title: t`Something went wrong on this page`,
     text: error instanceof Error ? error.message : String(error),
     retryAfterMs: null,
   }

@@ -1,5 +1,6 @@
 /** Numbers, sizes, ages and dates as people read them. Times are milliseconds since 1970. */
 import { sizeText } from '@holdfast/api/contract/size-text'
+import { t } from '@lingui/core/macro'
 
 const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 const decimal = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
@@ -45,8 +46,8 @@ export function formatDuration(ms: number): string {
 /** `at` as seen from `now`: just now, 4 min ago, in 3 d. */
 export function formatAge(at: number, now: number): string {
   const distance = now - at
-  if (distance < -5 * secondMs) return `in ${formatDuration(-distance)}`
-  return distance < 5 * secondMs ? 'just now' : `${formatDuration(distance)} ago`
+  if (distance < -5 * secondMs) return t`in ${{ duration: formatDuration(-distance) }}`
+  return distance < 5 * secondMs ? t`just now` : t`${{ duration: formatDuration(distance) }} ago`
 }
 
 export const formatDateTime = (at: number) => dateAndTime.format(at)

@@ -3,6 +3,7 @@
  * good. Length counts most, as NIST SP 800-63B, section 5.1.1.2 recommends.
  */
 import { type PasswordRules, passwordFault } from '@holdfast/api/contract/password-faults'
+import { plural, t } from '@lingui/core/macro'
 
 interface Strength {
   /** 0 (nothing typed) to 4. */
@@ -45,15 +46,15 @@ export function passwordStrength(password: string, rules: PasswordRules): Streng
     return {
       score: 1,
       word: 'too short',
-      advice: `${missing} more ${missing === 1 ? 'character' : 'characters'} needed.`,
+      advice: plural(missing, { one: '# more character needed.', other: '# more characters needed.' }),
     }
   }
   const fault = passwordFault(password, rules)
   if (fault !== null) return { score: 1, word: 'weak', advice: fault }
   const bits = bitsOf(password, rules.notEqualTo)
   if (bits < fairBits)
-    return { score: 1, word: 'weak', advice: 'Easy to guess. Four random words make a good password.' }
-  if (bits < strongBits) return { score: 2, word: 'fair', advice: 'A few more characters would help.' }
+    return { score: 1, word: 'weak', advice: t`Easy to guess. Try 4 random words.` }
+  if (bits < strongBits) return { score: 2, word: 'fair', advice: t`A few more characters would help.` }
   return bits < veryStrongBits
     ? { score: 3, word: 'strong', advice: null }
     : { score: 4, word: 'very strong', advice: null }

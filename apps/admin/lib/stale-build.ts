@@ -1,3 +1,5 @@
+import { t } from '@lingui/core/macro'
+
 /** What a browser says when a part of the program is not there any more: turbopack, webpack, and the browsers' own import(). */
 const signs =
   /failed to load chunk|loading (css )?chunk|dynamically imported module|importing a module script failed/i
@@ -8,6 +10,6 @@ export function isStaleBuild(error: unknown): boolean {
 }
 
 export const staleBuildText = {
-  title: 'This page is older than the node',
-  text: 'The node was updated while the page was open, and a part of the page is not there any more. Reload it; whatever you sent is stored.',
+  title: t`This page is out of date`,
+  text: t`The node was updated while this page was open, and part of the page is no longer available. Reload the page. Everything you sent has been saved.`,
 } as const

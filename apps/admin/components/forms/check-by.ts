@@ -1,3 +1,4 @@
+import { t } from '@lingui/core/macro'
 import type { FieldErrors, FieldValues, Resolver } from 'react-hook-form'
 import type { ZodType } from 'zod'
 
@@ -32,7 +33,7 @@ export function checkBy<Values extends FieldValues, Checked>(
       const [name, entry] = path
       errors[String(name)] ??= {
         type: 'schema',
-        message: typeof entry === 'number' ? `Entry ${entry + 1}: ${message}.` : sentence(message),
+        message: typeof entry === 'number' ? t`Entry ${{ number: entry + 1 }}: ${message}.` : sentence(message),
       }
     }
     return { values: {}, errors: errors as FieldErrors<Values> }

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import {
   Checkbox,
   FormGroup,
@@ -81,7 +82,7 @@ export function daysChoice(
         control={control}
         value={value ?? Number.NaN}
         onChange={onChange}
-        unit="days"
+        unit={t`days`}
         label={name}
       />
     ),

@@ -1,6 +1,8 @@
 'use client'
 
 import type { PasswordRules } from '@holdfast/api/contract/password-faults'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, InputGroup, InputGroupItem, TextInput } from '@patternfly/react-core'
 import { EyeIcon } from '@patternfly/react-icons/dist/esm/icons/eye-icon'
 import { EyeSlashIcon } from '@patternfly/react-icons/dist/esm/icons/eye-slash-icon'
@@ -25,6 +27,7 @@ export function PasswordInput({
   autoComplete = rules === undefined ? 'current-password' : 'new-password',
 }: Input<string> & PasswordOptions) {
   const [isShown, setIsShown] = useState(false)
+  const fieldName = label.toLowerCase()
   return (
     <>
       <InputGroup>
@@ -43,7 +46,7 @@ export function PasswordInput({
         <InputGroupItem>
           <Button
             variant="control"
-            aria-label={`${isShown ? 'Hide' : 'Show'} ${label.toLowerCase()}`}
+            aria-label={isShown ? t`Hide ${fieldName}` : t`Show ${fieldName}`}
             icon={isShown ? <EyeSlashIcon /> : <EyeIcon />}
             onClick={() => setIsShown((shown) => !shown)}
           />
@@ -65,6 +68,15 @@ export function PasswordField({ rules, autoComplete, ...props }: FieldProps<stri
   )
 }
 
+const strengthWords = {
+  empty: t`empty`,
+  'too short': t`too short`,
+  weak: t`weak`,
+  fair: t`fair`,
+  strong: t`strong`,
+  'very strong': t`very strong`,
+}
+
 function StrengthMeter({ password, rules }: { password: string; rules: PasswordRules }) {
   const strength = passwordStrength(password, rules)
   if (strength.score === 0) return null
@@ -77,7 +89,10 @@ function StrengthMeter({ password, rules }: { password: string; rules: PasswordR
         <span />
       </div>
       <span aria-live="polite">
-        Password is <strong>{strength.word}</strong>. {strength.advice}
+        <Trans>
+          Password is <strong>{ph({ strength: strengthWords[strength.word] })}</strong>.
+        </Trans>{' '}
+        {strength.advice}
       </span>
     </div>
   )

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Flex, Form } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { BusyButton } from '../busy-button.tsx'
@@ -48,7 +50,7 @@ export function SchemaForm(props: SchemaFormProps) {
       {form.error !== null && (
         <div ref={showWhole} className="hf-failure">
           {props.failure ?? (
-            <FailureAlert error={form.error} onRetry={form.merge} retry="Load their changes" />
+            <FailureAlert error={form.error} onRetry={form.merge} retry={t`Load their changes`} />
           )}
         </div>
       )}
@@ -63,12 +65,12 @@ export function EditForm({ form, children }: { form: FormState; children: ReactN
   return (
     <SchemaForm
       form={form}
-      submit="Save"
+      submit={t`Save`}
       isReady={form.isChanged}
       actions={
         form.isChanged && (
           <Button variant="link" isDisabled={form.isPending} onClick={form.discard}>
-            Discard changes
+            <Trans>Discard changes</Trans>
           </Button>
         )
       }

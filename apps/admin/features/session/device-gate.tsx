@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, EmptyState, EmptyStateBody, EmptyStateFooter, PageSection } from '@patternfly/react-core'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { useEffect, useState } from 'react'
@@ -25,17 +27,17 @@ export function DeviceGate() {
   }, [isApproved])
   return (
     <PageSection>
-      <EmptyState headingLevel="h1" icon={LaptopIcon} titleText="This facility admits only approved devices">
+      <EmptyState headingLevel="h1" icon={LaptopIcon} titleText={t`This facility allows only approved devices`}>
         <EmptyStateBody>
           {device === undefined
-            ? 'Enrol this browser, and read its key thumbprint to an administrator.'
-            : 'This browser is enrolled. Read its key thumbprint to an administrator.'}{' '}
-          This page opens by itself when they have approved it.
+            ? t`Enrol this browser and give its key thumbprint to an administrator.`
+            : t`This browser is enrolled. Give its key thumbprint to an administrator.`}{' '}
+          <Trans>This page opens automatically once the browser is approved.</Trans>
         </EmptyStateBody>
         <EmptyStateFooter>
           {isLoaded && (
             <Button onClick={() => setIsOpen(true)}>
-              {device === undefined ? 'Enrol this browser' : 'Show the key thumbprint'}
+              {device === undefined ? t`Enrol this browser` : t`Show key thumbprint`}
             </Button>
           )}
         </EmptyStateFooter>

@@ -2,6 +2,8 @@
 
 import type { LoginResult } from '@holdfast/api/contract/auth'
 import { typedFactor } from '@holdfast/api/contract/factors'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Stack } from '@patternfly/react-core'
 import { type ReactNode, useEffect, useState } from 'react'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
@@ -24,7 +26,7 @@ interface LoginFactorProps {
   onBack: () => void
 }
 
-const usual = { 'code-needed': 'Use a code of your app', 'passkey-needed': 'Use your passkey' } as const
+const usual = { 'code-needed': t`Use your authenticator app`, 'passkey-needed': t`Use your passkey` } as const
 
 /** The second step of signing in: what the node asks for, or a code of the recovery kit in its place. */
 export function LoginFactor({ typed, needed, onDone, onBack }: LoginFactorProps) {
@@ -32,10 +34,10 @@ export function LoginFactor({ typed, needed, onDone, onBack }: LoginFactorProps)
   const ways = (
     <>
       <Button variant="link" isInline className="hf-center" onClick={() => setIsLost(!isLost)}>
-        {isLost ? usual[needed] : 'Use a recovery code'}
+        {isLost ? usual[needed] : t`Use a recovery code`}
       </Button>
       <Button variant="link" isInline className="hf-center" onClick={onBack}>
-        Back to the password
+        <Trans>Back to sign-in</Trans>
       </Button>
     </>
   )
@@ -46,7 +48,7 @@ export function LoginFactor({ typed, needed, onDone, onBack }: LoginFactorProps)
           variant="primary"
           send={async (passkey) => onDone(await signIn(typed, { kind: 'passkey', passkey }), typed)}
         >
-          Show your passkey
+          {t`Use your passkey`}
         </PasskeyButton>
         {ways}
       </Stack>
@@ -78,18 +80,18 @@ function CodeForm({ kind, typed, ways, onDone }: CodeFormProps) {
   return (
     <SchemaForm
       form={form}
-      submit="Sign in"
+      submit={t`Sign in`}
       isBlock
       isReady={waitSeconds === 0}
       failure={
         <LoginFailure
           error={error}
           waitSeconds={waitSeconds}
-          wrongTitle="The code is wrong or was used before"
+          wrongTitle={t`The code is incorrect or was already used`}
           wrongText={
             isApp
-              ? 'Wait for the next one. If that is refused too, compare the app’s clock with the node’s time.'
-              : 'Each recovery code works once.'
+              ? t`Wait for the next code. If that also fails, compare the app’s clock with the node’s time.`
+              : t`Each recovery code works once.`
           }
         />
       }
@@ -97,10 +99,10 @@ function CodeForm({ kind, typed, ways, onDone }: CodeFormProps) {
     >
       <TextField
         field={form.field('code')}
-        label={isApp ? 'Code of your app' : 'Recovery code'}
+        label={isApp ? t`Authenticator code` : t`Recovery code`}
         {...(isApp
           ? { isDigits: true }
-          : { isCode: true, help: 'Sixteen letters and digits of your recovery kit.' })}
+          : { isCode: true, help: t`16 letters and digits, from your recovery kit.` })}
         autoComplete="one-time-code"
         isRequired
         autoFocus

@@ -1,5 +1,7 @@
 'use client'
 
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { failureOf } from '../../lib/errors.ts'
 import { formatDuration } from '../../lib/format.ts'
@@ -15,13 +17,13 @@ interface LoginFailureProps {
 }
 
 /** The node's sentence says no more than the title, and may not say which of the two it was. */
-const wrongPassword = 'Check both, and whether Caps Lock is on.'
+const wrongPassword = t`Check your login name and password, and that Caps Lock is off.`
 
 /** Why a sign-in was refused; while locked out it counts the wait down. */
 export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: LoginFailureProps) {
   if (error === null) return null
   const failure = failureOf(error)
-  const title = failure.code === 'no-quorum' ? 'You cannot sign in here now' : failure.title
+  const title = failure.code === 'no-quorum' ? t`Sign-in is currently unavailable on this node` : failure.title
   return (
     <Alert
       variant={failure.code === 'locked-out' ? 'warning' : 'danger'}
@@ -34,7 +36,7 @@ export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: Logi
         : failure.text}
       {waitSeconds > 0 && (
         <p>
-          You can try again in <strong>{formatDuration(waitSeconds * 1000)}</strong>.
+          <Trans>You can try again in <strong>{ph({ duration: formatDuration(waitSeconds * 1000) })}</strong>.</Trans>
         </p>
       )}
     </Alert>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import * as z from 'zod'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
@@ -28,9 +30,9 @@ export function LoginMustChange({ name, current, onDone }: LoginMustChangeProps)
     },
   })
   return (
-    <SchemaForm form={form} submit="Save the password" isBlock>
-      <Alert variant="info" isInline title="Your password was set by somebody else">
-        Choose one that only you know. You are signed in as soon as it is saved.
+    <SchemaForm form={form} submit={t`Save password`} isBlock>
+      <Alert variant="info" isInline title={t`Your password was set by someone else`}>
+        <Trans>Choose a password that only you know. Saving it signs you in.</Trans>
       </Alert>
       <input type="text" name="username" autoComplete="username" value={name} readOnly hidden />
       <NewPasswordFields field={form.field} unlike={[name]} />

@@ -1,6 +1,8 @@
 'use client'
 
 import type { LoginResult } from '@holdfast/api/contract/auth'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useRouter, useSearchParams } from 'next/navigation'
@@ -26,10 +28,10 @@ type Mode =
   | { step: 'must-change'; current: string | null }
 
 const titles = {
-  password: 'Sign in',
-  recovery: 'Sign in with a recovery code',
-  factor: 'Your second factor',
-  'must-change': 'Choose your password',
+  password: t`Sign in`,
+  recovery: t`Sign in with a recovery code`,
+  factor: t`Two-factor authentication`,
+  'must-change': t`Choose your password`,
 } as const
 
 /** The way in; leads back to the page that was asked for. */
@@ -66,11 +68,11 @@ export function LoginPage() {
 
   if (state.data === undefined || mustSetUp)
     return (
-      <EntryFrame title="Sign in">
+      <EntryFrame title={t`Sign in`}>
         {state.error !== null && failureOf(state.error).code !== 'unreachable' ? (
           <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         ) : (
-          <Spinner aria-label="Loading" />
+          <Spinner aria-label={t`Loading`} />
         )}
       </EntryFrame>
     )
@@ -85,20 +87,19 @@ export function LoginPage() {
       }
       footer={
         <span>
-          CA fingerprint <CopyableText text={state.data.caFingerprint} label="CA fingerprint" shown={29} /> ·
-          version {state.data.version}
+          <Trans>CA fingerprint</Trans>{' '}
+          <CopyableText text={state.data.caFingerprint} label={t`CA fingerprint`} shown={29} /> ·{' '}
+          <Trans>version {ph({ version: state.data.version })}</Trans>
           <br />
-          <a href={paths.trust()}>Does the browser warn about this page?</a> ·{' '}
-          <a href={paths.manual()}>Manual</a>
+          <a href={paths.trust()}><Trans>Seeing a certificate warning?</Trans></a> ·{' '}
+          <a href={paths.manual()}><Trans>Manual</Trans></a>
         </span>
       }
     >
       {mode.step === 'password' && <RestoredNote restored={state.data.restored} />}
       {mode.step === 'password' && hadSession && !isFresh(state.data.restored) && (
-        <Alert variant="info" isInline title="Your session has ended" className="hf-gap-below">
-          It ran out, it was ended on another device or by an administrator, or the facility was restored from
-          a backup. One that began at a site that was cut off ends when its line is back. Sign in again to go
-          on where you were.
+        <Alert variant="info" isInline title={t`Your session has ended`} className="hf-gap-below">
+          <Trans>The session expired, it was ended from another device or by an administrator, or the facility was restored from a backup. A session started at a remote site during an outage ends when the link is restored. Sign in again to continue where you left off.</Trans>
         </Alert>
       )}
       {mode.step === 'password' && (
@@ -119,7 +120,7 @@ export function LoginPage() {
               setMode({ step: 'must-change', current: null })
             }}
           >
-            Sign in with a passkey
+            {t`Sign in with a passkey`}
           </PasskeyButton>
         </div>
       )}

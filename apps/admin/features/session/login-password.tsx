@@ -1,6 +1,8 @@
 'use client'
 
 import { type LoginResult, loginInput } from '@holdfast/api/contract/auth'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
 import { useEffect } from 'react'
 import { PasswordField } from '../../components/forms/password-field.tsx'
@@ -49,7 +51,7 @@ export function LoginPassword({ name, onDone, onFactor, onRecover }: LoginPasswo
   return (
     <SchemaForm
       form={form}
-      submit="Sign in"
+      submit={t`Sign in`}
       isBlock
       isReady={waitSeconds === 0}
       failure={<LoginFailure error={error} waitSeconds={waitSeconds} />}
@@ -60,12 +62,12 @@ export function LoginPassword({ name, onDone, onFactor, onRecover }: LoginPasswo
           onClick={() => onRecover(form.getValues('name'))}
           className="hf-center"
         >
-          Use a recovery code
+          <Trans>Use a recovery code</Trans>
         </Button>
       }
     >
-      <TextField field={form.field('name')} label="Login name" autoComplete="username" isRequired autoFocus />
-      <PasswordField field={form.field('password')} label="Password" />
+      <TextField field={form.field('name')} label={t`Login name`} autoComplete="username" isRequired autoFocus />
+      <PasswordField field={form.field('password')} label={t`Password`} />
     </SchemaForm>
   )
 }

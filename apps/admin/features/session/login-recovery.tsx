@@ -1,6 +1,8 @@
 'use client'
 
 import { recoverInput } from '@holdfast/api/contract/auth'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
 import * as z from 'zod'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
@@ -35,27 +37,27 @@ export function LoginRecovery({ name, onDone, onBack }: LoginRecoveryProps) {
   return (
     <SchemaForm
       form={form}
-      submit="Set the password and sign in"
+      submit={t`Set password and sign in`}
       isBlock
       isReady={waitSeconds === 0}
       failure={
         <LoginFailure
           error={form.error}
           waitSeconds={waitSeconds}
-          wrongTitle="The name or the code is wrong"
+          wrongTitle={t`Incorrect login name or recovery code`}
         />
       }
       actions={
         <Button variant="link" isInline onClick={() => onBack(form.getValues('name'))} className="hf-center">
-          Back to the password
+          <Trans>Back to sign-in</Trans>
         </Button>
       }
     >
-      <TextField field={form.field('name')} label="Login name" autoComplete="username" isRequired autoFocus />
+      <TextField field={form.field('name')} label={t`Login name`} autoComplete="username" isRequired autoFocus />
       <TextField
         field={form.field('code')}
-        label="Recovery code"
-        help="Sixteen letters and digits, such as ABCD-EFGH-JKMN-PQRS. Each code works once."
+        label={t`Recovery code`}
+        help={t`16 letters and digits, such as ABCD-EFGH-JKMN-PQRS. Each code works once.`}
         isRequired
         isCode
       />

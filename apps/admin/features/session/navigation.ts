@@ -1,4 +1,5 @@
 import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
@@ -24,29 +25,29 @@ interface Entry {
 /** The pages by group, in the order of the sidebar. */
 const groups: { title: string; entries: Entry[] }[] = [
   {
-    title: 'Node',
+    title: t`Node`,
     entries: [
-      { path: paths.overview(), title: 'Overview', icon: TachometerAltIcon, action: 'overview.status' },
-      { path: paths.cluster(), title: 'Cluster', icon: ClusterIcon, action: 'cluster.status' },
-      { path: paths.topology(), title: 'Topology', icon: TopologyIcon, action: 'topology.get' },
+      { path: paths.overview(), title: t`Overview`, icon: TachometerAltIcon, action: 'overview.status' },
+      { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
+      { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
     ],
   },
   {
-    title: 'Talk',
+    title: t`Chat`,
     entries: [
-      { path: paths.messages(), title: 'Messages', icon: CommentsIcon, action: 'frame.send' },
-      { path: paths.presence(), title: 'Presence', icon: UserCheckIcon, action: 'presence.list' },
+      { path: paths.messages(), title: t`Messages`, icon: CommentsIcon, action: 'frame.send' },
+      { path: paths.presence(), title: t`Presence`, icon: UserCheckIcon, action: 'presence.list' },
     ],
   },
   {
-    title: 'Manage',
+    title: t`Manage`,
     entries: [
-      { path: paths.people(), title: 'People & groups', icon: UsersIcon, action: 'people.get' },
-      { path: paths.devices(), title: 'Devices', icon: LaptopIcon, action: 'devices.list' },
-      { path: paths.channels(), title: 'Channels', icon: HashtagIcon, action: 'channels.listAll' },
-      { path: paths.storedFiles(), title: 'Files', icon: FolderOpenIcon, action: 'storedFiles.list' },
-      { path: paths.audit(), title: 'Audit', icon: HistoryIcon, action: 'audit.search' },
-      { path: paths.settings(), title: 'Settings', icon: CogIcon, action: 'auth.me' },
+      { path: paths.people(), title: t`People & groups`, icon: UsersIcon, action: 'people.get' },
+      { path: paths.devices(), title: t`Devices`, icon: LaptopIcon, action: 'devices.list' },
+      { path: paths.channels(), title: t`Channels`, icon: HashtagIcon, action: 'channels.listAll' },
+      { path: paths.storedFiles(), title: t`Files`, icon: FolderOpenIcon, action: 'storedFiles.list' },
+      { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },
+      { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
     ],
   },
 ]

@@ -1,6 +1,7 @@
 'use client'
 
 import { passwordSchema } from '@holdfast/api/contract/names'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { PasswordField } from '../../components/forms/password-field.tsx'
 import type { FormField } from '../../components/forms/use-schema-form.ts'
@@ -18,7 +19,7 @@ export const noPassword: NewPassword = { password: '', repeated: '' }
 /** For `refine` of the schema that has these fields. */
 export const isRepeated: [(value: NewPassword) => boolean, { path: string[]; message: string }] = [
   ({ password, repeated }) => password === repeated,
-  { path: ['repeated'], message: 'The two passwords differ.' },
+  { path: ['repeated'], message: t`The passwords do not match.` },
 ]
 
 interface NewPasswordFieldsProps {
@@ -29,17 +30,17 @@ interface NewPasswordFieldsProps {
 }
 
 /** A new password with its strength, and once more against slips. */
-export function NewPasswordFields({ field, label = 'New password', unlike }: NewPasswordFieldsProps) {
+export function NewPasswordFields({ field, label = t`New password`, unlike }: NewPasswordFieldsProps) {
   const rules = usePasswordRules(unlike)
   return (
     <>
       <PasswordField
         field={field('password')}
         label={label}
-        help={`At least ${rules.minLength} characters. Four random words are good and easy to remember.`}
+        help={t`At least ${{ minLength: rules.minLength }} characters. A phrase of 4 random words is strong and easy to remember.`}
         rules={rules}
       />
-      <PasswordField field={field('repeated')} label={`${label} again`} autoComplete="new-password" />
+      <PasswordField field={field('repeated')} label={t`Confirm password`} autoComplete="new-password" />
     </>
   )
 }

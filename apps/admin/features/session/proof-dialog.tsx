@@ -2,6 +2,8 @@
 
 import { proveInput } from '@holdfast/api/contract/auth'
 import { type FactorView, typedFactor } from '@holdfast/api/contract/factors'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useRef, useState } from 'react'
@@ -56,7 +58,7 @@ function Proof({ onClose }: ProofProps) {
   if (!has('passkey') && !has('code')) return <PasswordProof onClose={onClose} />
   const other = (
     <Button variant="link" isInline onClick={() => setIsLost(!isLost)}>
-      {isLost ? 'Use your second factor' : 'Use a recovery code'}
+      {isLost ? t`Use your second factor` : t`Use a recovery code`}
     </Button>
   )
   if (isLost) return <CodeProof key="lost" kind="recovery-code" onClose={onClose} other={other} />
@@ -72,7 +74,8 @@ function Why({ needs }: { needs: string }) {
   return (
     <div ref={inside}>
       <Content component="p">
-        This gives power or cannot be undone. It needs {needs}, then not again for five minutes.
+        <Trans>This action is privileged or cannot be undone.</Trans> {needs}{' '}
+        <Trans>You will not be asked again for 5 minutes.</Trans>
       </Content>
     </div>
   )
@@ -82,16 +85,16 @@ function PasswordProof({ onClose }: ProofProps) {
   const form = useSchemaForm({
     schema: proveInput.options[0],
     values: { kind: 'password', password: '' },
-    refusals: { 'wrong-credentials': ['password', 'This is not your password.'] },
+    refusals: { 'wrong-credentials': ['password', t`The password is incorrect.`] },
     send: async (typed) => {
       await api.auth.prove.mutate(typed)
       onClose(true)
     },
   })
   return (
-    <FormDialog form={form} title="Is it you?" confirm="Continue" onClose={() => onClose(false)}>
-      <Why needs="your password" />
-      <PasswordField field={form.field('password')} label="Your password" />
+    <FormDialog form={form} title={t`Re-authenticate`} confirm={t`Continue`} onClose={() => onClose(false)}>
+      <Why needs={t`Enter your password to continue.`} />
+      <PasswordField field={form.field('password')} label={t`Your password`} />
     </FormDialog>
   )
 }
@@ -108,8 +111,8 @@ function PasskeyProof({ onClose, other }: ProofProps) {
     },
   })
   return (
-    <FormDialog form={form} title="Is it you?" confirm="Show your passkey" onClose={() => onClose(false)}>
-      <Why needs="your passkey" />
+    <FormDialog form={form} title={t`Re-authenticate`} confirm={t`Use your passkey`} onClose={() => onClose(false)}>
+      <Why needs={t`Use your passkey to continue.`} />
       {other}
     </FormDialog>
   )
@@ -120,18 +123,18 @@ function CodeProof({ kind, onClose, other }: ProofProps & { kind: 'code' | 'reco
   const form = useSchemaForm({
     schema: typedFactor,
     values: { kind, code: '' },
-    refusals: { 'wrong-credentials': ['code', 'The code is wrong or was used before.'] },
+    refusals: { 'wrong-credentials': ['code', t`The code is incorrect or was already used.`] },
     send: async (typed) => {
       await api.auth.prove.mutate(typed)
       onClose(true)
     },
   })
   return (
-    <FormDialog form={form} title="Is it you?" confirm="Continue" onClose={() => onClose(false)}>
-      <Why needs={isApp ? 'a code of your app' : 'a recovery code'} />
+    <FormDialog form={form} title={t`Re-authenticate`} confirm={t`Continue`} onClose={() => onClose(false)}>
+      <Why needs={isApp ? t`Enter a code from your authenticator app to continue.` : t`Enter a recovery code to continue.`} />
       <TextField
         field={form.field('code')}
-        label={isApp ? 'Code of your app' : 'Recovery code'}
+        label={isApp ? t`Authenticator code` : t`Recovery code`}
         autoComplete="one-time-code"
         isRequired
         autoFocus

@@ -1,6 +1,8 @@
 'use client'
 
 import { type Role, roleTitles } from '@holdfast/api/contract/policy'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   AlertActionLink,
   Bullseye,
@@ -103,7 +105,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
       <main className="hf-entry">
         <UnreachableBanner />
         {failure === null || signedOutCodes.has(failure.code) || failure.code === 'unreachable' ? (
-          <Spinner aria-label="Loading" />
+          <Spinner aria-label={t`Loading`} />
         ) : (
           <FailureAlert
             error={me.error}
@@ -112,7 +114,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
             otherAction={
               failure.code === 'no-quorum' && (
                 <AlertActionLink onClick={() => router.replace(paths.login({ next: here() }))}>
-                  Sign in
+                  <Trans>Sign in</Trans>
                 </AlertActionLink>
               )
             }
@@ -223,7 +225,7 @@ function PageLoading() {
   return (
     <PageSection>
       <Bullseye>
-        <Spinner aria-label="Loading" />
+        <Spinner aria-label={t`Loading`} />
       </Bullseye>
     </PageSection>
   )
@@ -243,10 +245,9 @@ function PageGate({ page, role, children }: { page: string; role: Role; children
   if (isRefused)
     return (
       <PageSection>
-        <EmptyState headingLevel="h1" icon={LockIcon} titleText="Your role does not include this page">
+        <EmptyState headingLevel="h1" icon={LockIcon} titleText={t`You do not have access to this page`}>
           <EmptyStateBody>
-            You are signed in as {roleTitles[role].toLowerCase()}. An owner or security officer can change
-            your role.
+            <Trans>Your role is {ph({ role: roleTitles[role] })}. An owner or security officer can change it.</Trans>
           </EmptyStateBody>
         </EmptyState>
       </PageSection>

@@ -1,6 +1,8 @@
 'use client'
 
 import { terminalCode } from '@holdfast/api/contract/terminals'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Stack } from '@patternfly/react-core'
 import { useState } from 'react'
 import { EntryFrame } from '../../components/entry-frame.tsx'
@@ -22,25 +24,24 @@ export function TerminalPage() {
   const [isDone, setIsDone] = useState(false)
   if (isDone)
     return (
-      <EntryFrame title="Go on in your terminal">
-        <Alert variant="success" isInline title="Your passkey was accepted">
-          You can close this page.
+      <EntryFrame title={t`Continue in your terminal`}>
+        <Alert variant="success" isInline title={t`Your passkey was accepted`}>
+          <Trans>You can close this page.</Trans>
         </Alert>
       </EntryFrame>
     )
   if (asking === null)
     return (
-      <EntryFrame title="Passkey for a terminal" description="The terminal shows a code.">
+      <EntryFrame title={t`Passkey for a terminal`} description={t`Enter the code shown in the terminal.`}>
         <CodeForm onFound={setAsking} />
       </EntryFrame>
     )
   const { code, userAgent, remote } = asking
   return (
-    <EntryFrame title="Is this your terminal?">
+    <EntryFrame title={t`Is this your terminal?`}>
       <Stack hasGutter>
-        <Alert variant="warning" isInline title={`${userAgent} at ${remote} asks for your passkey`}>
-          It can do there whatever you can. Go on only if you started it yourself just now, and not because
-          somebody sent you the code.
+        <Alert variant="warning" isInline title={t`${userAgent} at ${remote} is requesting your passkey`}>
+          <Trans>The terminal will have all your permissions. Continue only if you started this request yourself just now. Do not continue if someone sent you the code.</Trans>
         </Alert>
         <PasskeyButton
           variant="primary"
@@ -49,7 +50,7 @@ export function TerminalPage() {
             setIsDone(true)
           }}
         >
-          Show your passkey
+          {t`Use your passkey`}
         </PasskeyButton>
       </Stack>
     </EntryFrame>
@@ -66,8 +67,8 @@ function CodeForm({ onFound }: { onFound: (asking: Asking) => void }) {
     },
   })
   return (
-    <SchemaForm form={form} submit="Continue" isBlock>
-      <TextField field={form.field('code')} label="Code" isRequired isCode autoFocus />
+    <SchemaForm form={form} submit={t`Continue`} isBlock>
+      <TextField field={form.field('code')} label={t`Code`} isRequired isCode autoFocus />
     </SchemaForm>
   )
 }

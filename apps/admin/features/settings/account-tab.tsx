@@ -1,6 +1,8 @@
 'use client'
 
 import { roleTitles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle, Stack, StackItem } from '@patternfly/react-core'
 import { Facts } from '../../components/facts.tsx'
 import { FactorsCard } from '../factors/factors-card.tsx'
@@ -16,14 +18,14 @@ export function AccountTab() {
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">You</CardTitle>
+          <CardTitle component="h2"><Trans>Profile</Trans></CardTitle>
           <CardBody>
             <Facts
-              label="You"
+              label={t`Profile`}
               facts={[
-                { term: 'Name', value: session.displayName },
-                { term: 'Signs in as', value: session.name },
-                { term: 'Role', value: roleTitles[session.role] },
+                { term: t`Name`, value: session.displayName },
+                { term: t`Login name`, value: session.name },
+                { term: t`Role`, value: roleTitles[session.role] },
               ]}
             />
           </CardBody>
@@ -31,7 +33,7 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Password</CardTitle>
+          <CardTitle component="h2"><Trans>Password</Trans></CardTitle>
           <CardBody>
             <ChangePasswordForm />
           </CardBody>
@@ -42,7 +44,7 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card>
-          <CardTitle component="h2">Where you are signed in</CardTitle>
+          <CardTitle component="h2"><Trans>Active sessions</Trans></CardTitle>
           <CardBody>
             <SessionsTable />
           </CardBody>
@@ -50,7 +52,7 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Recovery codes</CardTitle>
+          <CardTitle component="h2"><Trans>Recovery codes</Trans></CardTitle>
           <CardBody>
             <RenewCodes />
           </CardBody>

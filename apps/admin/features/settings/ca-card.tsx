@@ -1,6 +1,8 @@
 'use client'
 
 import type { CaLaggard, CaView } from '@holdfast/api/contract/ca'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -9,15 +11,15 @@ import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { trpc } from '../../lib/api.ts'
-import { count, formatDateTime } from '../../lib/format.ts'
+import { formatDateTime } from '../../lib/format.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { EndCaDialog } from './end-ca-dialog.tsx'
 import { ReplaceCaDialog } from './replace-ca-dialog.tsx'
 
 const columns: Column<CaLaggard>[] = [
-  { key: 'person', title: 'Person', cell: (row) => row.person, modifier: 'breakWord' },
-  { key: 'with', title: 'Browser or program', cell: (row) => row.userAgent, modifier: 'breakWord' },
-  { key: 'since', title: 'Signed in', cell: (row) => <RelativeTime at={row.signedInAt} /> },
+  { key: 'person', title: t`Person`, cell: (row) => row.person, modifier: 'breakWord' },
+  { key: 'with', title: t`Browser or program`, cell: (row) => row.userAgent, modifier: 'breakWord' },
+  { key: 'since', title: t`Signed in`, cell: (row) => <RelativeTime at={row.signedInAt} /> },
 ]
 
 /** For which names the CA signs; and while another one takes its place, who still needs the one before. */
@@ -28,22 +30,22 @@ export function CaCard() {
   const close = () => setDialog(null)
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2">Names that it signs for</CardTitle>
+      <CardTitle component="h2"><Trans>Permitted names</Trans></CardTitle>
       <CardBody>
         <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         {state.data && (
           <>
             <Facts
-              label="Names of the CA"
+              label={t`Names that the CA may sign`}
               facts={[
-                { term: 'Domain', value: state.data.domain ?? 'none' },
-                { term: 'On the internet', value: publicText(state.data) },
+                { term: t`Domain`, value: state.data.domain ?? t`None` },
+                { term: t`Additional host names`, value: publicText(state.data) },
               ]}
             />
             {state.data.former === null ? (
               may('ca.replace') && (
                 <Button variant="secondary" className="hf-gap-above" onClick={() => setDialog('replace')}>
-                  Replace the CA…
+                  <Trans>Replace the CA…</Trans>
                 </Button>
               )
             ) : (
@@ -59,7 +61,7 @@ export function CaCard() {
 }
 
 const publicText = ({ publicNames }: CaView) =>
-  publicNames === null ? 'everything: it was made before version 0.2' : publicNames.join(', ') || 'nothing'
+  publicNames === null ? t`Unrestricted (the CA was created before version 0.2)` : publicNames.join(', ') || t`None`
 
 function Laggards({
   endsAt,
@@ -70,21 +72,19 @@ function Laggards({
   return (
     <>
       <Content component="p" className="hf-gap-above">
-        This CA is new. Browsers and programs that know only the one before are served until{' '}
-        {formatDateTime(endsAt)}; these have not shown yet that they trust the new one. Each shows it at the
-        end of the steps below; programs need the new ca.pem.
+        <Trans>The CA was replaced. Browsers and programs that trust only the previous CA can connect until {ph({ time: formatDateTime(endsAt) })}. The clients listed here have not yet confirmed that they trust the new CA. A browser confirms this at the end of the steps below. Programs need the new ca.pem.</Trans>
       </Content>
       <DataTable
-        label="Who still needs the CA before"
+        label={t`Clients that still need the previous CA`}
         columns={columns}
         rows={laggards}
         rowKey={(row) => row.sessionId}
-        empty={{ title: 'Nobody is left', body: 'Everybody who is signed in trusts the new CA.' }}
+        empty={{ title: t`No clients need the previous CA`, body: t`All signed-in clients trust the new CA.` }}
       />
-      {others > 0 && <p className="hf-subtle">and {count(others, 'other')}</p>}
+      {others > 0 && <p className="hf-subtle">{plural(others, { one: 'and # other', other: 'and # others' })}</p>}
       {onEnd && (
         <Button variant="secondary" className="hf-gap-above" onClick={onEnd}>
-          Change the end…
+          <Trans>Change overlap period…</Trans>
         </Button>
       )}
     </>

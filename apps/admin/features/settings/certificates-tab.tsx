@@ -1,5 +1,7 @@
 'use client'
 
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle, Content, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { CopyableText } from '../../components/copyable-text.tsx'
@@ -18,26 +20,23 @@ export function CertificatesTab() {
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Certificate authority of this facility</CardTitle>
+          <CardTitle component="h2"><Trans>Certificate authority (CA)</Trans></CardTitle>
           <CardBody>
             <Content component="p">
-              The node signs its own certificates, because there is no internet to ask anybody else. A
-              computer that trusts this authority opens the node without a warning, and warns when somebody
-              intercepts the connection.
+              <Trans>The facility issues its own certificates, because a public CA needs internet access. A computer that trusts this CA connects without a warning, and warns if someone intercepts the connection.</Trans>
             </Content>
             <Content component="p">
-              Compare the fingerprint with the one on the node’s console or in the recovery kit before you
-              trust it (SHA-256):
+              <Trans>Before you trust the CA, compare this SHA-256 fingerprint with the one on the node’s console or in the recovery kit:</Trans>
             </Content>
             {state.data === undefined ? (
               state.error ? (
                 <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
               ) : (
-                <Skeleton screenreaderText="Loading the fingerprint" />
+                <Skeleton screenreaderText={t`Loading the fingerprint`} />
               )
             ) : (
               <p className="hf-gap-below">
-                <CopyableText text={state.data.caFingerprint} label="CA fingerprint" isWrapped />
+                <CopyableText text={state.data.caFingerprint} label={t`CA fingerprint`} isWrapped />
               </p>
             )}
           </CardBody>
@@ -50,11 +49,10 @@ export function CertificatesTab() {
       )}
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Trusting it</CardTitle>
+          <CardTitle component="h2"><Trans>Trust the CA</Trans></CardTitle>
           <CardBody>
             <Content component="p">
-              People find these steps without signing in, at{' '}
-              <a href={paths.trust()}>{`${window.location.origin}${paths.trust()}`}</a>.
+              <Trans>These steps are available without signing in at <a href={paths.trust()}>{ph({ url: window.location.origin + paths.trust() })}</a>.</Trans>
             </Content>
             {state.data && <TrustGuide fingerprint={state.data.caFingerprint} />}
           </CardBody>

@@ -1,6 +1,7 @@
 'use client'
 
 import { changePasswordInput } from '@holdfast/api/contract/auth'
+import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
 import { PasswordField } from '../../components/forms/password-field.tsx'
@@ -27,7 +28,7 @@ export function ChangePasswordForm() {
     schema: hasPassword ? schema : firstSchema,
     values: empty,
     refusals: {
-      'wrong-credentials': ['current', 'This is not your current password.'],
+      'wrong-credentials': ['current', t`The current password is incorrect.`],
       'weak-password': 'password',
     },
     send: async ({ current, password }) => {
@@ -35,8 +36,8 @@ export function ChangePasswordForm() {
       void queryClient.invalidateQueries(trpc.auth.sessions.pathFilter())
       void queryClient.invalidateQueries(trpc.factors.pathFilter())
       toasts.success(
-        'Your password is changed',
-        'Other sessions have ended. If somebody else knew the old password, check your factors and make new recovery codes: these stay valid.',
+        t`Password changed`,
+        t`Your other sessions have ended. Your second factors and recovery codes remain valid: if someone else knew the old password, check your factors and create new recovery codes.`,
       )
       return empty
     },
@@ -44,9 +45,9 @@ export function ChangePasswordForm() {
   // The browser may fill in the current password by itself.
   useUnsavedChanges(form.formState.dirtyFields.password === true)
   return (
-    <SchemaForm form={form} submit={hasPassword ? 'Change the password' : 'Set a password'}>
+    <SchemaForm form={form} submit={hasPassword ? t`Change password` : t`Set password`}>
       <input type="text" name="username" autoComplete="username" value={session.name} readOnly hidden />
-      {hasPassword && <PasswordField field={form.field('current')} label="Current password" />}
+      {hasPassword && <PasswordField field={form.field('current')} label={t`Current password`} />}
       <NewPasswordFields field={form.field} unlike={[session.name, session.displayName]} />
     </SchemaForm>
   )

@@ -1,6 +1,8 @@
 'use client'
 
 import { sameTimeMs, type TimeView } from '@holdfast/api/contract/time'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Card, CardBody, CardTitle, Content, Flex, FlexItem, Skeleton } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -13,9 +15,9 @@ import { useAllowed } from '../session/use-session.ts'
 
 const refetchMs = 5000
 const servers: Record<TimeView['timeServer'], string> = {
-  reached: 'keeps the clock',
-  'not-reached': 'does not answer',
-  none: 'none',
+  reached: t`Synchronised`,
+  'not-reached': t`Not responding`,
+  none: t`None`,
 }
 
 /** What the clocks say, and the way to set or confirm them. */
@@ -27,7 +29,7 @@ export function ClockCard() {
     mutationFn: (how: { by: 'set' | 'confirm'; at: number }) => api.time[how.by].mutate({ at: how.at }),
     onSuccess: (view) => {
       queryClient.setQueryData(trpc.time.read.queryKey(), view)
-      toasts.success('The time is confirmed', formatDateTime(view.facility))
+      toasts.success(t`Time confirmed`, formatDateTime(view.facility))
     },
   })
   const view = time.data
@@ -35,7 +37,7 @@ export function ClockCard() {
     return time.error ? (
       <FailureAlert error={time.error} onRetry={() => void time.refetch()} />
     ) : (
-      <Skeleton height="10rem" screenreaderText="Loading the clock" />
+      <Skeleton height="10rem" screenreaderText={t`Loading the clock`} />
     )
   const here = Date.now()
   const isOff = Math.abs(view.clock - here) > sameTimeMs
@@ -45,16 +47,16 @@ export function ClockCard() {
   const mayChange = may('time.confirm')
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2">Clock</CardTitle>
+      <CardTitle component="h2"><Trans>Clock</Trans></CardTitle>
       <CardBody>
         <Facts
-          label="Clock"
+          label={t`Clock`}
           facts={[
-            { term: 'This node', value: formatDateTime(view.clock) },
-            ...(isOdd ? [{ term: 'Most nodes', value: formatDateTime(view.clocks) }] : []),
-            { term: 'This computer', value: formatDateTime(here) },
-            { term: 'Time of new messages', value: formatDateTime(view.facility) },
-            { term: 'Time server', value: servers[view.timeServer] },
+            { term: t`This node`, value: formatDateTime(view.clock) },
+            ...(isOdd ? [{ term: t`Majority of nodes`, value: formatDateTime(view.clocks) }] : []),
+            { term: t`This computer`, value: formatDateTime(here) },
+            { term: t`Time for new messages`, value: formatDateTime(view.facility) },
+            { term: t`Time server`, value: servers[view.timeServer] },
           ]}
         />
         {change.error && <FailureAlert error={change.error} />}
@@ -64,15 +66,14 @@ export function ClockCard() {
             isInline
             component="h3"
             className="hf-gap-above"
-            title="The clocks of this node and of this computer differ"
+            title={t`The node’s clock differs from this computer’s`}
           >
-            {view.advice ?? 'Set the node’s clock if this computer is right.'}
+            {view.advice ?? t`If this computer’s time is correct, set the node’s clock.`}
           </Alert>
         )}
         {isOpen && !isOff && (
           <Content component="p" className="hf-gap-above">
-            Nobody has confirmed this time since the node was off or its clock was set. Until then old
-            messages are kept for longer.
+            <Trans>The time has not been confirmed since the node was powered off or its clock was set. Until it is confirmed, old messages are kept longer.</Trans>
           </Content>
         )}
         {mayChange && (isOff ? view.canSet : isOpen) && (
@@ -83,7 +84,7 @@ export function ClockCard() {
                 isBusy={change.isPending}
                 onClick={() => change.mutate({ by: isOff ? 'set' : 'confirm', at: Date.now() })}
               >
-                {isOff ? 'Set the node to this computer’s time' : 'The time is right'}
+                {isOff ? t`Set the node to this computer’s time` : t`Confirm time`}
               </BusyButton>
             </FlexItem>
           </Flex>

@@ -1,6 +1,7 @@
 'use client'
 
 import { type NodeSettingsView, nodeSettingsSchema } from '@holdfast/api/contract/settings'
+import { t } from '@lingui/core/macro'
 import { Checkbox, FormGroup } from '@patternfly/react-core'
 import * as z from 'zod'
 import { CheckboxField, ChoicesField, SwitchField } from '../../components/forms/choice-field.tsx'
@@ -43,25 +44,25 @@ export function DiscoveryForm({ settings, isReadOnly }: DiscoveryFormProps) {
     send: async (changed) => {
       const saved = await api.settings.updateNode.mutate({ discovery: changed })
       queryClient.setQueryData(trpc.settings.node.queryKey(), saved)
-      toasts.success('Discovery is saved', 'The table below shows where the node is announced now.')
+      toasts.success(t`Discovery settings saved`, t`The table below shows the interfaces on which the node is announced.`)
       return valuesOf(saved)
     },
   })
   return (
     <EditForm form={form}>
-      <SwitchField field={form.field('enabled')} label="Announce this node and look for others" />
+      <SwitchField field={form.field('enabled')} label={t`Announce this node and discover others`} />
       {form.watch('enabled') && (
         <>
-          <FormGroup role="group" label="How" fieldId="discovery-how">
+          <FormGroup role="group" label={t`Methods`} fieldId="discovery-how">
             <CheckboxField
               field={form.field('mdns')}
               label="mDNS (Bonjour, Avahi)"
-              description="Clients and computers on the same network find the node by name."
+              description={t`Clients and computers on the same network find the node by name.`}
             />
             <CheckboxField
               field={form.field('beacon')}
-              label="Signed beacons"
-              description="Small UDP packets on port 7447 by which nodes recognise each other."
+              label={t`Signed beacons`}
+              description={t`Nodes identify each other with small UDP packets on port 7447.`}
             />
           </FormGroup>
           <InterfacesField
@@ -72,8 +73,8 @@ export function DiscoveryForm({ settings, isReadOnly }: DiscoveryFormProps) {
       )}
       <TextAreaField
         field={form.field('staticPeers')}
-        label="Static peers"
-        help="Nodes that no announcement reaches, one host:port a line."
+        label={t`Static peers`}
+        help={t`Nodes that announcements cannot reach. Enter one host:port per line.`}
         rows={3}
       />
     </EditForm>
@@ -84,18 +85,18 @@ function InterfacesField({ field, offered }: { field: FormField<Interfaces>; off
   return (
     <ChoicesField
       field={field}
-      label="Where"
+      label={t`Interfaces`}
       choices={({ control, value, onChange }) => [
         {
           key: 'lan',
-          label: 'On every interface of the local network',
+          label: t`All local network interfaces`,
           isChosen: value === 'lan',
           onChoose: () => onChange('lan'),
         },
         {
           key: 'named',
-          label: 'Only on the interfaces chosen here',
-          description: 'With none of them nothing is broadcast, and only static peers hear of the node.',
+          label: t`Selected interfaces only`,
+          description: t`If none is selected, nothing is broadcast and the node is announced only to static peers.`,
           isChosen: value !== 'lan',
           onChoose: () => onChange([]),
           body:

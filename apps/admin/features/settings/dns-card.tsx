@@ -1,6 +1,8 @@
 'use client'
 
 import { type DnsFormat, dnsFormats, dnsWriters } from '@holdfast/api/contract/dns'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import {
   Card,
   CardBody,
@@ -23,14 +25,13 @@ export function DnsCard() {
   return (
     <Card>
       <CardTitle component="h2">
-        Names in DNS
+        <Trans>DNS records</Trans>
         <p className="hf-subtle hf-lead">
-          Each node has a name in {domain}, and the domain itself leads to all of them. Add these lines to the
-          DNS server of your site; do so again when a node is added or moved.
+          <Trans>Each node has a name in {domain}, and the domain itself resolves to all nodes. Add these records to your site’s DNS server, and update them when a node is added or moved.</Trans>
         </p>
       </CardTitle>
       <CardBody>
-        <ToggleGroup aria-label="DNS server" className="hf-gap-below">
+        <ToggleGroup aria-label={t`DNS server`} className="hf-gap-below">
           {dnsFormats.map((each) => (
             <ToggleGroupItem
               key={each}
@@ -46,9 +47,9 @@ export function DnsCard() {
           isCode
           isReadOnly
           key={format}
-          hoverTip="Copy"
-          clickTip="Copied"
-          textAriaLabel="Lines for DNS"
+          hoverTip={t`Copy`}
+          clickTip={t`Copied`}
+          textAriaLabel={t`DNS records`}
         >
           {dnsWriters[format].lines(domain, records).join('\n')}
         </ClipboardCopy>

@@ -1,6 +1,7 @@
 'use client'
 
 import { caEnd, overlapDays } from '@holdfast/api/contract/ca'
+import { t } from '@lingui/core/macro'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../components/forms/number-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
@@ -19,12 +20,12 @@ export function EndCaDialog({ onClose }: { onClose: () => void }) {
     },
   })
   return (
-    <FormDialog form={form} title="End of the CA before" confirm="Change the end" onClose={onClose}>
+    <FormDialog form={form} title={t`Change overlap period`} confirm={t`Change period`} onClose={onClose}>
       <NumberField
         field={form.field('days')}
-        label="It stays good for"
-        unit="days"
-        help="From now on. With 0 browsers that do not trust the new CA warn at once."
+        label={t`Keep the previous CA for`}
+        unit={t`days`}
+        help={t`Counted from now. With 0, browsers that do not trust the new CA show a warning immediately.`}
       />
     </FormDialog>
   )

@@ -1,6 +1,7 @@
 'use client'
 
 import { type FacilitySettings, settingsUpdate } from '@holdfast/api/contract/settings'
+import { t } from '@lingui/core/macro'
 import { FormSection } from '@patternfly/react-core'
 import { CheckboxField, RadioField } from '../../components/forms/choice-field.tsx'
 import { NumberField } from '../../components/forms/number-field.tsx'
@@ -31,131 +32,131 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
       const saved = await api.settings.update.mutate(changed)
       queryClient.setQueryData(trpc.settings.get.queryKey(), saved)
       void queryClient.invalidateQueries(trpc.setup.state.pathFilter())
-      toasts.success('The rules are saved', 'They hold from now on, on every node.')
+      toasts.success(t`Facility policy saved`, t`It now applies on every node.`)
       return saved
     },
   })
   return (
     <EditForm form={form}>
-      <FormSection title="Facility" titleElement="h2">
-        <TextField field={form.field('facility')} label="Name" isRequired />
+      <FormSection title={t`Facility`} titleElement="h2">
+        <TextField field={form.field('facility')} label={t`Name`} isRequired />
       </FormSection>
-      <FormSection title="Signing in" titleElement="h2">
+      <FormSection title={t`Sign-in`} titleElement="h2">
         <NumberField
           field={form.field('passwordMinLength')}
-          label="Minimum password length"
-          unit="characters"
-          help="Holds for passwords set from now on."
+          label={t`Minimum password length`}
+          unit={t`characters`}
+          help={t`Applies to new passwords only.`}
         />
         <NumberField
           field={form.field('lockoutAttempts')}
-          label="Wait after"
-          unit="wrong passwords in a row"
-          help="The first wait is 30 seconds; each further wrong password doubles it, up to an hour. It holds up the address that guesses, and not where the person has signed in before."
+          label={t`Lock after`}
+          unit={t`wrong passwords in a row`}
+          help={t`The first lockout lasts 30 seconds. Each further wrong password doubles it, up to 1 hour. It blocks the address that sent the passwords, but not browsers or devices where the person has signed in before.`}
         />
         <NumberField
           field={form.field('sessionDays')}
-          label="A session lasts"
-          unit="days"
-          help="Then everybody signs in again. Fewer days also shorten open sessions."
+          label={t`Session lifetime`}
+          unit={t`days`}
+          help={t`Users must sign in again after this time. Lowering it also shortens existing sessions.`}
         />
         <NumberField
           field={form.field('sessionIdleDays')}
-          label="An unused session ends after"
-          unit="days"
-          help="Those of programs with an enrolled device do not."
+          label={t`Idle session timeout`}
+          unit={t`days`}
+          help={t`Does not apply to sessions that are bound to an enrolled device.`}
         />
         <FactorRulesField
           field={form.field('factorRules')}
-          label="Besides the password it takes"
-          help="Of several rules for a person the strictest counts. A passkey also replaces the password."
+          label={t`Second factor requirement`}
+          help={t`If several rules apply to a person, the strictest is used. A passkey also replaces the password.`}
         />
         <NumberField
           field={form.field('factorGraceDays')}
-          label="Time to add it"
-          unit="days"
-          help="From when it is asked of somebody. Then nothing else works for them without it."
+          label={t`Grace period`}
+          unit={t`days`}
+          help={t`Starts when the requirement first applies to a person. After that, they must add the factor before they can do anything else.`}
         />
       </FormSection>
-      <FormSection title="Devices" titleElement="h2">
+      <FormSection title={t`Devices`} titleElement="h2">
         <RadioField
           field={form.field('deviceApproval')}
-          label="A new device"
+          label={t`New devices`}
           options={[
-            { value: 'manual', label: 'waits until somebody approves it' },
+            { value: 'manual', label: t`Require approval` },
             {
               value: 'auto',
-              label: 'is approved at once',
-              description: 'Anyone with a password can then add devices.',
+              label: t`Approve automatically`,
+              description: t`Anyone with a password can then add devices.`,
             },
           ]}
         />
         <CheckboxField
           field={form.field('deviceRequired')}
-          label="Only approved devices"
-          description="On others people can do nothing but enrol them: neither read and send messages, nor manage the facility. As long as no owner has an approved device, managing stays open."
+          label={t`Only approved devices`}
+          description={t`On an unapproved device, people can only enrol it. They cannot read or send messages, or manage the facility. Management stays available until an owner has an approved device.`}
         />
       </FormSection>
-      <FormSection title="Messages" titleElement="h2">
-        <RetentionField field={form.field('defaultRetentionDays')} label="New channels keep messages" />
+      <FormSection title={t`Messages`} titleElement="h2">
+        <RetentionField field={form.field('defaultRetentionDays')} label={t`Message retention for new channels`} />
         <NumberField
           field={form.field('serviceBudget')}
-          label="A service may send"
-          unit="times as much as a person"
-          help="For bridges, sensors and imports that have an account of their own."
+          label={t`Rate limit for programs`}
+          unit={t`times a person’s limit`}
+          help={t`Applies to bridges, sensors and imports that have their own account.`}
         />
         <TextField
           field={form.field('allowedOrigins')}
-          label="Pages of other servers that may come in"
+          label={t`Allowed origins`}
           placeholder="https://wall.kaldvik.internal"
-          help="With a token, as for a display on a wall."
+          help={t`Web pages on other servers that may connect with a token, such as a wall display.`}
         />
       </FormSection>
-      <FormSection title="Files" titleElement="h2">
+      <FormSection title={t`Files`} titleElement="h2">
         <NumberField
           field={form.field('largestFileMb')}
-          label="A file can have"
+          label={t`Maximum file size`}
           unit="MB"
-          help="With 0 nobody can send files."
+          help={t`0 disables sending files.`}
         />
         <NumberField
           field={form.field('personFilesGb')}
-          label="Files of one person"
+          label={t`Quota per person`}
           unit="GB"
-          help="0: no limit."
+          help={t`0 means no limit.`}
         />
         <NumberField
           field={form.field('channelFilesGb')}
-          label="Files of one channel"
+          label={t`Quota per channel`}
           unit="GB"
-          help="0: no limit."
+          help={t`0 means no limit.`}
         />
         <NumberField
           field={form.field('facilityFilesGb')}
-          label="All files"
+          label={t`Total quota`}
           unit="GB"
-          help="0: no limit. A tenth of each disk is kept for messages in any case."
+          help={t`0 means no limit. 10 % of each disk is always reserved for messages.`}
         />
         <RetentionField
           field={form.field('fileRetentionDays')}
-          label="Every channel keeps files"
+          label={t`File retention for all channels`}
           of="files"
-          help="A channel can have a shorter time of its own."
+          help={t`A channel can set a shorter period.`}
         />
         <TextField
           field={form.field('refusedFileTypes')}
-          label="Refused types"
+          label={t`Blocked file types`}
           placeholder="exe bat js"
-          help="By the end of a file’s name. What is inside is not looked at."
+          help={t`Matched by file extension. File contents are not inspected.`}
         />
         <RadioField
           field={form.field('uncheckedFiles')}
-          label="Files too large for the malware scanner"
+          label={t`Files too large for the malware scanner`}
           options={[
-            { value: 'send', label: 'are sent as all others' },
+            { value: 'send', label: t`Send without scanning` },
             {
               value: 'hold',
-              label: 'are held back until somebody decides',
+              label: t`Quarantine for review`,
             },
           ]}
         />

@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { Alert, Card, CardBody, Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -15,7 +16,7 @@ export function FacilityTab() {
     return settings.error ? (
       <FailureAlert error={settings.error} onRetry={() => void settings.refetch()} />
     ) : (
-      <Skeleton height="20rem" screenreaderText="Loading the facility’s rules" />
+      <Skeleton height="20rem" screenreaderText={t`Loading the facility policy`} />
     )
   const mayChange = may('settings.update')
   return (
@@ -26,7 +27,7 @@ export function FacilityTab() {
             variant="info"
             isInline
             className="hf-gap-below"
-            title="You can see these rules; an owner or a security officer changes them."
+            title={t`Only an owner or security officer can change these settings.`}
           />
         )}
         <FacilityForm settings={settings.data} isReadOnly={!mayChange} />

@@ -4,6 +4,7 @@ import type { FactorDemand } from '@holdfast/api/contract/factors'
 import { limits } from '@holdfast/api/contract/limits'
 import { roles, roleTitles } from '@holdfast/api/contract/policy'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
+import { t } from '@lingui/core/macro'
 import { FormSelect, FormSelectOption } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { CustomField, type FieldProps, type Input } from '../../components/forms/custom-field.tsx'
@@ -14,9 +15,9 @@ import css from './factor-rules-field.module.css'
 type Rules = FacilitySettings['factorRules']
 
 const demands: { value: FactorDemand | ''; label: string }[] = [
-  { value: '', label: 'nothing more' },
-  { value: 'factor', label: 'a second factor' },
-  { value: 'passkey', label: 'a passkey' },
+  { value: '', label: t`Not required` },
+  { value: 'factor', label: t`Any second factor` },
+  { value: 'passkey', label: t`Passkey` },
 ]
 
 /** What is asked besides the password: of each role, and of groups that are added one by one. */
@@ -40,7 +41,7 @@ function Demands({ control, value, onChange }: Input<Rules>) {
   }
   const rows = [
     ...roles.map((role) => ({ of: role as string, title: roleTitles[role] })),
-    ...groups.filter(({ id }) => id in value).map(({ id, name }) => ({ of: id, title: `Group ${name}` })),
+    ...groups.filter(({ id }) => id in value).map(({ id, name }) => ({ of: id, title: t`Group ${name}` })),
   ]
   const further = groups.filter(({ id }) => !(id in value))
   const { isDisabled } = control
@@ -62,8 +63,8 @@ function Demands({ control, value, onChange }: Input<Rules>) {
         </div>
       ))}
       {further.length > 0 && !isDisabled && (
-        <FormSelect value="" aria-label="Add a group" onChange={(_event, id) => set(id, 'factor')}>
-          <FormSelectOption value="" label="Add a group…" />
+        <FormSelect value="" aria-label={t`Add a group`} onChange={(_event, id) => set(id, 'factor')}>
+          <FormSelectOption value="" label={t`Add a group…`} />
           {further.map(({ id, name }) => (
             <FormSelectOption key={id} value={id} label={name} />
           ))}

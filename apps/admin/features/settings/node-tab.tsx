@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -19,20 +21,20 @@ export function NodeTab() {
     return node.error ? (
       <FailureAlert error={node.error} onRetry={() => void node.refetch()} />
     ) : (
-      <Skeleton height="20rem" screenreaderText="Loading the settings of this node" />
+      <Skeleton height="20rem" screenreaderText={t`Loading the node’s settings`} />
     )
   return (
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2">Announcing</CardTitle>
+          <CardTitle component="h2"><Trans>Node discovery</Trans></CardTitle>
           <CardBody>
             {!mayChange && (
               <Alert
                 variant="info"
                 isInline
                 className="hf-gap-below"
-                title="You can see this; an owner, operator or installer changes it."
+                title={t`Only an owner, operator or installer can change these settings.`}
               />
             )}
             <DiscoveryForm settings={node.data} isReadOnly={!mayChange} />
@@ -42,9 +44,9 @@ export function NodeTab() {
       <StackItem>
         <Card>
           <CardTitle component="h2">
-            Network interfaces
+            <Trans>Network interfaces</Trans>
             <p className="hf-subtle hf-lead">
-              By default the node is announced only where the facility’s own network is.
+              <Trans>By default, the node is announced only on the facility’s local network.</Trans>
             </p>
           </CardTitle>
           <CardBody>
@@ -60,7 +62,7 @@ export function NodeTab() {
       {may('discovery.peers') && (
         <StackItem>
           <Card>
-            <CardTitle component="h2">Nodes found</CardTitle>
+            <CardTitle component="h2"><Trans>Discovered nodes</Trans></CardTitle>
             <CardBody>
               <PeersTable />
             </CardBody>

@@ -1,6 +1,8 @@
 'use client'
 
 import type { PeerView } from '@holdfast/api/contract/discovery'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Label } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -14,13 +16,13 @@ const refreshMs = 5_000
 const columns: Column<PeerView>[] = [
   {
     key: 'name',
-    title: 'Node',
+    title: t`Node`,
     cell: (row) => (
       <>
         {row.name}{' '}
         {row.self && (
           <Label isCompact color="blue">
-            this node
+            <Trans>this node</Trans>
           </Label>
         )}
       </>
@@ -30,14 +32,14 @@ const columns: Column<PeerView>[] = [
   },
   {
     key: 'facility',
-    title: 'Facility',
+    title: t`Facility`,
     cell: (row) => row.facility,
     sort: (row) => row.facility,
     modifier: 'breakWord',
   },
   {
     key: 'addresses',
-    title: 'Addresses',
+    title: t`Addresses`,
     cell: (row) =>
       row.addresses.map((address) => (
         <div key={address} className="hf-code hf-code-wrap">
@@ -45,22 +47,22 @@ const columns: Column<PeerView>[] = [
         </div>
       )),
   },
-  { key: 'port', title: 'Port', cell: (row) => row.port },
-  { key: 'origin', title: 'Found by', cell: (row) => row.origin, sort: (row) => row.origin },
+  { key: 'port', title: t`Port`, cell: (row) => row.port },
+  { key: 'origin', title: t`Source`, cell: (row) => row.origin, sort: (row) => row.origin },
   {
     key: 'verified',
-    title: 'Signature',
+    title: t`Signature`,
     cell: (row) =>
       row.verified ? (
-        <StatusLabel status="ok">Verified</StatusLabel>
+        <StatusLabel status="ok">{t`Verified`}</StatusLabel>
       ) : (
-        <StatusLabel status="warning">Not verified</StatusLabel>
+        <StatusLabel status="warning">{t`Not verified`}</StatusLabel>
       ),
     sort: (row) => (row.verified ? 1 : 0),
   },
   {
     key: 'seen',
-    title: 'Last seen',
+    title: t`Last seen`,
     cell: (row) => <RelativeTime at={row.lastSeenAt} />,
     sort: (row) => row.lastSeenAt,
   },
@@ -71,7 +73,7 @@ export function PeersTable() {
   const peers = useQuery(trpc.discovery.peers.queryOptions(undefined, { refetchInterval: refreshMs }))
   return (
     <DataTable
-      label="Nodes found"
+      label={t`Discovered nodes`}
       columns={columns}
       rows={peers.data}
       rowKey={(row) => `${row.nodeId} ${row.origin}`}
@@ -79,8 +81,8 @@ export function PeersTable() {
       onRetry={() => void peers.refetch()}
       initialSort={{ key: 'name', direction: 'asc' }}
       empty={{
-        title: 'No other node was found',
-        body: 'Nodes on the same network appear here within seconds. For one behind a router, add its address to the static peers above.',
+        title: t`No other nodes found`,
+        body: t`Nodes on the same network appear here within seconds. For a node behind a router, add its address to the static peers above.`,
       }}
     />
   )

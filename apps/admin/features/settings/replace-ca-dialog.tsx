@@ -2,6 +2,8 @@
 
 import { type CaView, caReplace, overlapDays } from '@holdfast/api/contract/ca'
 import { isPublicName } from '@holdfast/api/contract/domain'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
@@ -34,18 +36,17 @@ export function ReplaceCaDialog({ present, onClose }: { present: CaView; onClose
     },
   })
   return (
-    <FormDialog form={state} title="Replace the CA" confirm="Replace it" variant="medium" onClose={onClose}>
+    <FormDialog form={state} title={t`Replace the CA`} confirm={t`Replace CA`} variant="medium" onClose={onClose}>
       <Content component="p">
-        Every computer and phone has to trust the new CA. Until the end that you choose, those that know only
-        the present one are served too, and you see who they are.
+        <Trans>Every computer and phone must trust the new CA. During the overlap period, clients that trust only the current CA can still connect, and are listed on this page.</Trans>
       </Content>
-      <TextField field={state.field('domain')} label="Domain" isRequired />
+      <TextField field={state.field('domain')} label={t`Domain`} isRequired />
       <TextField
         field={state.field('publicNames')}
-        label="Names on the internet"
-        help="Names, addresses and networks, with commas between them. Leave it empty if nobody reaches the nodes over the internet."
+        label={t`Additional host names`}
+        help={t`Host names, addresses and networks, separated by commas. Leave empty if no one connects to the nodes over the internet.`}
       />
-      <NumberField field={state.field('days')} label="The present CA stays good for" unit="days" />
+      <NumberField field={state.field('days')} label={t`Overlap period`} unit={t`days`} />
     </FormDialog>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import type { SessionView } from '@holdfast/api/contract/auth'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, Label, Tooltip } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -19,15 +21,15 @@ export function SessionsTable() {
   const columns: Column<SessionView>[] = [
     {
       key: 'program',
-      title: 'Program',
+      title: t`Client`,
       cell: (row) => (
         <>
-          <Tooltip content={row.userAgent || 'The program did not name itself'}>
+          <Tooltip content={row.userAgent || t`The client sent no user agent`}>
             <span>{describeUserAgent(row.userAgent)}</span>
           </Tooltip>{' '}
           {row.current && (
             <Label isCompact color="blue">
-              here
+              <Trans>current</Trans>
             </Label>
           )}
         </>
@@ -36,27 +38,27 @@ export function SessionsTable() {
     },
     {
       key: 'device',
-      title: 'Device',
-      cell: (row) => row.deviceName ?? <span className="hf-subtle">not enrolled</span>,
+      title: t`Device`,
+      cell: (row) => row.deviceName ?? <span className="hf-subtle"><Trans>not enrolled</Trans></span>,
       sort: (row) => row.deviceName,
       modifier: 'breakWord',
     },
-    { key: 'remote', title: 'Address', cell: (row) => <span className="hf-code">{row.remote}</span> },
+    { key: 'remote', title: t`Address`, cell: (row) => <span className="hf-code">{row.remote}</span> },
     {
       key: 'created',
-      title: 'Signed in',
+      title: t`Signed in`,
       cell: (row) => <RelativeTime at={row.createdAt} />,
       sort: (row) => row.createdAt,
     },
     {
       key: 'expires',
-      title: 'Ends',
+      title: t`Expires`,
       cell: (row) => <RelativeTime at={row.expiresAt} />,
       sort: (row) => row.expiresAt,
     },
     {
       key: 'end',
-      title: 'End the session',
+      title: t`End session`,
       isTitleHidden: true,
       cell: (row) =>
         !row.current && (
@@ -64,10 +66,10 @@ export function SessionsTable() {
             variant="link"
             isInline
             isDanger
-            aria-label={`End the session of ${describeUserAgent(row.userAgent)} at ${row.remote}`}
+            aria-label={t`End the session of ${{ client: describeUserAgent(row.userAgent) }} at ${{ address: row.remote }}`}
             onClick={() => setEnding(row)}
           >
-            End
+            <Trans>End</Trans>
           </Button>
         ),
     },
@@ -75,28 +77,28 @@ export function SessionsTable() {
   return (
     <>
       <DataTable
-        label="Sessions"
+        label={t`Sessions`}
         columns={columns}
         rows={sessions.data}
         rowKey={(row) => row.id}
         error={sessions.data === undefined ? sessions.error : null}
         onRetry={() => void sessions.refetch()}
         initialSort={{ key: 'created', direction: 'desc' }}
-        empty={{ title: 'No session', body: 'You are not signed in anywhere.' }}
+        empty={{ title: t`No sessions`, body: t`You are not signed in anywhere.` }}
       />
       {ending !== null && (
         <ConfirmDialog
-          title="End this session?"
-          confirm="End the session"
+          title={t`End this session?`}
+          confirm={t`End session`}
           isDanger
           run={async () => {
             await api.auth.endSession.mutate({ id: ending.id })
-            toasts.success('The session has ended', 'That browser or program is signed out.')
+            toasts.success(t`Session ended`, t`That browser or program is signed out.`)
             void queryClient.invalidateQueries(trpc.auth.sessions.pathFilter())
           }}
           onClose={() => setEnding(null)}
         >
-          {`${describeUserAgent(ending.userAgent)} at ${ending.remote} is signed out at once and has to sign in again.`}
+          {t`${{ client: describeUserAgent(ending.userAgent) }} at ${{ address: ending.remote }} will be signed out immediately and must sign in again.`}
         </ConfirmDialog>
       )}
     </>

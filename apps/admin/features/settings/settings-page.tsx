@@ -1,5 +1,6 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
 import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
 import { useRouter, useSearchParams } from 'next/navigation'
 import type { ReactNode } from 'react'
@@ -19,15 +20,15 @@ import { NodeTab } from './node-tab.tsx'
 import { UpdatesTab } from './updates-tab.tsx'
 
 const tabs: Record<SettingsTab, { title: string; action: string; content: () => ReactNode }> = {
-  facility: { title: 'Facility policy', action: 'settings.get', content: () => <FacilityTab /> },
-  node: { title: 'Discovery', action: 'settings.node', content: () => <NodeTab /> },
-  clock: { title: 'Clock', action: 'time.read', content: () => <ClockCard /> },
-  certificates: { title: 'Certificates', action: 'auth.me', content: () => <CertificatesTab /> },
-  backups: { title: 'Backups', action: 'backups.list', content: () => <BackupsTab /> },
-  updates: { title: 'Updates', action: 'updates.status', content: () => <UpdatesTab /> },
-  tokens: { title: 'Tokens', action: 'tokens.list', content: () => <TokensTab /> },
-  grants: { title: 'Grants', action: 'grants.list', content: () => <GrantsTab /> },
-  account: { title: 'My account', action: 'auth.me', content: () => <AccountTab /> },
+  facility: { title: t`Facility policy`, action: 'settings.get', content: () => <FacilityTab /> },
+  node: { title: t`Discovery`, action: 'settings.node', content: () => <NodeTab /> },
+  clock: { title: t`Clock`, action: 'time.read', content: () => <ClockCard /> },
+  certificates: { title: t`Certificates`, action: 'auth.me', content: () => <CertificatesTab /> },
+  backups: { title: t`Backups`, action: 'backups.list', content: () => <BackupsTab /> },
+  updates: { title: t`Updates`, action: 'updates.status', content: () => <UpdatesTab /> },
+  tokens: { title: t`Tokens`, action: 'tokens.list', content: () => <TokensTab /> },
+  grants: { title: t`Script approvals`, action: 'grants.list', content: () => <GrantsTab /> },
+  account: { title: t`My account`, action: 'auth.me', content: () => <AccountTab /> },
 }
 
 const contentId = (tab: SettingsTab) => `settings-${tab}`
@@ -42,9 +43,9 @@ export function SettingsPage() {
   return (
     <>
       <PageHeader
-        title="Settings"
+        title={t`Settings`}
         help={settingsHelp[active]}
-        description="The facility’s rules, this node, its certificates and your account."
+        description={t`Manage the facility policy, this node, its certificates and your account.`}
       />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
@@ -53,7 +54,7 @@ export function SettingsPage() {
             const tab = settingsTabs.find((each) => each === key)
             if (tab !== active) confirmLeave(() => router.replace(paths.settings(tab)))
           }}
-          aria-label="Settings"
+          aria-label={t`Settings`}
           usePageInsets
         >
           {shown.map((tab) => (

@@ -2,6 +2,8 @@
 
 import { checkBundle } from '@holdfast/api/client/check-bundle'
 import type { UpdateCheckView } from '@holdfast/api/contract/updates'
+import { ph, plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Checkbox, FileUpload, Progress, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -40,7 +42,7 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
   const needsPause = checked?.findings.some((finding) => finding.level === 'confirm') ?? false
   if (isRequested)
     return (
-      <Alert variant="info" isInline title="The update is being installed. The node restarts by itself." />
+      <Alert variant="info" isInline title={t`The update is being installed. The node will restart automatically.`} />
     )
   return (
     <Stack hasGutter>
@@ -49,7 +51,7 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
           id="update-bundle"
           filename={file?.name ?? ''}
           filenamePlaceholder="holdfast-VERSION.raucb"
-          browseButtonText="Choose the bundle…"
+          browseButtonText={t`Choose bundle…`}
           hideDefaultPreview
           isDisabled={upload.isPending}
           isClearButtonDisabled={file === null || upload.isPending}
@@ -68,14 +70,14 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
         <StackItem>
           <Progress
             value={Math.round((sent / file.size) * 100)}
-            title={sent < file.size ? 'Uploading' : 'Checking every block against the signature'}
+            title={sent < file.size ? t`Uploading` : t`Verifying the signature`}
           />
         </StackItem>
       )}
       <FailureAlert error={upload.error} />
       {checked && (
         <StackItem>
-          <h3>Holdfast {checked.version}, signed by the vendor</h3>
+          <h3><Trans>Holdfast {ph({ version: checked.version })}, signed by the vendor</Trans></h3>
           {checked.findings.map(({ check, level, found, mend }) => (
             <Alert
               key={`${check} ${found}`}
@@ -99,8 +101,9 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
               setAsking(true)
             }}
           >
-            Install {checked.version}
-            {nodes > 1 && ` on ${nodes} nodes`}
+            {nodes > 1
+              ? t`Install ${{ version: checked.version }} on ${plural(nodes, { one: '# node', other: '# nodes' })}`
+              : t`Install ${{ version: checked.version }}`}
           </Button>
         ) : (
           <BusyButton
@@ -108,27 +111,27 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
             isBusy={upload.isPending}
             onClick={() => file && upload.mutate(file)}
           >
-            Upload and check
+            <Trans>Upload and check</Trans>
           </BusyButton>
         )}
       </StackItem>
       {checked && isAsking && (
         <ConfirmDialog
-          title={`Install Holdfast ${checked.version}?`}
-          confirm="Install"
+          title={t`Install Holdfast ${{ version: checked.version }}?`}
+          confirm={t`Install`}
           isReady={!needsPause || isPauseAllowed}
           run={() => install(checked)}
           onClose={() => setAsking(false)}
         >
           {needsPause
-            ? `Both nodes are updated, one after the other. Each is needed to write: what people send while one restarts waits until it is back. A node on which the new version does not prove healthy goes back by itself, and the other does not follow.`
+            ? t`Both nodes are updated, one at a time. Writes need both nodes, so messages sent while one restarts are queued until it is back. If the new version fails its health check, the node rolls back automatically and the update stops.`
             : nodes > 1
-              ? `All ${nodes} nodes are updated, one after the other, while clients go on at the others. A node on which the new version does not prove healthy goes back by itself, and no other follows.`
-              : 'The node restarts, and clients wait meanwhile. If the new version does not prove healthy, this one comes back by itself with everything that was acknowledged.'}
+              ? t`All ${nodes} nodes are updated, one at a time, while clients fail over to the other nodes. If the new version fails its health check, the node rolls back automatically and the update stops.`
+              : t`The node will restart, and clients will wait until it is back. If the new version fails its health check, the node rolls back automatically and keeps all acknowledged data.`}
           {needsPause && (
             <Checkbox
               id="update-allow-pause"
-              label="Nobody can write while a node restarts, and the people know"
+              label={t`Users have been told that writes pause while a node restarts`}
               isChecked={isPauseAllowed}
               onChange={(_event, isChecked) => setPauseAllowed(isChecked)}
             />

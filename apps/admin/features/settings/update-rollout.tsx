@@ -1,6 +1,8 @@
 'use client'
 
 import { type RolloutView, rolloutPatienceMinutes } from '@holdfast/api/contract/updates'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, ProgressStep, ProgressStepper, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -8,10 +10,10 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 
 const looks = {
-  waiting: { variant: 'pending', text: 'Waits' },
-  asked: { variant: 'info', text: 'Is being updated; clients go on at the others' },
-  updated: { variant: 'success', text: 'Updated' },
-  failed: { variant: 'danger', text: 'Failed' },
+  waiting: { variant: 'pending', text: t`Pending` },
+  asked: { variant: 'info', text: t`Updating; clients fail over to the other nodes` },
+  updated: { variant: 'success', text: t`Updated` },
+  failed: { variant: 'danger', text: t`Failed` },
 } as const
 
 /** An update of the whole cluster: which node it has come to, and what became of it. */
@@ -28,7 +30,7 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
         <Outcome rollout={rollout} />
       </StackItem>
       <StackItem>
-        <ProgressStepper isVertical aria-label={`Nodes on the way to ${version}`}>
+        <ProgressStepper isVertical aria-label={t`Progress of the update to ${version}`}>
           {nodes.map((node) => (
             <ProgressStep
               key={node.nodeId}
@@ -53,15 +55,14 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
             isBusy={stop.isPending}
             onClick={() => stop.mutate()}
           >
-            Stop after this node
+            <Trans>Stop after this node</Trans>
           </BusyButton>
         </StackItem>
       )}
       {state === 'stopped' && reason !== null && (
         <StackItem>
-          <Alert variant="info" isInline isPlain title="Nodes of both versions work together.">
-            Fix what stopped it, then upload the bundle again. Nodes that already have the new version are
-            skipped.
+          <Alert variant="info" isInline isPlain title={t`Nodes on the old and new versions work together.`}>
+            <Trans>Fix the cause, then upload the bundle again. Nodes that already have the new version are skipped.</Trans>
           </Alert>
         </StackItem>
       )}
@@ -70,26 +71,26 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
 }
 
 function Outcome({ rollout: { state, version, reason, waits, by } }: { rollout: RolloutView }) {
-  if (state === 'done') return <Alert variant="success" isInline title={`Every node runs ${version}`} />
+  if (state === 'done') return <Alert variant="success" isInline title={t`All nodes run ${version}`} />
   if (state === 'stopped')
-    return <Alert variant="warning" isInline title={`The update to ${version} stopped: ${reason ?? ''}`} />
+    return <Alert variant="warning" isInline title={t`The update to ${version} stopped: ${{ reason: reason ?? '' }}`} />
   if (state === 'stopping')
     return (
       <Alert
         variant="info"
         isInline
-        title="The node that is being updated comes to its end; no other follows"
+        title={t`The update will stop after the current node`}
       />
     )
   if (waits !== null)
     return (
-      <Alert variant="warning" isInline title={`The update to ${version} waits: ${waits}`}>
-        It goes on by itself as soon as it can, and stops when it cannot for {rolloutPatienceMinutes} minutes.
+      <Alert variant="warning" isInline title={t`The update to ${version} is paused: ${{ reason: waits }}`}>
+        <Trans>The update resumes automatically as soon as possible. It stops if it is still blocked after {ph({ minutes: rolloutPatienceMinutes })} minutes.</Trans>
       </Alert>
     )
   return (
-    <Alert variant="info" isInline title={`One node after the other goes to ${version}`}>
-      Begun by {by}. It goes on by itself, also when you close this or are led to another node.
+    <Alert variant="info" isInline title={t`Updating to ${version}, one node at a time`}>
+      <Trans>Started by {ph({ name: by })}. The update continues even if you close this page or are redirected to another node.</Trans>
     </Alert>
   )
 }

@@ -1,6 +1,8 @@
 'use client'
 
 import type { UpdateEventView, UpdateStatusView } from '@holdfast/api/contract/updates'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
@@ -14,38 +16,38 @@ import { UpdateRollout } from './update-rollout.tsx'
 const refreshMs = 5_000
 
 const outcomes: Record<UpdateEventView['phase'], string> = {
-  installed: 'Installed',
-  trial: 'On trial',
-  confirmed: 'Confirmed',
-  'rolled-back': 'Rolled back',
-  refused: 'Refused',
-  failed: 'Failed',
+  installed: t`Installed`,
+  trial: t`Trial run`,
+  confirmed: t`Confirmed`,
+  'rolled-back': t`Rolled back`,
+  refused: t`Rejected`,
+  failed: t`Failed`,
 }
 
 const columns: Column<UpdateEventView>[] = [
-  { key: 'at', title: 'When', cell: (row) => <RelativeTime at={row.at} />, sort: (row) => row.at },
-  { key: 'phase', title: 'What', cell: (row) => outcomes[row.phase], sort: (row) => row.phase },
-  { key: 'from', title: 'From', cell: (row) => row.from },
-  { key: 'to', title: 'To', cell: (row) => row.to },
-  { key: 'by', title: 'By', cell: (row) => row.by, modifier: 'breakWord' },
-  { key: 'reason', title: 'Why', cell: (row) => row.reason ?? '', modifier: 'breakWord', width: 35 },
+  { key: 'at', title: t`Time`, cell: (row) => <RelativeTime at={row.at} />, sort: (row) => row.at },
+  { key: 'phase', title: t`Status`, cell: (row) => outcomes[row.phase], sort: (row) => row.phase },
+  { key: 'from', title: t`From`, cell: (row) => row.from },
+  { key: 'to', title: t`To`, cell: (row) => row.to },
+  { key: 'by', title: t`Started by`, cell: (row) => row.by, modifier: 'breakWord' },
+  { key: 'reason', title: t`Reason`, cell: (row) => row.reason ?? '', modifier: 'breakWord', width: 35 },
 ]
 
 const noBundles = {
-  title: 'This installation takes no bundles.',
-  body: 'How each kind is updated: docs/operating/update.md.',
+  title: t`This installation does not support update bundles.`,
+  body: t`For the update steps of each installation type, see docs/operating/update.md.`,
 }
 /** Who updates what cannot install bundles by itself. */
 const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string }> = {
   appliance: noBundles,
   package: noBundles,
   container: {
-    title: 'A container cannot replace itself.',
-    body: 'The operator starts the new image, on Kubernetes by the new chart: docs/operating/update.md, “In containers”.',
+    title: t`A container cannot update itself.`,
+    body: t`Start the new image or, on Kubernetes, install the new chart. See “In containers” in docs/operating/update.md.`,
   },
   program: {
-    title: 'This node was built from source.',
-    body: 'Stop it, build or install the new version, then start it: docs/operating/install-checkout.md, “Updating”.',
+    title: t`This node was built from source.`,
+    body: t`Stop the node, build or install the new version, then start it. See “Updating” in docs/operating/install-checkout.md.`,
   },
 }
 
@@ -57,7 +59,7 @@ export function UpdatesTab() {
     return status.error ? (
       <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
     ) : (
-      <Skeleton height="20rem" screenreaderText="Loading what is installed" />
+      <Skeleton height="20rem" screenreaderText={t`Loading the update status`} />
     )
   const { version, kind, slot, canInstall, requested, nodes, rollout, history } = status.data
   const isUnderWay = rollout?.state === 'running' || rollout?.state === 'stopping'
@@ -67,7 +69,7 @@ export function UpdatesTab() {
         <Card className="hf-form-card">
           <CardTitle component="h2">
             Holdfast {version}
-            {slot && <p className="hf-subtle hf-lead">Slot {slot} of this machine.</p>}
+            {slot && <p className="hf-subtle hf-lead"><Trans>Running from slot {slot}.</Trans></p>}
           </CardTitle>
           <CardBody>
             {isUnderWay ? (
@@ -79,7 +81,7 @@ export function UpdatesTab() {
             ) : may('updates.install') ? (
               <UpdateInstaller isRequested={requested} nodes={nodes} />
             ) : (
-              <Alert variant="info" isInline title="An owner, operator or installer installs updates." />
+              <Alert variant="info" isInline title={t`Only an owner, operator or installer can install updates.`} />
             )}
           </CardBody>
         </Card>
@@ -87,7 +89,7 @@ export function UpdatesTab() {
       {rollout !== null && !isUnderWay && (
         <StackItem>
           <Card className="hf-form-card">
-            <CardTitle component="h2">The last update of the cluster</CardTitle>
+            <CardTitle component="h2"><Trans>Last cluster update</Trans></CardTitle>
             <CardBody>
               <UpdateRollout rollout={rollout} mayStop={false} />
             </CardBody>
@@ -96,16 +98,16 @@ export function UpdatesTab() {
       )}
       <StackItem>
         <Card>
-          <CardTitle component="h2">Update history</CardTitle>
+          <CardTitle component="h2"><Trans>Update history</Trans></CardTitle>
           <CardBody>
             <DataTable
-              label="Updates"
+              label={t`Updates`}
               columns={columns}
               rows={history}
               rowKey={(row) => String(row.at)}
               empty={{
-                title: 'No update yet',
-                body: 'What is installed on this machine will be listed here.',
+                title: t`No updates yet`,
+                body: t`Updates installed on this machine are listed here.`,
               }}
             />
           </CardBody>

@@ -1,4 +1,6 @@
 import { sameTimeMs } from '@holdfast/api/contract/time'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { clockOffsetMs, nodeNow } from '../../lib/clock.ts'
 import { formatDateTime } from '../../lib/format.ts'
@@ -12,10 +14,9 @@ export function ClockWarning() {
       isInline
       component="h2"
       className="hf-gap-below"
-      title={`The node’s clock says ${formatDateTime(nodeNow())}, this computer’s ${formatDateTime(Date.now())}`}
+      title={t`The node’s clock shows ${{ nodeTime: formatDateTime(nodeNow()) }}, but this computer’s shows ${{ localTime: formatDateTime(Date.now()) }}`}
     >
-      Set the one that is wrong before you go on. The node’s is set on the screen of its machine, under “Date
-      and time”, or later under Settings.
+      <Trans>Correct the wrong clock before you continue. You can set the node’s clock on its console under “Date and time”, or later in Settings.</Trans>
     </Alert>
   )
 }

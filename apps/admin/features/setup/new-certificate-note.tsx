@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button } from '@patternfly/react-core'
 import { useSyncExternalStore } from 'react'
 import { useNow } from '../../components/use-now.ts'
@@ -21,15 +23,14 @@ export function NewCertificateNote() {
     <Alert
       variant="info"
       isInline
-      title="The node has a new certificate"
+      title={t`The node has a new certificate`}
       actionLinks={
         <Button variant="link" isInline onClick={() => window.location.reload()}>
-          Reload the page
+          <Trans>Reload page</Trans>
         </Button>
       }
     >
-      It is now one of the facility’s own authority. Where the browser does not trust that yet, it stays
-      silent until the page is reloaded.
+      <Trans>The facility’s CA issued the new certificate. If this browser does not trust that CA yet, it cannot connect until you reload the page.</Trans>
     </Alert>
   )
 }

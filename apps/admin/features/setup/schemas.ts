@@ -1,5 +1,6 @@
 import { clusterJoin } from '@holdfast/api/contract/cluster'
 import { setupInput } from '@holdfast/api/contract/setup'
+import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { optional } from '../../components/forms/text-field.tsx'
 import { isRepeated, newPassword } from '../session/new-password-fields.tsx'
@@ -10,7 +11,7 @@ import { modes } from './draft.ts'
 export const setupCode = z
   .string()
   .trim()
-  .regex(/^(?:[\s-]*[0-9A-Za-z]){8}$/, 'enter the eight letters and digits that the node’s console shows')
+  .regex(/^(?:[\s-]*[0-9A-Za-z]){8}$/, t`Enter the 8 letters and digits shown on the node’s console.`)
 
 const { facility, domain, nodeName, owner, displayName } = setupInput.shape
 
@@ -29,7 +30,7 @@ export const joinStep = z.object({
   joinCode: z
     .string()
     .trim()
-    .min(20, 'paste the whole code that a member of the cluster made')
+    .min(20, t`Paste the complete join code from a cluster member.`)
     .pipe(clusterJoin.shape.code),
   nodeName,
   address: optional(clusterJoin.shape.address),

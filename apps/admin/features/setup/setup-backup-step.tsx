@@ -2,6 +2,8 @@
 
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { type BackupFacts, restoreBegin } from '@holdfast/api/contract/restore'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, FileUpload, FormGroup, Progress, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useRef, useState } from 'react'
@@ -50,12 +52,12 @@ export function SetupBackupStep({ draft, onDraft }: StepProps) {
   return (
     <Stack hasGutter>
       <StackItem>
-        <FormGroup label="Backup" fieldId="backup-file">
+        <FormGroup label={t`Backup`} fieldId="backup-file">
           <FileUpload
             id="backup-file"
             filename={file?.name ?? ''}
             filenamePlaceholder="FACILITY-NODE-TIME.hfbackup"
-            browseButtonText="Choose…"
+            browseButtonText={t`Choose…`}
             hideDefaultPreview
             isDisabled={upload.isPending}
             isClearButtonDisabled={file === null || upload.isPending}
@@ -69,7 +71,7 @@ export function SetupBackupStep({ draft, onDraft }: StepProps) {
       </StackItem>
       {upload.isPending && file !== null && (
         <StackItem>
-          <Progress value={Math.floor((sent / file.size) * 100)} title="Uploading" />
+          <Progress value={Math.floor((sent / file.size) * 100)} title={t`Uploading`} />
         </StackItem>
       )}
       <FailureAlert error={upload.error ?? look.error} />
@@ -83,7 +85,7 @@ export function SetupBackupStep({ draft, onDraft }: StepProps) {
           isDisabled={upload.isPending}
           onClick={() => onDraft({ step: 'code' })}
         >
-          Back
+          <Trans>Back</Trans>
         </Button>
       </StackItem>
     </Stack>
@@ -112,37 +114,37 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
     <>
       <StackItem>
         <Facts
-          label="The backup"
+          label={t`Backup details`}
           facts={[
-            { term: 'Facility', value: backup.facility },
-            { term: 'Made by', value: `${backup.nodeName}, Holdfast ${backup.version}` },
-            { term: 'Made', value: formatDateTime(backup.createdAt) },
-            { term: 'Size', value: formatBytes(backup.bytes) },
-            { term: 'Files of messages', value: contentText(backup.files, formatBytes) },
-            { term: 'Log entries', value: formatNumber(backup.index) },
+            { term: t`Facility`, value: backup.facility },
+            { term: t`Created by`, value: `${backup.nodeName}, Holdfast ${backup.version}` },
+            { term: t`Created`, value: formatDateTime(backup.createdAt) },
+            { term: t`Size`, value: formatBytes(backup.bytes) },
+            { term: t`Attachments`, value: contentText(backup.files, formatBytes) },
+            { term: t`Log entries`, value: formatNumber(backup.index) },
           ]}
         />
       </StackItem>
       <StackItem>
         <SchemaForm
           form={form}
-          submit="Restore"
+          submit={t`Restore`}
           isReady={key.trim() !== '' && (backup.signed || allowUnsigned)}
         >
-          <CustomField field={form.field('key')} label="Recovery key" isRequired>
+          <CustomField field={form.field('key')} label={t`Backup key`} isRequired>
             {({ control, value, onChange }) => (
               <FileUpload
                 id={control.id}
                 validated={control.validated}
                 type="text"
                 value={value}
-                filenamePlaceholder="Type the key, or choose its file"
-                browseButtonText="Choose…"
+                filenamePlaceholder={t`Enter the key or choose a key file`}
+                browseButtonText={t`Choose…`}
                 allowEditingUploadedText
                 onTextChange={(_event, text) => onChange(text)}
                 onDataChange={(_event, text) => onChange(text)}
                 onClearClick={() => onChange('')}
-                aria-label="Recovery key"
+                aria-label={t`Backup key`}
                 spellCheck={false}
               />
             )}
@@ -150,16 +152,16 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
           <Alert
             variant="warning"
             isInline
-            title={`Everything after ${formatDateTime(backup.createdAt)} is lost`}
+            title={t`All changes after ${{ time: formatDateTime(backup.createdAt) }} will be lost`}
           >
-            The machine that this node replaces must never run again. Everybody signs in again.
+            <Trans>The machine that this node replaces must never be started again. All users will have to sign in again.</Trans>
           </Alert>
           {!backup.signed && (
-            <Alert variant="danger" isInline title="This backup is not signed">
+            <Alert variant="danger" isInline title={t`This backup is not signed`}>
               <p className="hf-gap-below">{unsignedBackupText}</p>
               <CheckboxField
                 field={form.field('allowUnsigned')}
-                label="I know where it was kept, and trust it"
+                label={t`I know where this backup was stored, and I trust it`}
               />
             </Alert>
           )}

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Content } from '@patternfly/react-core'
 import { RadioField } from '../../components/forms/choice-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
@@ -12,18 +14,18 @@ import { StepForm, type StepProps } from './step-form.tsx'
 const modes = [
   {
     value: 'new',
-    label: 'New facility',
-    description: 'The first node of a place, with people and data of its own.',
+    label: t`New facility`,
+    description: t`Create a facility with its own people and data, starting with this node.`,
   },
   {
     value: 'join',
-    label: 'Join a cluster',
-    description: 'One more node of a facility that there is already: a member, an edge node or a relay.',
+    label: t`Join a cluster`,
+    description: t`Add this node to an existing facility.`,
   },
   {
     value: 'restore',
-    label: 'Restore from a backup',
-    description: 'A facility whose machine is lost: its people, messages and certificates come back.',
+    label: t`Restore from a backup`,
+    description: t`Recover a facility’s people, messages and certificates after its machine was lost.`,
   },
 ] as const
 
@@ -45,27 +47,37 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
   })
   const typed = form.watch()
   return (
-    <StepForm form={form} submit="Continue" typed={typed} onDraft={onDraft}>
+    <StepForm form={form} submit={t`Continue`} typed={typed} onDraft={onDraft}>
       {refusal !== null && (
-        <Alert variant="danger" isInline title="The node did not take the code">
-          {refusal} Everything else you entered is kept.
+        <Alert variant="danger" isInline title={t`The set-up code was rejected`}>
+          {refusal} <Trans>Your other input has been kept.</Trans>
         </Alert>
       )}
-      <RadioField field={form.field('mode')} label="What will this node be?" options={modes} />
+      <RadioField field={form.field('mode')} label={t`Set-up type`} options={modes} />
       {typed.mode === 'join' && (
-        <p className="hf-subtle hf-indent" aria-live="polite">
-          Or add it from the Cluster page of a member, with the code on this node’s screen; this page then
-          goes on by itself.
-        </p>
+        <div className="hf-subtle hf-indent" aria-live="polite">
+          <p className="hf-gap-below">
+            <Trans>
+              The join code determines the node’s type. A cluster member replicates all data. An edge node
+              replicates selected channels to a remote site. A relay forwards encrypted connections and stores
+              no messages.
+            </Trans>
+          </p>
+          <p>
+            <Trans>
+              You can also add this node from a member’s Cluster page, with the code on this node’s console.
+              This page then continues automatically.
+            </Trans>
+          </p>
+        </div>
       )}
       <Content component="p">
-        The node printed a one-time code on its console when it started. It proves that you stand in front of
-        it; after the set-up it is of no use to anybody.
+        <Trans>The node printed a one-time code on its console at startup. The code confirms that you have access to the machine, and is no longer valid after set-up.</Trans>
       </Content>
       <TextField
         field={form.field('code')}
-        label="Set-up code"
-        help="Eight letters and digits, such as ABCD-1234. On a server it also stands in the log."
+        label={t`Set-up code`}
+        help={t`8 letters and digits, such as ABCD-1234. On a server, the code is also in the log.`}
         placeholder="ABCD-1234"
         isRequired
         autoFocus

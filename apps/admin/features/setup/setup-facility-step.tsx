@@ -1,6 +1,7 @@
 'use client'
 
 import { domainFor, hostOf } from '@holdfast/api/contract/domain'
+import { t } from '@lingui/core/macro'
 import { ExpandableSection } from '@patternfly/react-core'
 import { useState } from 'react'
 import { TextField } from '../../components/forms/text-field.tsx'
@@ -26,42 +27,42 @@ export function SetupFacilityStep({ draft, onDraft }: StepProps) {
   return (
     <StepForm
       form={form}
-      submit="Continue"
+      submit={t`Continue`}
       typed={typed}
       onDraft={onDraft}
       onBack={() => onDraft({ step: 'code' })}
     >
       <TextField
         field={form.field('facility')}
-        label="Facility"
-        help="The place or organisation that this system serves. Everybody sees it; it can be changed later."
-        placeholder="North Harbour Hospital"
+        label={t`Facility`}
+        help={t`The site or organisation that this system serves. All users see this name. You can change it later.`}
+        placeholder={t`North Harbour Hospital`}
         isRequired
         autoFocus
       />
       <TextField
         field={form.field('nodeName')}
-        label="Name of this node"
-        help="Tells this machine from others in the facility. Lower-case letters, digits, dots, hyphens and underscores."
+        label={t`Node name`}
+        help={t`Identifies this machine in the facility. Use lower-case letters, digits, dots, hyphens and underscores.`}
         placeholder="server-room-1"
         isRequired
       />
       <TextField
         field={form.field('domain')}
-        label="Domain"
-        help={`This node becomes ${urlOf(host)}. Names that end in .internal never exist on the internet; a domain of your own will do as well.`}
+        label={t`Domain`}
+        help={t`This node’s address will be ${{ url: urlOf(host) }}. Names ending in .internal never exist on the internet. You can also use your own domain.`}
         placeholder={suggested}
       />
       <ExpandableSection
-        toggleText="Names on the internet"
+        toggleText={t`Additional host names`}
         isExpanded={isOpen || form.formState.errors.publicNames !== undefined}
         onToggle={(_event, open) => setIsOpen(open)}
         isIndented
       >
         <TextField
           field={form.field('publicNames')}
-          label="Names and public addresses"
-          help="Only if people reach the nodes by them. The facility’s certificates can be for these, its domain, the nodes’ addresses and private ones, and for nothing else."
+          label={t`Host names and public addresses`}
+          help={t`Needed only if people connect to the nodes through them. The facility’s certificates can cover only these, the facility’s domain, the nodes’ addresses and private addresses.`}
           placeholder="chat.example.org, 192.0.2.7"
         />
       </ExpandableSection>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { TextAreaField, TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
@@ -26,36 +28,35 @@ export function SetupJoinStep({ draft, onDraft }: StepProps) {
     },
   })
   const { nodeName, address } = form.watch()
+  const command = 'holdfast cluster invite'
   return (
     <StepForm
       form={form}
-      submit="Join the cluster"
+      submit={t`Join cluster`}
       typed={{ nodeName, address }}
       onDraft={onDraft}
       onBack={() => onDraft({ step: 'code' })}
     >
       <Content component="p">
-        A member makes the code: on its Cluster page with “Invite by code”, or with{' '}
-        <span className="hf-code">holdfast cluster invite</span>. It works once, and not for long. With the
-        code of “Invite an edge node” this node becomes an edge node or a relay.
+        <Trans>Create a join code on a cluster member, with “Invite by code” on the Cluster page or with <span className="hf-code">{command}</span>. The code works once and expires soon. A code from “Invite an edge node” sets this node up as an edge node or relay.</Trans>
       </Content>
       <TextAreaField
         field={form.field('joinCode')}
-        label="Join code"
-        help="It names the cluster and vouches for it: nothing else needs to be compared."
+        label={t`Join code`}
+        help={t`The code identifies and authenticates the cluster, so there is no fingerprint to compare.`}
         rows={4}
         isRequired
       />
       <TextField
         field={form.field('nodeName')}
-        label="Name of this node"
-        help="Tells this machine from the others. Lower-case letters, digits, dots, hyphens and underscores."
+        label={t`Node name`}
+        help={t`Identifies this machine in the facility. Use lower-case letters, digits, dots, hyphens and underscores.`}
         isRequired
       />
       <TextField
         field={form.field('address')}
-        label="Address of this node"
-        help="Where the other nodes reach it. May stay empty: its first address on the LAN is then taken."
+        label={t`Node address`}
+        help={t`The address at which other nodes reach this node. Leave empty to use its first LAN address.`}
       />
     </StepForm>
   )

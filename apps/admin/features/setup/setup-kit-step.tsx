@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import * as z from 'zod'
 import { CheckboxField } from '../../components/forms/choice-field.tsx'
@@ -11,7 +13,7 @@ import type { RecoveryKit } from '../recovery/kit-text.ts'
 const schema = z.object({
   isSaved: z
     .boolean()
-    .refine(Boolean, 'save the kit first, then say so here: the codes are gone after this page'),
+    .refine(Boolean, t`Save the recovery kit, then tick this box. The codes will not be shown again.`),
 })
 
 interface SetupKitStepProps {
@@ -30,15 +32,14 @@ export function SetupKitStep({ kit, onDone }: SetupKitStepProps) {
   })
   return (
     <div className="hf-kit">
-      <Alert variant="warning" isInline title="These codes are shown only now" component="h2">
-        If you forget your password, one of them lets you in. They cannot be shown again. Without one, a
-        forgotten password cannot be reset.
+      <Alert variant="warning" isInline title={t`These codes are shown only once`} component="h2">
+        <Trans>If you forget your password, you can sign in with one of these codes. They cannot be shown again. Without a code, a forgotten password cannot be reset.</Trans>
       </Alert>
       <KitSheet kit={kit} />
-      <SchemaForm form={form} submit="Open the overview">
+      <SchemaForm form={form} submit={t`Open the overview`}>
         <CheckboxField
           field={form.field('isSaved')}
-          label="I have printed or saved the codes and the fingerprint"
+          label={t`I have printed or saved the codes and the fingerprint`}
         />
       </SchemaForm>
     </div>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Content } from '@patternfly/react-core'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
@@ -58,32 +60,31 @@ export function SetupOwnerStep({ draft, onDraft, onKit, onCodeRefused }: OwnerSt
   return (
     <StepForm
       form={form}
-      submit="Set up the node"
+      submit={t`Set up the node`}
       typed={{ owner, displayName }}
       onDraft={onDraft}
       onBack={() => onDraft({ step: 'facility' })}
     >
       <Content component="p">
-        The owner may do everything and adds the other people. Use an account of your own, not a shared one:
-        the audit log names who did what.
+        <Trans>The owner has all permissions and adds other people. Use a personal account, not a shared one, so that the audit log identifies the person behind each action.</Trans>
       </Content>
       <TextField
         field={form.field('owner')}
-        label="Login name"
-        help="Lower-case letters, digits, dots, hyphens and underscores."
+        label={t`Login name`}
+        help={t`Use lower-case letters, digits, dots, hyphens and underscores.`}
         autoComplete="username"
         isRequired
         autoFocus
       />
       <TextField
         field={form.field('displayName')}
-        label="Full name"
-        help="Shown to others; may stay empty."
+        label={t`Full name`}
+        help={t`Optional. Shown to other people.`}
         autoComplete="name"
       />
       <NewPasswordFields
         field={form.field}
-        label="Password"
+        label={t`Password`}
         unlike={[owner, displayName, draft.facility, draft.nodeName]}
       />
     </StepForm>

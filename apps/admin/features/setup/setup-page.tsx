@@ -1,5 +1,7 @@
 'use client'
 
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, ProgressStep, ProgressStepper, Spinner } from '@patternfly/react-core'
 import { useIsMutating, useQuery } from '@tanstack/react-query'
 import { useRouter } from 'next/navigation'
@@ -34,30 +36,30 @@ import { SetupRestoring } from './setup-restoring.tsx'
 import { SetupWait } from './setup-wait.tsx'
 
 const titles: Record<Step, { short: string; title: string; description: string }> = {
-  code: { short: 'Code', title: 'Set up this node', description: 'A few short steps, a few minutes.' },
+  code: { short: t`Code`, title: t`Set up this node`, description: t`Set-up takes a few minutes.` },
   facility: {
-    short: 'Facility',
-    title: 'Name the facility and this node',
-    description: 'Names that people will see.',
+    short: t`Facility`,
+    title: t`Name the facility and this node`,
+    description: t`These names are visible to users.`,
   },
-  owner: { short: 'Owner', title: 'Who owns it?', description: 'The first account.' },
+  owner: { short: t`Owner`, title: t`Create the owner account`, description: t`This is the facility’s first account.` },
   kit: {
-    short: 'Recovery',
-    title: 'Keep the recovery kit',
-    description: 'The node is set up. One thing is left.',
+    short: t`Recovery`,
+    title: t`Save the recovery kit`,
+    description: t`The node is set up. This is the last step.`,
   },
-  join: { short: 'Cluster', title: 'Which cluster?', description: 'The invitation of a member.' },
+  join: { short: t`Cluster`, title: t`Enter the join code`, description: t`You need an invitation from a cluster member.` },
   backup: {
-    short: 'Backup',
-    title: 'Which backup?',
-    description: 'Its file, and the recovery key that it was made for.',
+    short: t`Backup`,
+    title: t`Choose a backup`,
+    description: t`You need the backup file and its backup key.`,
   },
   restoring: {
-    short: 'Restoring',
-    title: 'Restoring',
-    description: 'A large facility takes some minutes.',
+    short: t`Restoring`,
+    title: t`Restoring`,
+    description: t`Restoring a large facility takes several minutes.`,
   },
-  wait: { short: 'Joining', title: 'Joining', description: 'Nothing needs to be done here.' },
+  wait: { short: t`Joining`, title: t`Joining`, description: t`No action is needed.` },
 }
 
 /** Until somebody has set the node up, here or from a member of a cluster. */
@@ -100,11 +102,11 @@ export function SetupPage() {
 
   if (state.data === undefined || !isLoaded || leaves)
     return (
-      <EntryFrame title="Set up this node">
+      <EntryFrame title={t`Set up this node`}>
         {state.error !== null && failureOf(state.error).code !== 'unreachable' ? (
           <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         ) : (
-          <Spinner aria-label="Loading" />
+          <Spinner aria-label={t`Loading`} />
         )}
       </EntryFrame>
     )
@@ -137,8 +139,9 @@ export function SetupPage() {
       progress={<Progress mode={step === 'wait' ? 'join' : draft.mode} step={step} />}
       footer={
         <span>
-          CA fingerprint <CopyableText text={caFingerprint} label="CA fingerprint" shown={29} /> · version{' '}
-          {state.data.version}
+          <Trans>CA fingerprint</Trans>{' '}
+          <CopyableText text={caFingerprint} label={t`CA fingerprint`} shown={29} /> ·{' '}
+          <Trans>version {ph({ version: state.data.version })}</Trans>
         </span>
       }
     >
@@ -146,7 +149,7 @@ export function SetupPage() {
       {kit !== null && <SetupKitStep kit={kit} onDone={finish} />}
       {step === 'wait' && (
         <SetupWait
-          facility={joining || 'the facility'}
+          facility={joining || t`the facility`}
           onStartOver={() => change({ step: 'code', facility: '' })}
         />
       )}
@@ -154,11 +157,10 @@ export function SetupPage() {
         <Alert
           variant="warning"
           isInline
-          title="The node that you were signed in to is no longer at this address"
+          title={t`The node that you were signed in to is no longer at this address`}
           className="hf-gap-below"
         >
-          This one is new and empty. If it replaces a member of a cluster, let it join that cluster: a new
-          facility would have none of your data.
+          <Trans>This node is new and empty. If it replaces a cluster member, join it to that cluster. A new facility would have none of your data.</Trans>
         </Alert>
       )}
       {step === 'code' && <SetupCodeStep {...props} refusal={refusal} />}
@@ -188,7 +190,7 @@ function Progress({ mode, step }: { mode: Mode; step: Step }) {
   const at = steps.indexOf(step)
   const isNarrow = useNarrow()
   return (
-    <ProgressStepper isCenterAligned isCompact={isNarrow} aria-label="Steps of the set-up">
+    <ProgressStepper isCenterAligned isCompact={isNarrow} aria-label={t`Set-up steps`}>
       {steps.map((each, index) => (
         <ProgressStep
           key={each}
@@ -196,7 +198,7 @@ function Progress({ mode, step }: { mode: Mode; step: Step }) {
           titleId={`step-${each}-title`}
           variant={index < at ? 'success' : index === at ? 'info' : 'pending'}
           isCurrent={index === at}
-          aria-label={`${titles[each].short}: ${index < at ? 'done' : index === at ? 'current step' : 'to do'}`}
+          aria-label={`${titles[each].short}: ${index < at ? t`completed` : index === at ? t`current step` : t`not started`}`}
         >
           {titles[each].short}
         </ProgressStep>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { api } from '../../lib/api.ts'
@@ -22,22 +24,24 @@ export function SetupRestoring({ code, onBack }: { code: string; onBack: () => v
       <Alert
         variant={data.failure === null ? 'info' : 'danger'}
         isInline
-        title={data.failure === null ? 'The restore was interrupted' : 'The backup was not restored'}
+        title={data.failure === null ? t`The restore was interrupted` : t`The backup was not restored`}
         actionLinks={
           <Button variant="link" isInline onClick={onBack}>
-            Choose the backup again
+            <Trans>Choose the backup again</Trans>
           </Button>
         }
       >
-        {data.failure ?? 'The node restarted meanwhile. Nothing was changed.'}
+        {data.failure ?? t`The node restarted during the restore. Nothing was changed.`}
       </Alert>
     )
   return (
     <div aria-live="polite">
       <p className="hf-gap-below">
-        <Spinner size="md" aria-label="Restoring" />{' '}
-        {data?.isDone === true || data?.step == null ? 'The node restarts' : `Now: ${data.step}`}. You sign in
-        here once it is done.
+        <Spinner size="md" aria-label={t`Restoring`} />{' '}
+        {data?.isDone === true || data?.step == null
+          ? t`The node is restarting.`
+          : t`Current step: ${{ step: data.step }}.`}{' '}
+        <Trans>You can sign in here when the restore is complete.</Trans>
       </p>
       <NewCertificateNote />
     </div>

@@ -1,5 +1,7 @@
 'use client'
 
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Spinner } from '@patternfly/react-core'
 import { useState } from 'react'
 import { useNow } from '../../components/use-now.ts'
@@ -17,23 +19,22 @@ export function SetupWait({ facility, onStartOver }: { facility: string; onStart
   return (
     <div aria-live="polite">
       <p className="hf-gap-below">
-        <Spinner size="md" aria-label="Joining" /> The node restarts as a node of{' '}
-        <strong dir="auto">{facility}</strong> and takes the facility’s data from another node. You sign in
-        here as everywhere else once it has it.
+        <Spinner size="md" aria-label={t`Joining`} />{' '}
+        <Trans>The node is restarting to join <strong dir="auto">{facility}</strong> and will copy the facility’s data from another node. You can then sign in here with your usual account.</Trans>
       </p>
       <NewCertificateNote />
       {!isSilent && now - startedAt > lateMs && (
         <Alert
           variant="warning"
           isInline
-          title="This takes longer than usual"
+          title={t`This is taking longer than usual`}
           actionLinks={
             <Button variant="link" isInline onClick={onStartOver}>
-              Start over
+              <Trans>Start over</Trans>
             </Button>
           }
         >
-          A large facility takes a while. The node’s log and the Cluster page of a member tell how far it is.
+          <Trans>Copying a large facility takes time. Check the progress in the node’s log or on a member’s Cluster page.</Trans>
         </Alert>
       )}
     </div>

@@ -1,5 +1,6 @@
 'use client'
 
+import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
 import { type ReactNode, useEffect } from 'react'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
@@ -36,7 +37,7 @@ export function StepForm({ form, submit, typed, onDraft, onBack, children }: Ste
       actions={
         onBack && (
           <Button variant="link" isDisabled={form.isPending} onClick={onBack}>
-            Back
+            <Trans>Back</Trans>
           </Button>
         )
       }

@@ -2,6 +2,8 @@
 
 import { contentText } from '@holdfast/api/contract/backups'
 import type { StickBackupView } from '@holdfast/api/contract/restore'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
 import { Button, FormGroup, List, ListItem } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -44,9 +46,9 @@ export function StickBackups({ code, isDisabled, onTaken }: StickBackupsProps) {
   })
   if (sticks.data === null || (sticks.data === undefined && sticks.error === null)) return null
   return (
-    <FormGroup label="Or one on a USB stick in the appliance">
+    <FormGroup label={t`Or choose a backup on a USB stick in the appliance`}>
       <FailureAlert error={sticks.error ?? taking.error} />
-      {sticks.data?.length === 0 && <p className="hf-subtle">There is none on any stick.</p>}
+      {sticks.data?.length === 0 && <p className="hf-subtle"><Trans>No backups were found on USB sticks.</Trans></p>}
       <List isPlain>
         {sticks.data?.map((backup) => (
           <ListItem key={`${backup.device} ${backup.file}`}>
@@ -59,7 +61,7 @@ export function StickBackups({ code, isDisabled, onTaken }: StickBackupsProps) {
               isBusy={taking.isPending && taking.variables === backup}
               onClick={() => taking.mutate(backup)}
             >
-              Use this one
+              <Trans>Use this backup</Trans>
             </BusyButton>
           </ListItem>
         ))}
@@ -70,7 +72,7 @@ export function StickBackups({ code, isDisabled, onTaken }: StickBackupsProps) {
         isDisabled={sticks.isFetching || taking.isPending}
         onClick={() => void sticks.refetch()}
       >
-        Look again
+        <Trans>Scan again</Trans>
       </Button>
     </FormGroup>
   )

@@ -1,8 +1,9 @@
+import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
 import { Suspense } from 'react'
 import { LoginPage } from '../../../features/session/login-page.tsx'
 
-export const metadata: Metadata = { title: 'Sign in' }
+export const metadata: Metadata = { title: t`Sign in` }
 
 export default function Page() {
   return (

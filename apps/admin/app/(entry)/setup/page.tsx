@@ -1,7 +1,8 @@
+import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
 import { SetupPage } from '../../../features/setup/setup-page.tsx'
 
-export const metadata: Metadata = { title: 'First boot' }
+export const metadata: Metadata = { title: t`Set-up` }
 
 export default function Page() {
   return <SetupPage />

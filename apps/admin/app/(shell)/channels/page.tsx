@@ -1,7 +1,8 @@
+import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
 import { ChannelsPage } from '../../../features/channels/channels-page.tsx'
 
-export const metadata: Metadata = { title: 'Channels' }
+export const metadata: Metadata = { title: t`Channels` }
 
 export default function Page() {
   return <ChannelsPage />
