@@ -10,7 +10,7 @@ export function integer(minimum: number, maximum: number): (text: string) => num
   return (text) => {
     const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
     if (value >= minimum && value <= maximum) return value
-    throw new InvalidArgumentError(`Write a whole number from ${minimum} to ${maximum}.`)
+    throw new InvalidArgumentError(`Enter a whole number from ${minimum} to ${maximum}.`)
   }
 }
 
@@ -18,7 +18,7 @@ export function integer(minimum: number, maximum: number): (text: string) => num
 export function characters(minimum: number, maximum: number): (text: string) => string {
   return (text) => {
     if (text.length >= minimum && text.length <= maximum) return text
-    throw new InvalidArgumentError(`Write ${minimum} to ${maximum} characters.`)
+    throw new InvalidArgumentError(`Enter ${minimum} to ${maximum} characters.`)
   }
 }
 
@@ -35,7 +35,7 @@ export function moment(typed: string): number {
   const at = Date.parse(dayPattern.test(text) ? `${text}T00:00` : text)
   if (/^\d{4}-\d{2}-\d{2}/.test(text) && !Number.isNaN(at)) return at
   throw new InvalidArgumentError(
-    'Write a date such as 2026-03-01 or 2026-03-01T14:00, or so long ago: 30m, 12h, 7d.',
+    'Enter a date such as 2026-03-01 or 2026-03-01T14:00, or an age such as 30m, 12h or 7d.',
   )
 }
 
@@ -63,7 +63,7 @@ export function duration(leastMs: number, mostMs: number): (text: string) => num
     const ms = Number(count) * (unitMs[unit as keyof typeof unitMs] ?? Number.NaN)
     if (count !== '' && ms >= leastMs && ms <= mostMs) return ms
     throw new InvalidArgumentError(
-      `Write a time such as 12h, 7d, 3w or 1y, of at most ${Math.floor(mostMs / unitMs.d)}d.`,
+      `Enter a duration such as 12h, 7d, 3w or 1y, up to ${Math.floor(mostMs / unitMs.d)}d.`,
     )
   }
 }
@@ -76,7 +76,7 @@ export function names(text: string, before: readonly string[] = []): string[] {
     .split(',')
     .map((name) => name.trim().replace(/^@/, ''))
     .filter((name) => name !== '')
-  if (all.length === 0) throw new InvalidArgumentError('Write one name or more, separated by commas.')
+  if (all.length === 0) throw new InvalidArgumentError('Enter one or more names, separated by commas.')
   return [...before, ...all]
 }
 
@@ -85,7 +85,7 @@ export function oneOf<T extends string>(choices: readonly T[]): (text: string) =
   return (text) => {
     const choice = choices.find((value) => value === text)
     if (choice !== undefined) return choice
-    throw new InvalidArgumentError(`It is one of ${choices.join(', ')}.`)
+    throw new InvalidArgumentError(`Choose one of ${choices.join(', ')}.`)
   }
 }
 
@@ -94,11 +94,11 @@ export function matching(schema: ZodType<string>): (text: string) => string {
   return (text) => {
     const parsed = schema.safeParse(text)
     if (parsed.success) return parsed.data
-    throw new InvalidArgumentError(`It ${asPredicate(parsed.error.issues[0]?.message ?? 'cannot be used')}.`)
+    throw new InvalidArgumentError(`It ${asPredicate(parsed.error.issues[0]?.message ?? 'is invalid')}.`)
   }
 }
 
 /** Messages of the contract say either what the text must be, or what to do. */
 function asPredicate(message: string): string {
-  return /^(must|is|holds|cannot) /.test(message) ? message : `cannot be used: ${message}`
+  return /^(must|is|holds|contains|cannot) /.test(message) ? message : `is invalid: ${message}`
 }

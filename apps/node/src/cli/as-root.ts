@@ -39,7 +39,7 @@ export async function callAsRoot<Answer>(
     if (error instanceof LocalNodeError) throw new CommandError(error.message, { cause: error })
     const { message } = error as Error
     throw new CommandError(
-      `The node on ${dataDir} does not answer on port ${port} (${message}): give --port.`,
+      `The node in ${dataDir} is not responding on port ${port} (${message}). Specify its port with --port.`,
       { cause: error },
     )
   }

@@ -35,13 +35,13 @@ export const defaultProfile = 'default'
 export function profilePaths(name: string): { profile: string; key: string } {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name))
     throw new UsageError(
-      `"${name}" cannot be a profile's name: use letters, digits, dot, hyphen and underscore.`,
+      `"${name}" is not a valid profile name. Use letters, digits, dots, hyphens and underscores.`,
     )
   const { configHome, home } = readEnvironment()
   const base = configHome ?? (home === null ? null : join(home, '.config'))
   if (base === null)
     throw new CommandError(
-      'There is no place for profiles: set XDG_CONFIG_HOME or HOME to one of your folders.',
+      'No folder is available for profiles. Set XDG_CONFIG_HOME or HOME to a folder that you own.',
     )
   const folder = join(base, 'holdfast')
   return { profile: join(folder, `${name}.json`), key: join(folder, `${name}.key`) }

@@ -9,8 +9,10 @@ import { type Subcommand, subcommands } from './registry.ts'
 export async function buildProgram(args: readonly string[]): Promise<Command> {
   const program = outline()
   const wanted = args[0] === 'help' ? args[1] : args.find((arg) => !arg.startsWith('-'))
-  for (const [name, subcommand] of Object.entries(subcommands))
-    program.addCommand(name === wanted ? await load(name, subcommand) : summary(name, subcommand))
+  for (const [name, subcommand] of Object.entries(subcommands)) {
+    const isWanted = [name, ...(subcommand.aliases ?? [])].some((each) => each === wanted)
+    program.addCommand(isWanted ? await load(name, subcommand) : summary(name, subcommand))
+  }
   return throwing(program)
 }
 
@@ -33,11 +35,14 @@ function outline(): Command {
 async function load(name: string, subcommand: Subcommand): Promise<Command> {
   const command = (await subcommand.load()).name(name).summary(subcommand.summary)
   if (command.description() === '') command.description(sentence(subcommand.summary))
-  return command
+  return command.aliases(subcommand.aliases ?? [])
 }
 
 function summary(name: string, subcommand: Subcommand): Command {
-  return new Command(name).summary(subcommand.summary).description(sentence(subcommand.summary))
+  return new Command(name)
+    .aliases(subcommand.aliases ?? [])
+    .summary(subcommand.summary)
+    .description(sentence(subcommand.summary))
 }
 
 function sentence(text: string): string {

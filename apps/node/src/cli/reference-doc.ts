@@ -13,18 +13,18 @@ export const referencePath = fileURLToPath(
 
 const introduction = `# The command line
 
-Made from the definitions in \`apps/node/src/cli\` by \`npm run docs\`; change it there.
+Generated from \`apps/node/src/cli\` by \`npm run docs\`. Edit the source, not this page.
 
-\`holdfast\` is one program: the daemon (\`serve\`), what an installer needs on the machine (\`init\`, \`doctor\`, \`discover\`), and everything that
-people do on a terminal. In a checkout it is \`bin/holdfast\`.
+\`holdfast\` is a single program: the server (\`serve\`), the installation tools (\`init\`, \`doctor\`, \`discover\`), and the client for
+messaging and administration. In a source checkout, run \`bin/holdfast\`.
 
-- **Exit codes**: 0 done, 1 refused or failed, 2 the command line was wrong. Failures are one line on standard error.
-- **\`--json\`**: one JSON value, or one per line where there are many. Messages for people go to standard error.
-- **Logins** are kept per profile in \`$XDG_CONFIG_HOME/holdfast\` (else \`~/.config/holdfast\`): \`PROFILE.json\` with address, CA and token,
-  \`PROFILE.key\` with the key of this device, both readable by their owner only. A profile trusts the CA in it and no other.
-- **Passwords** come from a file, from standard input (\`-\`), or are asked for. They are never arguments, which every user of a machine can read.
-- **Colours** only on a terminal, and not with \`NO_COLOR\`. \`HOLDFAST_DEBUG=1\` adds the stack to a failure.
-- A **channel** is its name or id, or \`@name\` for the direct one with a person. A **person** is a login name or id.
+- **Exit codes**: 0 success, 1 refused or failed, 2 usage error. An error is printed as one line on standard error.
+- **\`--json\`**: prints one JSON value, or one per line for lists. Human-readable messages go to standard error.
+- **Sessions** are stored per profile in \`$XDG_CONFIG_HOME/holdfast\` (default: \`~/.config/holdfast\`). \`PROFILE.json\` contains the addresses, CA and token;
+  \`PROFILE.key\` contains the device key. Only their owner can read these files. A profile trusts only its own CA.
+- **Passwords** are read from a file, from standard input (\`-\`) or at a prompt. They are never passed as arguments, which other users of the machine can read.
+- **Colours** are used only on a terminal; \`NO_COLOR\` turns them off. \`HOLDFAST_DEBUG=1\` adds a stack trace to errors.
+- Specify a **channel** by name or id, or use \`@name\` for a direct conversation. Specify a **person** by login name or id.
 `
 
 /** The whole document. */
@@ -36,12 +36,13 @@ export async function renderReference(): Promise<string> {
 
 function section(command: Command, parent: string, level: number): string {
   const path = `${parent} ${command.name()}`
-  const heading = `${'#'.repeat(level)} ${path}\n\n${sentence(command.description())}\n`
+  const aliases = command.aliases().map((alias) => `\nAlias: \`${parent} ${alias}\`\n`)
+  const heading = `${'#'.repeat(level)} ${path}\n\n${sentence(command.description())}\n${aliases.join('')}`
   if (command.commands.length > 0)
     return `${heading}\n${command.commands.map((child) => section(child, path, level + 1)).join('\n')}`
   const usage = `\`\`\`\n${path} ${command.usage()}\n\`\`\`\n`
   const rows = [...command.registeredArguments.map(argumentRow), ...command.options.map(optionRow)]
-  const table = rows.length === 0 ? '' : `\n| argument or flag | meaning |\n|---|---|\n${rows.join('\n')}\n`
+  const table = rows.length === 0 ? '' : `\n| Argument or option | Description |\n|---|---|\n${rows.join('\n')}\n`
   return `${heading}\n${usage}${table}${remarks(command)}`
 }
 
@@ -52,7 +53,7 @@ function argumentRow(argument: Argument): string {
 function optionRow(option: Option): string {
   const preset: unknown = option.defaultValue
   const shown = preset === undefined || preset === true ? '' : ` Default: \`${String(preset)}\`.`
-  return `| \`${option.flags}\` | ${cell(sentence(option.description))}${option.mandatory ? ' **Must be given.**' : ''}${shown} |`
+  return `| \`${option.flags}\` | ${cell(sentence(option.description))}${option.mandatory ? ' **Required.**' : ''}${shown} |`
 }
 
 /** What the help says below the flags. */

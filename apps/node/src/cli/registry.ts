@@ -2,6 +2,8 @@ import type { Command } from 'commander'
 
 export interface Subcommand {
   summary: string
+  /** Other names that run the same command. */
+  aliases?: readonly string[]
   /** Loads the definition; a command line loads only the one it names, so that it starts fast. */
   load(): Promise<Command>
 }
@@ -9,7 +11,7 @@ export interface Subcommand {
 /** Every subcommand, in the order of the help. */
 export const subcommands: Readonly<Record<string, Subcommand>> = {
   init: {
-    summary: 'make a node: its keys, its databases, its first owner',
+    summary: 'create a node with its keys, databases and first owner',
     load: async () => (await import('./node/init.ts')).initCommand(),
   },
   serve: {
@@ -17,27 +19,27 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./node/serve.ts')).serveCommand(),
   },
   demo: {
-    summary: 'run a demo: the node of an invented harbour, with people who write messages',
+    summary: 'run a demo node with a fictional harbour and simulated users',
     load: async () => (await import('./node/demo.ts')).demoCommand(),
   },
   status: {
-    summary: 'show the state of the node',
+    summary: 'show the status of the node',
     load: async () => (await import('./node/status.ts')).statusCommand(),
   },
   login: {
-    summary: 'sign in to a node and remember it',
+    summary: 'sign in to a node and save the session',
     load: async () => (await import('./session/login.ts')).loginCommand(),
   },
   logout: {
-    summary: 'end the session and forget it',
+    summary: 'sign out and delete the saved session',
     load: async () => (await import('./session/logout.ts')).logoutCommand(),
   },
   'recovery-codes': {
-    summary: 'create new codes for a lost password',
+    summary: 'create recovery codes, which reset a lost password',
     load: async () => (await import('./session/recovery-codes.ts')).recoveryCodesCommand(),
   },
   factor: {
-    summary: 'manage your second factors: codes of an app',
+    summary: 'manage your second factors (authenticator apps)',
     load: async () => (await import('./session/factor.ts')).factorCommand(),
   },
   send: {
@@ -45,7 +47,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/send.ts')).sendCommand(),
   },
   files: {
-    summary: 'list, save and delete the files of a channel',
+    summary: 'list, download and delete the files of a channel',
     load: async () => (await import('./messages/files.ts')).filesCommand(),
   },
   tail: {
@@ -57,7 +59,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/chat.ts')).chatCommand(),
   },
   edit: {
-    summary: 'replace the text of your own message',
+    summary: 'edit one of your messages',
     load: async () => (await import('./messages/edit.ts')).editCommand(),
   },
   delete: {
@@ -65,7 +67,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/delete.ts')).deleteCommand(),
   },
   pin: {
-    summary: 'pin a message for everybody in the channel, or unpin it',
+    summary: 'pin or unpin a message for everyone in the channel',
     load: async () => (await import('./messages/pin.ts')).pinCommand(),
   },
   pins: {
@@ -73,12 +75,12 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/pin.ts')).pinsCommand(),
   },
   'set-aside': {
-    summary:
-      'list your messages that a node had taken and the facility did not store; post them again or discard them',
+    summary: 'list, resend or discard your undelivered messages',
+    aliases: ['undelivered'],
     load: async () => (await import('./messages/set-aside.ts')).setAsideCommand(),
   },
   search: {
-    summary: 'find messages by their words',
+    summary: 'search messages',
     load: async () => (await import('./messages/search.ts')).searchCommand(),
   },
   export: {
@@ -94,7 +96,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./messages/channel.ts')).channelCommand(),
   },
   channels: {
-    summary: 'list your channels and the open ones',
+    summary: 'list your channels and all open channels',
     load: async () => (await import('./messages/channel.ts')).channelsCommand(),
   },
   person: {
@@ -110,15 +112,15 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./people/device.ts')).deviceCommand(),
   },
   token: {
-    summary: 'let programs read and post in channels',
+    summary: 'manage the tokens with which programs read and post in channels',
     load: async () => (await import('./people/token.ts')).tokenCommand(),
   },
   webhook: {
-    summary: 'make an address that posts into a channel what is sent to it',
+    summary: 'manage incoming and outgoing webhooks',
     load: async () => (await import('./people/webhook.ts')).webhookCommand(),
   },
   grant: {
-    summary: 'let scripts do what otherwise needs a person',
+    summary: 'approve privileged operations for scripts',
     load: async () => (await import('./people/grant.ts')).grantCommand(),
   },
   cluster: {
@@ -126,23 +128,23 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./cluster/cluster.ts')).clusterCommand(),
   },
   edge: {
-    summary: 'manage edge nodes: other sites and networks that follow this facility',
+    summary: 'manage edge nodes and relays for remote sites and networks',
     load: async () => (await import('./edge/edge.ts')).edgeCommand(),
   },
   courier: {
-    summary: 'carry messages to and from an edge node in a file, when there is no line',
+    summary: 'transfer messages to and from an edge node by file while the link is down',
     load: async () => (await import('./edge/courier.ts')).courierCommand(),
   },
   copy: {
-    summary: 'decide between two running copies of a node',
+    summary: 'resolve a conflict between two running copies of a node',
     load: async () => (await import('./node/copy.ts')).copyCommand(),
   },
   signatures: {
-    summary: 'bring new malware signatures to clamd on this machine',
+    summary: 'install malware signatures for clamd on this machine',
     load: async () => (await import('./node/signatures.ts')).signaturesCommand(),
   },
   backup: {
-    summary: 'make, list, test and restore backups',
+    summary: 'create, list, test and restore backups',
     load: async () => (await import('./backup/backup.ts')).backupCommand(),
   },
   audit: {
@@ -162,27 +164,27 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./node/discover.ts')).discoverCommand(),
   },
   discovery: {
-    summary: "print what the site's DNS has to know",
+    summary: "print the DNS records for the facility's nodes",
     load: async () => (await import('./node/discovery.ts')).discoveryCommand(),
   },
   ca: {
-    summary: 'show and replace the CA that people trust',
+    summary: "show and replace the facility's certificate authority (CA)",
     load: async () => (await import('./node/ca.ts')).caCommand(),
   },
   health: {
-    summary: 'ask the node on this machine whether it serves',
+    summary: 'check whether the node on this machine is ready',
     load: async () => (await import('./node/health.ts')).healthCommand(),
   },
   doctor: {
-    summary: 'check this machine and say how to fix what is wrong',
+    summary: 'diagnose problems on this machine and suggest fixes',
     load: async () => (await import('./node/doctor.ts')).doctorCommand(),
   },
   update: {
-    summary: 'check and install updates of this machine, or of a whole cluster',
+    summary: 'check and install updates on this machine or a whole cluster',
     load: async () => (await import('./update/update.ts')).updateCommand(),
   },
   appliance: {
-    summary: "run the appliance's own programs",
+    summary: "run the appliance's internal services",
     load: async () => (await import('./node/appliance.ts')).applianceCommand(),
   },
 }

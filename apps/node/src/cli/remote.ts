@@ -36,13 +36,13 @@ export interface RemoteFlags {
 /** A command with the flags of all that talk to a node. */
 export function remoteCommand(name: string): Command {
   return new Command(name)
-    .option('--profile <name>', 'whose login to use', defaultProfile)
+    .option('--profile <name>', 'profile to use', defaultProfile)
     .option('--json', 'print JSON: one value, or one per line')
 }
 
 export const codeOption = [
   '--code-file <file>',
-  'file with a code of your app or a recovery code, if it asks for your second factor instead',
+  'file with an authenticator app code or a recovery code, to re-authenticate with a second factor',
 ] as const
 
 /** A command that gives power or cannot be undone: the node may want to know again who is sitting here. */
@@ -50,7 +50,7 @@ export function provenCommand(command: Command): Command {
   return command
     .option(
       '--password-file <file>',
-      'file with your password, if the node asks for it again; - reads standard input',
+      'file with your password, if you must re-authenticate; - reads standard input',
     )
     .option(...codeOption)
 }
@@ -180,6 +180,6 @@ async function keyOf(name: string, profile: Profile): Promise<DeviceKey | null> 
   const { key: path } = profilePaths(name)
   const { loadKeyFile } = await import('@holdfast/api/client/node-key-file')
   const key = await loadKeyFile(path)
-  if (!key) throw new CommandError(`The device key ${path} of this login is missing. Sign in again.`)
+  if (!key) throw new CommandError(`The device key ${path} of this profile is missing. Sign in again.`)
   return key
 }

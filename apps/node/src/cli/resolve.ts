@@ -60,7 +60,7 @@ export async function findChannel(
   const { list, listAll } = api.channels
   const seesAll = options.all && allowed('channels.listAll', (await api.auth.me.query()).role)
   const rows = await allRows((page) => (seesAll ? listAll : list).query({ text: plainName(name), ...page }))
-  return found(findByName(rows, name), `There is no channel called ${name} that you can see.`)
+  return found(findByName(rows, name), `Channel ${name} does not exist, or you do not have access to it.`)
 }
 
 /** A device by id, or by name if only one has it. */
@@ -70,7 +70,7 @@ export async function findDevice(api: Api, reference: string): Promise<DeviceVie
   const named = rows.filter((row) => row.name === reference && row.status !== 'revoked')
   if (named.length > 1)
     throw new CommandError(
-      `${named.length} devices are called "${reference}". Name one by its id: ${named.map((row) => row.id).join(', ')}.`,
+      `${named.length} devices are called "${reference}". Specify one by id: ${named.map((row) => row.id).join(', ')}.`,
     )
   return found(named[0], `There is no device called "${reference}".`)
 }

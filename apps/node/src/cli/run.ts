@@ -57,5 +57,5 @@ export function withoutRoom(error: unknown): string | null {
   const { code, path } = (error ?? {}) as { code?: unknown; path?: unknown }
   if (code !== 'SQLITE_FULL' && code !== 'ENOSPC') return null
   const where = typeof path === 'string' ? ` (${path})` : ''
-  return `The disk is full${where}: free some of it, and run the command again.`
+  return `The disk is full${where}. Free some space and run the command again.`
 }

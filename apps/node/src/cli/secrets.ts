@@ -29,7 +29,7 @@ export async function readPassword(options: {
   if (file === undefined) {
     if (!process.stdin.isTTY)
       throw new UsageError(
-        `There is no terminal to ask for the ${what}. Give ${flag} FILE, or ${flag} - for standard input.`,
+        `Cannot prompt for the ${what} without a terminal. Use ${flag} FILE, or ${flag} - for standard input.`,
       )
     return askHidden(prompt)
   }
@@ -42,7 +42,7 @@ export async function readPassword(options: {
     })
   }
   if (secret.length > maxSecretBytes)
-    throw new CommandError(`${file} holds ${secret.length} characters; that is not a ${what}.`)
+    throw new CommandError(`${file} is too long (${secret.length} characters) to be the ${what}.`)
   const password = secret.replace(/\r?\n$/, '')
   if (password === '') throw new CommandError(`The ${what} file ${file} is empty.`)
   return password
@@ -56,8 +56,8 @@ export async function readNewPassword(options: {
 }): Promise<string> {
   const password = await readPassword(options)
   if (options.file !== undefined) return password
-  if ((await askHidden('The same again: ')) !== password)
-    throw new CommandError('The two passwords differ; nothing was changed.')
+  if ((await askHidden('Repeat the password: ')) !== password)
+    throw new CommandError('The passwords do not match. Nothing was changed.')
   return password
 }
 
@@ -65,7 +65,7 @@ export async function readNewPassword(options: {
 export function ask(question: string): Promise<string> {
   const lines = createInterface({ input: process.stdin, output: process.stderr })
   return new Promise((resolve, reject) => {
-    lines.on('close', () => reject(new CommandError('No answer was given.')))
+    lines.on('close', () => reject(new CommandError('No answer was entered.')))
     lines.question(forTerminal(question), (answer) => {
       resolve(answer)
       lines.close()
@@ -81,7 +81,7 @@ function askHidden(question: string): Promise<string> {
   prompt(question)
   return new Promise((resolve, reject) => {
     lines.on('SIGINT', () => lines.close())
-    lines.on('close', () => reject(new CommandError('No password was given.')))
+    lines.on('close', () => reject(new CommandError('No password was entered.')))
     lines.question('', (answer) => {
       note('')
       resolve(answer)

@@ -20,7 +20,7 @@ export class TransferLine implements Disposable {
   /** An upload has begun at this node; when it is another one than before, everybody is told. */
   begunAt(node: string): void {
     if (this.#node !== null && this.#node !== node)
-      note(`${this.#node} is away; the upload begins again at ${node}.`)
+      note(`${this.#node} is unreachable. Restarting the upload on ${node}.`)
     this.#node = node
   }
 

@@ -8,7 +8,7 @@ export interface GrantFileFlag {
 
 export const grantOption = [
   '--grant-file <file>',
-  'file with the code of a grant, used instead of a login; - reads standard input',
+  'file with a grant code, used instead of signing in; - reads standard input',
 ] as const
 
 /**
@@ -20,7 +20,7 @@ export async function useGrant<Answer>(
   file: string | undefined,
   request?: GrantRequestInput,
 ): Promise<Answer> {
-  const text = await readPassword({ file, flag: '--code-file', prompt: 'Code of the grant: ', what: 'code' })
+  const text = await readPassword({ file, flag: '--code-file', prompt: 'Grant code: ', what: 'code' })
   const [{ decodeGrantCode }, { askFacility }] = await Promise.all([
     import('../cluster/join-code.ts'),
     import('../cluster/ask-facility.ts'),

@@ -24,7 +24,7 @@ const publicNameSchema = z
   .max(253)
   .overwrite((name) => name.replace(/\.$/, '').toLowerCase())
   .refine((name) => isIP(name) !== 0 || hostNamePattern.test(domainToASCII(name)), {
-    error: 'must be a host name or an address alone, without https:// and without a port',
+    error: 'must be a host name or an IP address, without https:// or a port',
   })
 const portSchema = z.int().min(0).max(65_535)
 
@@ -52,41 +52,41 @@ export const configSchema = z
     dataDir: z
       .string()
       .min(1)
-      .describe('Folder of everything this node keeps: databases, audit log, keys, certificates.'),
+      .describe('Data folder of this node: databases, audit log, keys and certificates.'),
     backupDir: z
       .string()
       .min(1)
       .nullable()
       .default(null)
       .describe(
-        'Folder of this node’s backups; may be on another disk. `null`: `backups` in the data folder.',
+        'Folder for this node’s backups; may be on another disk. `null`: `backups` in the data folder.',
       ),
-    port: portSchema.default(ports.https.number).describe('TCP port of HTTPS. 0 takes any free port.'),
+    port: portSchema.default(ports.https.number).describe('TCP port for HTTPS. 0 picks a free port.'),
     host: z
       .string()
       .min(1)
       .default('::')
       .describe(
-        'Address to listen on. `::` is every address, IPv6 and IPv4; without IPv6 it is every IPv4 address.',
+        'Address to listen on. `::` means all IPv6 and IPv4 addresses, or all IPv4 addresses on a machine without IPv6.',
       ),
     publicPort: portSchema
       .default(0)
       .describe(
-        'TCP port at which clients reach this node, as discovery announces it, if a proxy or a container has another one than `port`. 0: the same.',
+        'TCP port that discovery announces to clients, if a proxy or container exposes this node on a port other than `port`. 0: same as `port`.',
       ),
     publicNames: z
       .array(publicNameSchema)
       .max(32)
       .default([])
       .describe(
-        'Host names and addresses by which clients reach this node, beside those it finds itself. They go into its certificate, if the CA permits them: it permits those that the first node has when the facility is set up.',
+        'Additional host names and addresses at which clients reach this node, besides those that it detects. They are added to its certificate if the CA permits them. The CA permits the names that the first node had when the facility was set up.',
       ),
     services: z
       .array(z.enum(services))
       .min(1)
       .default([...services])
       .describe(
-        'What this process does for its node. `log`: it has the data folder for itself, and does what no other name stands for. Without `log` it works beside the process of the same data folder that has it, which hands on to it what it lacks itself.',
+        'Services that this process runs. The process with `log` owns the data folder and runs everything that has no service name of its own. A process without `log` is a worker process: it connects to the `log` process of the same data folder, which forwards requests for the services that it does not run itself.',
       ),
     gatewayCodeFile: z
       .string()
@@ -94,33 +94,33 @@ export const configSchema = z
       .nullable()
       .default(null)
       .describe(
-        'File with the code of `holdfast grant create gateway`. It makes an empty data folder a gateway of that facility: an edge node that keeps nothing for itself, and takes no messages while its line to home is cut.',
+        'File with the code from `holdfast grant create gateway`. With an empty data folder, the node joins that facility as a gateway: a stateless edge node that accepts no messages while its link to the core is down.',
       ),
     uiDir: z
       .string()
       .min(1)
       .nullable()
       .default(null)
-      .describe('Folder of the built admin UI. `null`: the one that comes with the program.'),
-    logLevel: z.enum(logLevels).default('info').describe('The least important log lines that are written.'),
+      .describe('Folder with the built admin UI. `null`: the bundled UI.'),
+    logLevel: z.enum(logLevels).default('info').describe('Minimum level of log messages.'),
     logFormat: z
       .enum(['auto', 'text', 'json'])
       .default('auto')
-      .describe('How log lines look. `auto`: text on a terminal, JSON otherwise.'),
+      .describe('Log format. `auto`: text on a terminal, JSON otherwise.'),
     beaconPort: portSchema
       .min(1)
       .default(7447)
-      .describe('UDP port of discovery beacons. Equal on every node of a LAN.'),
+      .describe('UDP port for discovery beacons. Must be the same on all nodes in a LAN.'),
     clusterAddress: publicNameSchema
       .nullable()
       .default(null)
       .describe(
-        'Host name or address at which the other nodes of a cluster reach this one; it goes into its certificate too. `null`: the one that was given when it joined, or its first address on the LAN.',
+        'Host name or address at which other cluster nodes reach this node. It is also added to the certificate. `null`: the address specified when the node joined, or its first LAN address.',
       ),
     peerPort: portSchema
       .min(1)
       .default(ports.peer.number)
-      .describe('TCP port of the peer link between the nodes of a cluster.'),
+      .describe('TCP port for the peer link between cluster nodes.'),
     etcdPort: portSchema
       .min(1)
       .default(7445)
@@ -128,36 +128,36 @@ export const configSchema = z
     raftPort: portSchema
       .min(1)
       .default(ports.raft.number)
-      .describe('TCP port of Raft (etcd) between the nodes of a cluster.'),
+      .describe('TCP port for Raft (etcd) between cluster nodes.'),
     etcdPath: z
       .string()
       .min(1)
       .nullable()
       .default(null)
-      .describe('The etcd program. `null`: the one that comes with Holdfast, or the system’s.'),
+      .describe('Path of the etcd executable. `null`: the bundled etcd, or the system’s.'),
     clamdSocket: z
       .string()
       .min(1)
       .nullable()
       .default('/run/clamav/clamd.ctl')
       .describe(
-        'Socket of clamd, which checks uploaded files for malware when it is there. `null`: they are not checked.',
+        'Socket of clamd. If clamd is available, it scans uploaded files for malware. `null`: files are not scanned.',
       ),
     syslogPort: portSchema
       .default(0)
       .describe(
-        'UDP and TCP port for the syslog of devices (`holdfast token create --can post,device`). 0: none.',
+        'UDP and TCP port for syslog messages from devices (`holdfast token create --can post,device`). 0: disabled.',
       ),
-    snmpPort: portSchema.default(0).describe('UDP port for the SNMP traps of such devices. 0: none.'),
-    smtpPort: portSchema.default(0).describe('TCP port for the mail of such devices. 0: none.'),
-    mqttPort: portSchema.default(0).describe('TCP port for what such devices publish by MQTT. 0: none.'),
+    snmpPort: portSchema.default(0).describe('UDP port for SNMP traps from devices. 0: disabled.'),
+    smtpPort: portSchema.default(0).describe('TCP port for mail (SMTP) from devices. 0: disabled.'),
+    mqttPort: portSchema.default(0).describe('TCP port for MQTT messages from devices. 0: disabled.'),
     raftHeartbeatMs: z
       .int()
       .min(10)
       .max(5000)
       .default(100)
       .describe(
-        'Period in ms of the leader’s sign of life. Equal on every node; 300 to 500 with slow disks.',
+        'Raft heartbeat interval in ms. Must be the same on all nodes. Use 300 to 500 with slow disks.',
       ),
     raftElectionMs: z
       .int()
@@ -165,32 +165,32 @@ export const configSchema = z
       .max(50_000)
       .default(1000)
       .describe(
-        'Silence of the leader in ms after which another one is elected; at least five heartbeats. Equal on every node; 3000 to 5000 with slow disks.',
+        'Raft election timeout in ms: a new leader is elected after this time without a heartbeat. Must be at least 5 heartbeat intervals, and the same on all nodes. Use 3000 to 5000 with slow disks.',
       ),
     trustedProxies: z
       .array(networkSchema)
       .max(32)
       .default([])
       .describe(
-        'Addresses and networks (`10.0.0.0/8`) of proxies in front of this node. What they say of a client’s address is believed: by the PROXY protocol version 2, or in `X-Forwarded-For`.',
+        'Addresses and networks (`10.0.0.0/8`) of proxies in front of this node. The node trusts the client address that they report by PROXY protocol version 2 or in `X-Forwarded-For`.',
       ),
     maxConnections: z
       .int()
       .min(1)
       .max(1_000_000)
       .default(limits.connections)
-      .describe('TCP connections at once. One more is closed before its TLS handshake.'),
+      .describe('Maximum number of concurrent TCP connections. Further connections are closed before the TLS handshake.'),
     maxConnectionsPerAddress: z
       .int()
       .min(0)
       .default(1000)
       .describe(
-        'TCP connections at once from one remote address, so that one machine cannot take all of them. Loopback is not limited. 0: no limit, for clients behind one NAT or proxy.',
+        'Maximum number of concurrent TCP connections from one remote address, so that one machine cannot use them all. Loopback is not limited. 0: no limit, for clients behind one NAT or proxy.',
       ),
     headersTimeoutMs: timeoutSchema
       .default(10_000)
-      .describe('Time in ms for the TLS handshake, and again for the headers of a request.'),
-    requestTimeoutMs: timeoutSchema.default(60_000).describe('Time in ms for a whole request with its body.'),
+      .describe('Timeout in ms for the TLS handshake, and separately for the headers of a request.'),
+    requestTimeoutMs: timeoutSchema.default(60_000).describe('Timeout in ms for a complete request, including its body.'),
     hstsSeconds: z
       .int()
       .min(0)
@@ -198,7 +198,7 @@ export const configSchema = z
       .nullable()
       .default(null)
       .describe(
-        'Lifetime of the Strict-Transport-Security header; 0 sends none. A browser that trusted the CA refuses the name without a valid certificate for so long, with no way around. `null`: a year for names in the domain of the facility, none for others.',
+        'Lifetime in seconds of the Strict-Transport-Security header; 0 omits the header. For this time, a browser that trusted the CA refuses to open the host name without a valid certificate, and the user cannot override this. `null`: 1 year for names in the facility’s domain, and no header for other names.',
       ),
     metricsTokenFile: z
       .string()
@@ -206,16 +206,16 @@ export const configSchema = z
       .nullable()
       .default(null)
       .describe(
-        'File with a token that opens `/metrics` to Prometheus as `Authorization: Bearer`. `null`: the file `metrics-token` in `$CREDENTIALS_DIRECTORY`, if it is there.',
+        'File with the token that Prometheus sends as `Authorization: Bearer` to read `/metrics`. `null`: the file `metrics-token` in `$CREDENTIALS_DIRECTORY`, if it exists.',
       ),
   })
   .refine((config) => config.headersTimeoutMs <= config.requestTimeoutMs, {
     path: ['headersTimeoutMs'],
-    error: 'it must not be over requestTimeoutMs',
+    error: 'it must not exceed requestTimeoutMs',
   })
   .refine((config) => config.raftElectionMs >= 5 * config.raftHeartbeatMs, {
     path: ['raftElectionMs'],
-    error: 'it must be at least five times raftHeartbeatMs',
+    error: 'it must be at least 5 times raftHeartbeatMs',
   })
 
 export type Config = z.output<typeof configSchema>

@@ -33,7 +33,7 @@ export async function loadConfig(sources: {
   const dataDir = flags.dataDir ?? variables.dataDir
   if (typeof dataDir !== 'string' || dataDir === '') {
     throw new ConfigError(
-      `No data folder is set: give ${flagName('dataDir')} DIR or set ${variableName('dataDir')}.`,
+      `No data folder is set. Use ${flagName('dataDir')} DIR or set ${variableName('dataDir')}.`,
     )
   }
   const path = join(dataDir, settingsFileName)
@@ -58,7 +58,7 @@ function fromVariables(variables: Readonly<Record<string, string>>): Raw {
     const key = keys.get(name)
     if (key === undefined) {
       throw new ConfigError(
-        `The variable ${name} is not a setting: unset it, or use one of ${[...keys.keys()].join(', ')}.`,
+        `The environment variable ${name} is not a known setting. Unset it, or use one of ${[...keys.keys()].join(', ')}.`,
       )
     }
     raw[key] = fromText(key, text)
@@ -94,22 +94,22 @@ async function fromFile(path: string): Promise<Raw> {
   try {
     value = JSON.parse(text)
   } catch (error) {
-    throw new ConfigError(`The settings file ${path} is not JSON: ${(error as Error).message}.`, {
+    throw new ConfigError(`The settings file ${path} is not valid JSON: ${(error as Error).message}.`, {
       cause: error,
     })
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ConfigError(`The settings file ${path} must hold one JSON object, such as {"port": 7443}.`)
+    throw new ConfigError(`The settings file ${path} must contain one JSON object, such as {"port": 7443}.`)
   }
   if ('dataDir' in value) {
     throw new ConfigError(
-      `The settings file ${path} cannot set dataDir, because it lies in that folder: remove it.`,
+      `The settings file ${path} cannot set dataDir, because the file is inside that folder. Remove the setting.`,
     )
   }
   for (const key of Object.keys(value)) {
     if (!(configKeys as string[]).includes(key)) {
       const known = configKeys.filter((k) => k !== 'dataDir').join(', ')
-      throw new ConfigError(`The settings file ${path} has an unknown setting "${key}"; known are ${known}.`)
+      throw new ConfigError(`The settings file ${path} has an unknown setting "${key}". Available settings: ${known}.`)
     }
   }
   return value as Raw
@@ -120,5 +120,5 @@ function explain(error: z.ZodError, origin: (key: ConfigKey) => string): string 
   if (issue.code === 'unrecognized_keys') return `Unknown setting: ${issue.keys.join(', ')}.`
   const [key, ...rest] = issue.path as [ConfigKey, ...PropertyKey[]]
   const place = rest.length > 0 ? `, entry ${rest.map(String).join('.')}` : ''
-  return `The setting ${key}${place} (from ${origin(key)}) is wrong: ${issue.message}.`
+  return `The setting ${key}${place} (from ${origin(key)}) is invalid: ${issue.message}.`
 }

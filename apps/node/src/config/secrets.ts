@@ -38,9 +38,9 @@ export async function readSecretFile(path: string, what: string): Promise<Secret
   try {
     const found = await stat(path)
     if (!found.isFile() && !found.isFIFO())
-      throw new ConfigError(`${path} should hold ${what}, but is not a file.`)
+      throw new ConfigError(`${path} should contain ${what}, but is not a file.`)
     if (found.size > secretFileBytes) {
-      throw new ConfigError(`${path} should hold ${what}, but is larger than ${secretFileBytes} bytes.`)
+      throw new ConfigError(`${path} should contain ${what}, but is larger than ${secretFileBytes} bytes.`)
     }
     text = await readText(path)
   } catch (error) {
@@ -48,13 +48,13 @@ export async function readSecretFile(path: string, what: string): Promise<Secret
     const code = (error as NodeJS.ErrnoException).code
     const why =
       code === 'ENOENT'
-        ? 'there is no such file'
+        ? 'the file does not exist'
         : code === 'EACCES'
-          ? 'this user may not read it'
+          ? 'this user has no read permission'
           : (error as Error).message
-    throw new ConfigError(`${path} should hold ${what}, but ${why}.`, { cause: error })
+    throw new ConfigError(`${path} should contain ${what}, but ${why}.`, { cause: error })
   }
   const value = text.replace(/\r?\n$/, '')
-  if (value === '') throw new ConfigError(`${path} should hold ${what}, but is empty.`)
+  if (value === '') throw new ConfigError(`${path} should contain ${what}, but is empty.`)
   return new Secret(value)
 }

@@ -43,28 +43,28 @@ function row(key: ConfigKey): string {
   const field = configSchema.shape[key]
   const schema = z.toJSONSchema(field) as JsonSchema
   const preset = field.safeParse(undefined)
-  const presetText = preset.success ? `\`${JSON.stringify(preset.data)}\`` : 'none: must be given'
+  const presetText = preset.success ? `\`${JSON.stringify(preset.data)}\`` : 'none (required)'
   return `### ${key}
 
 ${field.description ?? ''}
 
-| default | values | flag | variable |
+| Default | Values | Flag | Environment variable |
 |---|---|---|---|
 | ${presetText} | ${typeText(schema)} | \`${flagName(key)}\` | \`${variableName(key)}\` |
 `
 }
 
 export function renderSettingsDoc(): string {
-  return `# Settings of a node
+  return `# Node settings
 
-Made from \`apps/node/src/config/config.ts\` by \`npm run docs\`; change it there.
+Generated from \`apps/node/src/config/config.ts\` by \`npm run docs\`. Edit the source, not this page.
 
-A setting has these sources, lowest precedence first: its default, the file \`${settingsFileName}\` in the data folder
-(one JSON object; every name below but \`dataDir\`), a variable, a flag of \`holdfast serve\`. A list is written with commas in
-variables and flags. A wrong or unknown setting stops the start with one line that names it.
+Settings come from these sources, in increasing order of precedence: the default, the file \`${settingsFileName}\` in the data folder
+(one JSON object with any setting except \`dataDir\`), an environment variable, and a flag of \`holdfast serve\`. In variables and flags,
+separate list items with commas. If a setting is invalid or unknown, the node does not start and prints an error that names it.
 
-Secrets are never settings: they are files, named by a setting or passed by systemd's \`LoadCredential=\`.
-What belongs to the facility and not to one machine (retention, device approval, …) is set in the admin UI.
+Secrets are never setting values. They are read from files, which a setting names or which are passed by systemd's \`LoadCredential=\`.
+Facility-wide settings, such as retention and device approval, are set in the admin UI or with \`holdfast settings\`.
 
 ${configKeys.map(row).join('\n')}`
 }

@@ -18,53 +18,53 @@ export function auditCommand(): Command {
     .addCommand(
       nodeCommand('verify')
         .description(
-          'Prove that no byte of the audit log was changed, removed or moved. Exit code 1 if one was.',
+          'Verify that nothing in the audit log was changed, removed or reordered. Exits with 1 if verification fails.',
         )
-        .option('--data <dir>', 'check the data folder of a stopped node on this machine, without any login')
+        .option('--data <dir>', 'verify the data folder of a stopped node on this machine, without signing in')
         .option(
           '--against <source>',
-          'also compare it with a checkpoint: a file, or the address of another node of the cluster (https://NODE:7443)',
+          'also compare the log with a checkpoint: a file, or the address of another cluster node (https://NODE:7443)',
         )
         .action(verify),
     )
     .addCommand(
       remoteCommand('checkpoint')
-        .description('Print the newest signed checkpoint. Keep it elsewhere, for verify --against.')
-        .option('--new', 'make one now, if there are newer events')
+        .description('Print the latest signed checkpoint. Store it elsewhere for use with verify --against.')
+        .option('--new', 'create a checkpoint first, if there are newer events')
         .action(checkpoint),
     )
     .addCommand(
       remoteCommand('keys')
-        .description("Print the keys by which the nodes' signatures are verified, one per line.")
+        .description("Print the public keys that verify the nodes' signatures, one per line.")
         .action(keys),
     )
     .addCommand(
       remoteCommand('prove')
-        .description('Prove that an event is in the log: prints JSON that can be checked without any node.')
-        .argument('<seq>', 'number of the event', integer(1, 0xffff_ffff))
+        .description('Print an inclusion proof for an event, as JSON that can be verified offline.')
+        .argument('<seq>', 'sequence number of the event', integer(1, 0xffff_ffff))
         .option('--out <file>', 'write to a new file instead of standard output')
         .action(prove),
     )
     .addCommand(
       new Command('check-proof')
-        .description('Check a proof made by prove, without any node. Exit code 1 if it is not valid.')
-        .argument('<file>', 'the proof')
+        .description('Verify a proof from holdfast audit prove offline. Exits with 1 if it is invalid.')
+        .argument('<file>', 'proof file')
         .option(
           '--keys <file>',
-          'the keys to trust, as printed by keys; without it those in the proof itself',
+          'file with trusted keys from holdfast audit keys; default: the keys in the proof',
         )
         .option('--json', 'print JSON')
         .action(checkProofFile),
     )
     .addCommand(
       remoteCommand('search')
-        .description('Find events, newest first.')
-        .option('--text <text>', 'only events with this text')
-        .option('--action <action>', 'only this action; with a dot at the end, all that begin with it')
-        .option('--actor <name>', 'only what this person did')
-        .option('--target <id>', 'only what was done to this')
-        .option('--from <moment>', 'not before: 2026-03-01, 2026-03-01T14:00 or 12h', moment)
-        .option('--to <moment>', 'not after; a date is the whole day', lastMoment)
+        .description('Search events, newest first.')
+        .option('--text <text>', 'only events that contain this text')
+        .option('--action <action>', 'only this action; a trailing dot matches a prefix')
+        .option('--actor <name>', 'only events by this person')
+        .option('--target <id>', 'only events with this target')
+        .option('--from <moment>', 'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h', moment)
+        .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
         .option('--limit <n>', 'maximum number of results', rowCount, limitDefault)
         .action(search),
     )
@@ -96,19 +96,19 @@ async function search(flags: SearchFlags): Promise<void> {
     json,
     empty:
       flags.action === undefined
-        ? 'There is no such event.'
-        : `There is no such event. Is ${flags.action} an action? One word and a dot finds all that begin with it, such as person.`,
+        ? 'No events match.'
+        : `No events match. Check that ${flags.action} is an action name. To match a prefix, end it with a dot, as in "person."`,
     columns: [
       { title: 'seq', value: (row) => row.seq, right: true },
-      { title: 'when', value: (row) => dateTime(row.at) },
-      { title: 'who', value: (row) => row.actorName || row.actor },
+      { title: 'time', value: (row) => dateTime(row.at) },
+      { title: 'actor', value: (row) => row.actorName || row.actor },
       { title: 'action', value: (row) => row.action },
       { title: 'target', value: (row) => row.target },
       { title: 'outcome', value: (row) => row.outcome },
       { title: 'detail', value: detailText },
     ],
   })
-  if (total > rows.length) note(`These are ${rows.length} of ${total}; raise --limit or narrow the search.`)
+  if (total > rows.length) note(`Showing ${rows.length} of ${total}. Raise --limit or narrow the search.`)
 }
 
 function detailText(row: AuditView): string {

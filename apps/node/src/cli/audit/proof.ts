@@ -16,7 +16,7 @@ export async function checkpoint(flags: RemoteFlags & { new?: boolean }): Promis
   if (flags.json) return printJson(status)
   const { newest, disputes } = status
   if (newest === null)
-    throw new CommandError('There is no checkpoint yet. Make one: holdfast audit checkpoint --new')
+    throw new CommandError('There is no checkpoint yet. Create one: holdfast audit checkpoint --new')
   printExact(newest.note)
   const signers = newest.signatures.map(({ name }) => name).join(', ')
   note(`${count(newest.size, 'event')}, ${dateTime(newest.at)}, signed by ${signers || 'no known key'}.`)
@@ -32,7 +32,7 @@ export async function keys(flags: RemoteFlags): Promise<void> {
     return
   }
   for (const { name, key } of nodes) {
-    if (key === null) note(`${name} has published no key yet.`)
+    if (key === null) note(`${name} has not published a key yet.`)
     else print(key)
   }
 }
@@ -47,7 +47,7 @@ export async function prove(seq: number, flags: RemoteFlags & { out?: string }):
   }
   await keepText(flags.out, text)
   if (flags.json) printJson({ seq, file: flags.out })
-  else print(`The proof of event ${seq} is in ${flags.out}.`)
+  else print(`Proof of event ${seq} written to ${flags.out}.`)
 }
 
 export async function checkProofFile(file: string, flags: { keys?: string; json?: boolean }): Promise<void> {

@@ -29,7 +29,7 @@ function tell(verdict: AuditVerdict): void {
   const { events, segments, checkpoints, against, tookMs, head } = verdict
   if (verdict.ok) {
     print(
-      `${green('The audit log is intact')}: ${count(events, 'event')} in ${count(segments, 'segment')}, checked in ${tookMs} ms.\nHash of the newest event: ${head}`,
+      `${green('The audit log is intact')}: ${count(events, 'event')} in ${count(segments, 'segment')}, checked in ${tookMs} ms.\nHash of the latest event: ${head}`,
     )
     print(`${count(checkpoints, 'signed checkpoint')} ${checkpoints === 1 ? 'agrees' : 'agree'} with it.`)
     if (against)
@@ -37,7 +37,7 @@ function tell(verdict: AuditVerdict): void {
         `It matches the given checkpoint of ${count(against.size, 'event')}, signed by ${against.signedBy.join(', ')}.`,
       )
   } else {
-    print(red('The audit log does not verify:'))
+    print(red('Audit log verification failed:'))
     for (const fault of verdict.faults) print(`  ${fault}`)
   }
 }
@@ -46,13 +46,13 @@ function tell(verdict: AuditVerdict): void {
 async function checkpointOf(source: string, flags: RemoteFlags): Promise<string> {
   if (!/^\w+:\/\//.test(source)) return readShortFile(source, limits.checkpointBytes, 'checkpoint')
   if (!source.startsWith('https://'))
-    throw new CommandError(`${source} is not the address of a node. Write https://NODE:7443, or a file.`)
+    throw new CommandError(`${source} is not a node address. Use https://NODE:7443 or a file path.`)
   const { nodeOrigin } = await import('@holdfast/api/client/urls')
   const url = nodeOrigin(source)
   await using remote = await openRemote(flags, url)
   const { newest } = await remote.api.audit.checkpoint.query({})
   if (newest === null) throw new CommandError(`The node at ${url} has no checkpoint yet.`)
-  if (!flags.json) note(`The newest checkpoint of ${url} covers ${count(newest.size, 'event')}.`)
+  if (!flags.json) note(`The latest checkpoint of ${url} covers ${count(newest.size, 'event')}.`)
   return newest.note
 }
 
@@ -90,7 +90,7 @@ async function inconsistency(
     const proof = (answer.consistency ?? []).map((each) => Buffer.from(each, 'base64'))
     const sizes = { from: older.size, to: later.size }
     if (verifyConsistency({ ...sizes, fromRoot: older.root, toRoot: later.root, proof })) return null
-    return `the node cannot prove that its newest checkpoint, of ${later.size} events, continues the given one of ${older.size}`
+    return `the node cannot prove that its latest checkpoint (${later.size} events) is consistent with the given checkpoint (${older.size} events)`
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     return `a checkpoint cannot be read: ${error.message}`
@@ -102,7 +102,7 @@ async function verifyStopped(folder: string, against: string | undefined): Promi
   const database = join(folder, 'cluster.db')
   // Asked first, because the lock is a file: a mistyped path must not leave one in a folder of somebody else's.
   if (!existsSync(database))
-    throw new CommandError(`There is no node in ${folder} (no cluster.db). Give the data folder of a node.`)
+    throw new CommandError(`There is no node in ${folder} (no cluster.db). Specify a node's data folder.`)
   const [{ acquireLock, LockedError }, { verifyAudit }] = await Promise.all([
     import('@holdfast/db'),
     import('../../services/audit/verify.ts'),
@@ -113,7 +113,7 @@ async function verifyStopped(folder: string, against: string | undefined): Promi
   } catch (error) {
     if (!(error instanceof LockedError)) throw error
     throw new CommandError(
-      `The node of ${folder} is running. Leave out --data to let it check itself, or stop it first.`,
+      `The node in ${folder} is running. Omit --data to verify it online, or stop it first.`,
       { cause: error },
     )
   }

@@ -22,37 +22,37 @@ export function backupCommand(): Command {
     .addCommand(backupKeyCommand())
     .addCommand(
       nodeCommand('create')
-        .description('Make a backup of the running node, in its own backup folder.')
+        .description('Create a backup of the running node in its backup folder.')
         .action(create),
     )
     .addCommand(nodeCommand('list').description('List the backups in the node’s backup folder.').action(list))
     .addCommand(
       nodeCommand('status')
-        .description('Show the schedule, the newest backups, and when one was last tested.')
+        .description('Show the schedule, the latest backups and the last restore test.')
         .action(status),
     )
     .addCommand(
       provenCommand(remoteCommand('schedule'))
-        .description('Set when backups are made automatically, by which nodes, and how many are kept.')
+        .description('Set the backup schedule, which nodes create backups, and how many are kept.')
         .argument(
           '[when]',
-          'off, HH:MM (every day, local time of the node), or 6h (every six hours)',
+          "off, HH:MM (daily, in the node's local time), or an interval such as 6h",
           schedule,
         )
         .option(
           '--nodes <which>',
-          'leader: only one node; all: every node makes its own',
+          'leader: only the leader creates backups; all: every node creates its own',
           oneOf(['leader', 'all']),
         )
-        .option('--keep <n>', 'newest backups of a node to keep', integer(backupKeep.least, backupKeep.most))
+        .option('--keep <n>', 'number of backups to keep per node', integer(backupKeep.least, backupKeep.most))
         .option(
           '--files <on|off>',
-          'whether backups contain the files of messages; default: on',
+          'include attached files; default: on',
           oneOf(['on', 'off']),
         )
         .option(
           '--stick <on|off>',
-          'appliance: copy each new backup to the USB stick with the label HF-BACKUP',
+          'appliance: copy each new backup to the USB stick labelled HF-BACKUP',
           oneOf(['on', 'off']),
         )
         .action(configure),
@@ -71,7 +71,7 @@ function schedule(text: string): BackupSchedule {
         : { kind: 'daily', at: text }
   const parsed = backupScheduleSchema.safeParse(value)
   if (parsed.success) return parsed.data
-  throw new InvalidArgumentError('Write off, a time such as 02:30, or hours from 1h to 168h.')
+  throw new InvalidArgumentError('Enter off, a time such as 02:30, or an interval from 1h to 168h.')
 }
 
 async function create(flags: NodeFlags): Promise<void> {
@@ -87,7 +87,7 @@ async function create(flags: NodeFlags): Promise<void> {
     } catch (error) {
       if (!isGone(error)) throw error
       throw new CommandError(
-        'The node stopped answering while it made the backup; check with: holdfast backup list',
+        'The node stopped responding during the backup. Check the result: holdfast backup list',
         {
           cause: error,
         },
@@ -105,11 +105,11 @@ async function create(flags: NodeFlags): Promise<void> {
     const { files } = await api.backups.list.query()
     const made = files.find((file) => file.createdAt >= startedAt)
     if (made === undefined)
-      throw new CommandError(`The backup is not in ${now.folder}; the node's log says why.`)
+      throw new CommandError(`The backup is not in ${now.folder}. See the node's log.`)
     if (flags.json) return printJson({ ...made, folder: now.folder })
     print(`${now.folder}/${made.file}`)
     print(
-      `${bytes(made.bytes)}, ${contentText(made.files, bytes)}, up to entry ${made.index} of the log. Copy it to another machine, and test it: holdfast backup verify FILE --key-file KEY`,
+      `${bytes(made.bytes)}, ${contentText(made.files, bytes)}, up to log index ${made.index}. Copy it to another machine and test it: holdfast backup verify FILE --key-file KEY`,
     )
     return
   }
@@ -128,13 +128,13 @@ async function list(flags: NodeFlags): Promise<void> {
       { title: 'files', value: (row) => (row.problem === null ? contentText(row.files, bytes) : null) },
       { title: 'index', value: (row) => row.index, right: true },
       {
-        title: 'proven',
+        title: 'restore tested',
         value: (row) => row.problem ?? (row.provenAt === null ? 'never' : `${age(row.provenAt)} ago`),
       },
     ],
-    empty: `There is no backup in ${folder}.`,
+    empty: `There are no backups in ${folder}.`,
   })
-  if (leftOut > 0) note(`${count(leftOut, 'file')} more in ${folder}.`)
+  if (leftOut > 0) note(`${count(leftOut, 'more file')} in ${folder}.`)
 }
 
 async function status(flags: NodeFlags): Promise<void> {
@@ -144,24 +144,24 @@ async function status(flags: NodeFlags): Promise<void> {
   const { settings } = view
   const [newest] = view.last
   const lines = facts([
-    ['Recovery key', settings.recipient ?? 'none; make one: holdfast backup key create'],
+    ['Backup key', settings.recipient ?? 'none; create one: holdfast backup key create'],
     ['Schedule', scheduleText(settings.schedule)],
-    ['Made by', settings.nodes === 'leader' ? 'one node (the leader)' : 'every node'],
-    ['Kept', settings.keep],
-    ['Files', settings.files ? 'with the files of messages' : 'without the files of messages'],
+    ['Created by', settings.nodes === 'leader' ? 'one node (the leader)' : 'every node'],
+    ['Backups kept', settings.keep],
+    ['Files', settings.files ? 'attached files included' : 'attached files excluded'],
     ['Folder', view.folder],
     [
-      'Newest',
+      'Latest',
       newest === undefined ? 'never' : `${age(newest.at)} ago on ${newest.nodeName}, ${newest.file}`,
     ],
-    ['Outside', outsideText(view.outside)],
+    ['Off-node copy', outsideText(view.outside)],
     ['Next', view.nextAt === null ? null : dateTime(view.nextAt)],
-    ['Last proven', view.proven === null ? 'never' : `${age(view.proven.at)} ago, ${view.proven.file}`],
+    ['Restore tested', view.proven === null ? 'never' : `${age(view.proven.at)} ago, ${view.proven.file}`],
   ])
   for (const line of lines) print(line)
   if (settings.recipient !== null && !settings.signed)
-    print('Backups for this key are not signed. Make a new one: holdfast backup key create --replace')
-  if (view.running !== null) print(`A backup is being made (${view.running.step}).`)
+    print('Backups for this key are not signed. Create a new key: holdfast backup key create --replace')
+  if (view.running !== null) print(`A backup is in progress (${view.running.step}).`)
   if (view.failure !== null) print(red(`Failed ${age(view.failure.at)} ago: ${view.failure.message}`))
 }
 
@@ -190,6 +190,6 @@ async function configure(
   if (flags.json) return printJson(now)
   const by = now.nodes === 'leader' ? 'one node (the leader)' : 'every node'
   print(
-    `Backups: ${scheduleText(now.schedule)}, by ${by}, ${now.files ? 'with' : 'without'} the files of messages; the newest ${now.keep} are kept.`,
+    `Backups: ${scheduleText(now.schedule)}, by ${by}, ${now.files ? 'with' : 'without'} attached files; keeping the latest ${now.keep}.`,
   )
 }

@@ -15,21 +15,21 @@ interface KeyFlags extends RemoteFlags {
 
 export function backupKeyCommand(): Command {
   return new Command('key')
-    .description('Manage the recovery key that backups are encrypted for.')
+    .description('Manage the backup key, which decrypts backups.')
     .addCommand(
       provenCommand(remoteCommand('create'))
         .description(
-          'Create the recovery key on this machine, show it once, and send the facility only what encrypts and signs backups.',
+          'Create the backup key on this machine and show it once. The facility receives only the public key and a signing key.',
         )
-        .option('--out <file>', 'write it to a new file, such as one on a USB stick, instead of printing it')
-        .option('--replace', 'replace the existing key without asking; old backups still need the old one')
+        .option('--out <file>', 'write the key to a new file, for example on a USB stick, instead of printing it')
+        .option('--replace', 'replace the existing key without confirmation; older backups still need the old key')
         .addHelpText(
           'after',
-          '\nThe secret half never reaches a node. Without it no backup can be opened: keep two copies, on paper or on a USB stick.',
+          '\nThe secret key is never sent to a node. Backups cannot be restored without it: keep 2 copies, on paper or on a USB stick.',
         )
         .action(create),
     )
-    .addCommand(remoteCommand('show').description('Show the public half, which is not secret.').action(show))
+    .addCommand(remoteCommand('show').description('Show the public key, which is not secret.').action(show))
 }
 
 async function create(flags: KeyFlags): Promise<void> {
@@ -57,7 +57,7 @@ async function create(flags: KeyFlags): Promise<void> {
     if (mayBeDone(error)) {
       if (flags.out === undefined) show()
       throw new CommandError(
-        `It is not known whether the facility uses the new key. Keep ${flags.out ?? 'it'} if this prints ${key.recipient}: holdfast backup key show. The reason: ${(error as Error).message}`,
+        `The facility may or may not be using the new key. Run holdfast backup key show, and keep ${flags.out ?? 'the new key'} if it prints ${key.recipient}. Cause: ${(error as Error).message}`,
         { cause: error },
       )
     }
@@ -69,18 +69,18 @@ async function create(flags: KeyFlags): Promise<void> {
   if (flags.json) return
   note(
     flags.out === undefined
-      ? 'This is shown once. Print it or write it down, compare it, and do not keep it on a node.'
-      : `The recovery key is in ${flags.out}. Remove it from this machine, and keep a second copy on paper.`,
+      ? 'The key is shown only once. Print it or write it down, check your copy, and do not store it on a node.'
+      : `The backup key is in ${flags.out}. Remove it from this machine, and keep a second copy on paper.`,
   )
 }
 
 async function confirm(recipient: string): Promise<void> {
   if (!process.stdin.isTTY)
     throw new CommandError(
-      `The facility has a recovery key (${recipient}). Give --replace to make a new one; old backups still need the old one.`,
+      `The facility already has a backup key (${recipient}). Use --replace to create a new one; older backups still need the old key.`,
     )
-  note(`There is one already: ${recipient}. Existing backups still need it.`)
-  if ((await ask('Make a new one? Type yes: ')).trim() !== 'yes')
+  note(`A backup key already exists: ${recipient}. Existing backups will still need it.`)
+  if ((await ask('Create a new key? Type yes: ')).trim() !== 'yes')
     throw new CommandError('Nothing was changed.')
 }
 
@@ -88,6 +88,6 @@ async function show(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { recipient } = (await remote.api.backups.status.query()).settings
   if (flags.json) return printJson({ recipient })
-  if (recipient === null) throw new CommandError('There is none. Make one: holdfast backup key create')
+  if (recipient === null) throw new CommandError('There is no backup key. Create one: holdfast backup key create')
   print(recipient)
 }

@@ -31,16 +31,16 @@ interface RestoreFlags extends RemoteFlags {
 
 export function verifyCommand(): Command {
   return remoteCommand('verify')
-    .description('Test a backup: decrypt it, check all of it, and restore it for trial.')
-    .argument('<file>', 'a backup')
-    .option('--key-file <file>', 'file with the recovery key; - reads standard input')
-    .option('--work <dir>', 'folder for the decrypted copy; default: the system’s folder for temporary files')
+    .description('Test a backup: decrypt it, verify its contents and run a trial restore.')
+    .argument('<file>', 'backup file')
+    .option('--key-file <file>', 'file with the backup key; - reads standard input')
+    .option('--work <dir>', 'folder for the decrypted copy; default: the system’s temporary folder')
     .option('--no-record', 'do not record the successful test in the facility')
     .option('--without-files', 'succeed even if attached files are missing, as in a download without files')
-    .option('--allow-unsigned', 'test a backup that is not signed, such as one of version 0.1')
+    .option('--allow-unsigned', 'test an unsigned backup, such as one from version 0.1')
     .addHelpText(
       'after',
-      '\nExits with 1 if a restore would lack anything, unless the schedule excluded the attached files.\nWithout the key only damage is found: the file may be intact and still not restorable.\nThe decrypted copy is removed at the end. Needs one and a half times the size of the database there.',
+      '\nExits with 1 if a restore would lack anything, unless the schedule excluded the attached files.\nWithout the key, the command only checks for corruption: an intact file may still fail to restore.\nThe decrypted copy needs free space of 1.5 times the database size, and is deleted afterwards.',
     )
     .action(verify)
 }
@@ -48,18 +48,18 @@ export function verifyCommand(): Command {
 export function restoreCommand(): Command {
   return remoteCommand('restore')
     .description('Restore a backup into an empty folder, as a single node of its facility.')
-    .argument('<file>', 'a backup')
-    .requiredOption('--data <dir>', 'empty folder of the new node; made when missing')
-    .requiredOption('--key-file <file>', 'file with the recovery key; - reads standard input')
+    .argument('<file>', 'backup file')
+    .requiredOption('--data <dir>', 'empty data folder for the new node; created if missing')
+    .requiredOption('--key-file <file>', 'file with the backup key; - reads standard input')
     .option(
       '--node <name>',
-      'name of the node; default: that of the node which made the backup',
+      'node name; default: the name of the node that created the backup',
       matching(nameSchema),
     )
-    .option('--allow-unsigned', 'restore a backup that is not signed, such as one of version 0.1')
+    .option('--allow-unsigned', 'restore an unsigned backup, such as one from version 0.1')
     .addHelpText(
       'after',
-      '\nAfterwards: holdfast serve --data DIR. The node has a new id, and a new certificate from the same CA; sessions have ended, devices stay enrolled.\nNever start the node that it replaces again. To get a cluster again: holdfast cluster create, then invite the others.',
+      '\nNext step: holdfast serve --data DIR. The node gets a new id and a new certificate from the same CA. All sessions end; devices stay enrolled.\nNever start the replaced node again. To rebuild a cluster, run holdfast cluster create, then invite the other nodes.',
     )
     .action(restore)
 }
@@ -85,10 +85,10 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
   if (flags.json) printJson({ proven: isComplete, recorded, tookMs, ...summary(proven), problems })
   else {
     const seconds = (tookMs / 1000).toFixed(1)
-    if (proven.files.missing === 0) print(`${green('The backup can be restored')}: it was, in ${seconds} s.`)
+    if (proven.files.missing === 0) print(`${green('The backup can be restored')}: the trial restore took ${seconds} s.`)
     else
       print(
-        `The database was restored in ${seconds} s. A restore lacks ${count(proven.files.missing, 'attached file')}.`,
+        `The database was restored in ${seconds} s. A restore would lack ${count(proven.files.missing, 'attached file')}.`,
       )
     await tell(proven)
     if (recorded) print('The facility has recorded the successful test.')
@@ -120,12 +120,12 @@ async function verifyOuter(file: string, flags: VerifyFlags): Promise<void> {
   if (flags.json) printJson({ proven: false, ...about, files, bytes: size, sha256, problems })
   demandComplete(problems, flags)
   if (flags.json) return
-  print(`The file is undamaged (${bytes(size)}, SHA-256 ${sha256}).`)
-  print('NOT tested: only the recovery key can show whether it can be restored. Give --key-file FILE.')
-  if (files !== null && files.count > 0) print('Its files of messages are checked with the key only.')
+  print(`The file is intact (${bytes(size)}, SHA-256 ${sha256}).`)
+  print('Restore NOT tested: a trial restore needs the backup key. Use --key-file FILE.')
+  if (files !== null && files.count > 0) print('The contents of attached files can be verified only with the key.')
   const { facility, node, createdAt, index, recipient } = about
   print(
-    `Its header says: ${facility}, ${node.name}, ${dateTime(createdAt)}, entry ${index}; ${contentText(files, bytes)}.`,
+    `Header: ${facility}, ${node.name}, ${dateTime(createdAt)}, log index ${index}; ${contentText(files, bytes)}.`,
   )
   print(`Encrypted for ${recipient}`)
 }
@@ -145,11 +145,11 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   )
   const problems = await problemsOf(file, restored)
   if (flags.json) return printJson({ ...summary(restored), problems })
-  print(`${flags.data} is the node ${restored.nodeName} of ${restored.manifest.facility}.`)
+  print(`Restored node ${restored.nodeName} of ${restored.manifest.facility} into ${flags.data}.`)
   await tell(restored)
   for (const problem of problems) print(problem)
-  print('Everybody has to sign in again. Repeat what was revoked, suspended or changed after that moment.')
-  print(`Run it:  holdfast serve --data ${flags.data}`)
+  print('Everyone must sign in again. Repeat any revocations, suspensions and other changes made after the backup.')
+  print(`Start the node:  holdfast serve --data ${flags.data}`)
 }
 
 async function tell({
@@ -162,19 +162,19 @@ async function tell({
 }: PreparedNode): Promise<void> {
   const { excludesFiles } = await import('./file-problems.ts')
   print(
-    `State of ${dateTime(manifest.createdAt)} on ${manifest.node.name}, entry ${manifest.index} of the log: ${count(messages, 'message')}, ${count(people, 'person', 'people')}, ${count(manifest.audit.seq, 'audit event')}, ${count(audit.checkpoints, 'signed checkpoint')}.`,
+    `Backup of ${dateTime(manifest.createdAt)} on ${manifest.node.name}, log index ${manifest.index}: ${count(messages, 'message')}, ${count(people, 'person', 'people')}, ${count(manifest.audit.seq, 'audit event')}, ${count(audit.checkpoints, 'signed checkpoint')}.`,
   )
-  print(`The backup came ${contentText(files, bytes)}.`)
+  print(`Restored ${contentText(files, bytes)}.`)
   if (files.missing > 0 && excludesFiles(manifest))
-    print('It was created without attached files. To include them: holdfast backup schedule --files on')
+    print('The backup was created without attached files. To include them: holdfast backup schedule --files on')
   if (files.missing > 0)
     print(
-      'What is missing can be added later: copy it into the folder files of the node, as docs/operating/backup.md says.',
+      'To add the missing files later, copy them into the "files" folder of the node. See docs/operating/backup.md.',
     )
-  print(manifest.signed ? 'It is signed by the facility.' : `It is NOT signed. ${unsignedBackupText}`)
+  print(manifest.signed ? 'The backup is signed by the facility.' : `The backup is NOT signed. ${unsignedBackupText}`)
   print(`CA fingerprint ${caFingerprint}`)
   if (!manifest.caughtUp)
-    print('It was made without a quorum: other nodes may have acknowledged more than this one had.')
+    print('The backup was created without a quorum, so it may lack writes that other nodes acknowledged.')
 }
 
 function summary({
@@ -219,7 +219,7 @@ function sayer(flags: RemoteFlags): (step: string) => void {
 async function readKey(file: string): Promise<RecoveryKey> {
   const { keyFileBytes, parseRecoveryKey } = await import('../../services/backup/recovery-key.ts')
   return parseRecoveryKey(
-    file === '-' ? await readStdin() : await readShortFile(file, keyFileBytes, 'recovery key'),
+    file === '-' ? await readStdin() : await readShortFile(file, keyFileBytes, 'backup key'),
   )
 }
 
@@ -229,7 +229,7 @@ async function readable<T>(file: string, work: () => Promise<T>): Promise<T> {
     return await work()
   } catch (error) {
     if (error instanceof BackupError && error.fault === 'unsigned')
-      throw new CommandError(`${error.message} If you trust it, give --allow-unsigned.`, { cause: error })
+      throw new CommandError(`${error.message} If you trust it, use --allow-unsigned.`, { cause: error })
     const { code, path } = error as NodeJS.ErrnoException
     if (path !== file || (code !== 'ENOENT' && code !== 'EACCES' && code !== 'EISDIR')) throw error
     throw new CommandError(`The backup ${file} cannot be read (${code}).`, { cause: error })
@@ -242,14 +242,14 @@ async function record(
   { file, flags }: { file: string; flags: VerifyFlags },
 ): Promise<boolean> {
   if ((await loadProfile(flags.profile))?.token == null) {
-    note('Not recorded: nobody is signed in here (holdfast login).')
+    note('The test was not recorded: you are not signed in (holdfast login).')
     return false
   }
   try {
     await using remote = await openRemote(flags)
     const { facility } = await remote.api.setup.state.query()
     if (facility !== manifest.facility)
-      throw new CommandError(`this login is for another facility (${facility ?? ''})`)
+      throw new CommandError(`this profile is for another facility (${facility ?? ''})`)
     const { index, audit } = manifest
     await remote.api.backups.proven.mutate({
       file: basename(file),
@@ -259,7 +259,7 @@ async function record(
     })
     return true
   } catch (error) {
-    note(`Not recorded: ${(error as Error).message}`)
+    note(`The test was not recorded: ${(error as Error).message}`)
     return false
   }
 }

@@ -5,7 +5,7 @@ import { age, count } from '../output.ts'
 export function newestText({ last, settings }: BackupStatus, nowMs: number): string {
   const [newest] = last
   if (newest !== undefined) return `${age(newest.at, nowMs)} ago (${scheduleText(settings.schedule)})`
-  return settings.recipient === null ? 'never; no recovery key' : `never (${scheduleText(settings.schedule)})`
+  return settings.recipient === null ? 'never; no backup key' : `never (${scheduleText(settings.schedule)})`
 }
 
 export function scheduleText(value: BackupSchedule): string {
@@ -15,7 +15,7 @@ export function scheduleText(value: BackupSchedule): string {
 
 /** The newest backup that would survive the loss of its node. */
 export function outsideText(outside: BackupStatus['outside']): string {
-  if (outside === null) return 'none is known to be outside its node; download one in the browser'
-  const where = outside.to === 'stick' ? `on the stick ${outside.place}` : `downloaded by ${outside.by}`
+  if (outside === null) return 'none known; download a backup in the browser'
+  const where = outside.to === 'stick' ? `on USB stick ${outside.place}` : `downloaded by ${outside.by}`
   return `${age(outside.createdAt)} old, ${where}`
 }

@@ -19,7 +19,7 @@ export async function askAll(remote: Pick<Remote, 'profile' | 'at'>): Promise<An
   const ask = async (url: string): Promise<Answer> => {
     try {
       const late = sleep(patienceMs, undefined, { ref: false }).then(() => {
-        throw new Error(`no answer in ${patienceMs / 1000} s`)
+        throw new Error(`no response within ${patienceMs / 1000} s`)
       })
       const view = await Promise.race([remote.at(url).cluster.status.query(), late])
       return { url, view, problem: null }
@@ -70,18 +70,18 @@ export function differences(view: ClusterView, answers: readonly Answer[]): stri
 }
 
 function refusal(problem: Error | null, isKnownToBeAway: boolean): string | null {
-  if (problem instanceof HoldfastError) return `says: ${problem.message}`
-  return isKnownToBeAway ? null : `was not reached from here: ${problem?.message ?? 'no answer'}`
+  if (problem instanceof HoldfastError) return `reports: ${problem.message}`
+  return isKnownToBeAway ? null : `is unreachable from this machine: ${problem?.message ?? 'no response'}`
 }
 
 function contrary(view: ClusterView, other: ClusterView): string | null {
   const nameOf = (nodeId: string) => view.members.find((each) => each.nodeId === nodeId)?.name ?? nodeId
   const parts: string[] = []
-  if (other.generation !== view.generation) parts.push('it belongs to an earlier cluster')
+  if (other.generation !== view.generation) parts.push('it belongs to a previous cluster')
   if (other.leader !== view.leader)
-    parts.push(other.leader === null ? 'no leader' : `${nameOf(other.leader)} leads`)
+    parts.push(other.leader === null ? 'no leader' : `${nameOf(other.leader)} is the leader`)
   if (other.reachableVoters !== view.reachableVoters)
-    parts.push(`${other.reachableVoters} of ${other.voters} voters there`)
+    parts.push(`${other.reachableVoters} of ${other.voters} voters available`)
   if (view.writable && !other.writable) parts.push(other.reason ?? 'read-only')
-  return parts.length === 0 ? null : `says: ${parts.join('; ')}`
+  return parts.length === 0 ? null : `reports: ${parts.join('; ')}`
 }

@@ -27,10 +27,10 @@ export function clusterCommand(): Command {
     .addCommand(clusterStatusCommand())
     .addCommand(
       provenCommand(nodeCommand('create'))
-        .description('Make the single node the first member of a cluster; it restarts within seconds.')
+        .description('Create a cluster with this single node as its first member. The node restarts within seconds.')
         .option(
           '--address <address>',
-          'where the other nodes reach it; default: its first LAN address',
+          'address at which other nodes reach this node; default: its first LAN address',
           address,
         )
         .action(create),
@@ -41,40 +41,40 @@ export function clusterCommand(): Command {
     .addCommand(joinCommand())
     .addCommand(
       provenCommand(remoteCommand('add'))
-        .description('Add a node that is not set up yet, with the code on its own screen.')
-        .argument('<address[:port]>', 'where the new node is; holdfast discover shows it')
+        .description('Add a node that is not set up yet, using the set-up code on its screen.')
+        .argument('<address[:port]>', 'address of the new node, as shown by holdfast discover')
         .requiredOption('--node <name>', 'name of the new node')
-        .requiredOption('--setup-code-file <file>', "file with the new node's code; - reads standard input")
-        .option('--no-wait', 'do not wait until it is a voter')
+        .requiredOption('--setup-code-file <file>', "file with the new node's set-up code; - reads standard input")
+        .option('--no-wait', 'do not wait for the node to become a voter')
         .action(add),
     )
     .addCommand(
       provenCommand(remoteCommand('remove'))
-        .description('Remove a member for good; its data cannot be used any more.')
-        .argument('<node>', 'a member by name or id')
-        .option('--url <url>', 'ask this node; default: any known one')
-        .option('--stolen', 'somebody else may have it: do not wait for nodes that are away')
-        .option('--yes', 'do not ask')
+        .description('Permanently remove a member. Its data can no longer be used.')
+        .argument('<node>', 'member name or id')
+        .option('--url <url>', 'node to send the request to; default: any known node')
+        .option('--stolen', 'the node may be stolen: rotate the keys without waiting for unreachable nodes')
+        .option('--yes', 'do not ask for confirmation')
         .action(remove),
     )
     .addCommand(
       provenCommand(remoteCommand('renew-keys'))
         .description(
-          'Replace the keys between the nodes now, without waiting for nodes that are away. With two voters or one, writing stops for seconds.',
+          'Rotate the keys between nodes now, without waiting for unreachable nodes. With 1 or 2 voters, writes pause for a few seconds.',
         )
-        .option('--url <url>', 'ask this node; default: any known one')
+        .option('--url <url>', 'node to send the request to; default: any known node')
         .action(renewKeys),
     )
     .addCommand(
       provenCommand(nodeCommand('leave'))
-        .description('Remove the node that --url names from its cluster for good.')
-        .option('--yes', 'do not ask')
+        .description('Permanently remove the node specified by --url from its cluster.')
+        .option('--yes', 'do not ask for confirmation')
         .action(leave),
     )
     .addCommand(
       nodeCommand('address')
-        .description('Tell the other nodes the new address of the node that --url names.')
-        .argument('<address>', 'a host name or an IP address', address)
+        .description('Change the address at which other nodes reach the node specified by --url.')
+        .argument('<address>', 'host name or IP address', address)
         .action(setAddress),
     )
     .addCommand(recoverCommand())
@@ -82,7 +82,7 @@ export function clusterCommand(): Command {
 
 function address(text: string): string {
   if (addressSchema.safeParse(text).success) return text
-  throw new InvalidArgumentError('Write a host name or an IP address, without a port.')
+  throw new InvalidArgumentError('Enter a host name or an IP address, without a port.')
 }
 
 /** `host`, `host:port`, `[v6]:port` or a bare IPv6 address. @throws UsageError */
@@ -95,7 +95,7 @@ export function addressAndPort(text: string): { address: string; port: number } 
     .safeParse({ address: host, ...(port === undefined ? {} : { port: Number(port) }) })
   if (parsed.success) return parsed.data
   throw new UsageError(
-    `"${text}" is not an address: write HOST, HOST:PORT or [IPv6]:PORT, such as 10.0.0.2:7443.`,
+    `"${text}" is not a valid address. Use HOST, HOST:PORT or [IPv6]:PORT, such as 10.0.0.2:7443.`,
   )
 }
 
@@ -105,13 +105,13 @@ async function create(flags: NodeFlags & { address?: string }): Promise<void> {
   const made = await api.cluster.create.mutate(flags.address === undefined ? {} : { address: flags.address })
   const view = await waitFor(api, {
     until: (each) => each.mode === 'cluster' && each.writable && each.voters > 0,
-    progress: () => 'The node restarts…',
+    progress: () => 'The node is restarting…',
     timeoutMs: restartTimeoutMs,
-    late: `The node is not back as a cluster after ${restartTimeoutMs / 1000} s. Its log says why.`,
+    late: `The node did not restart as a cluster member within ${restartTimeoutMs / 1000} s. See its log.`,
   })
   if (flags.json) return printJson(view)
   print(`${nameOf(view, view.nodeId)} is the first member of a cluster, at ${made.address}.`)
-  print('Add two more nodes, so that one may fail: holdfast cluster invite')
+  print('Add 2 more nodes so that the cluster survives 1 failure: holdfast cluster invite')
 }
 
 async function add(
@@ -122,7 +122,7 @@ async function add(
   const setupCode = await readPassword({
     file: flags.setupCodeFile,
     flag: '--setup-code-file',
-    prompt: 'Code on the screen of the new node: ',
+    prompt: "Set-up code on the new node's screen: ",
     what: 'code',
   })
   await using remote = await openRemote(flags)
@@ -140,22 +140,22 @@ async function add(
     until: (each) => find(each)?.state === 'online',
     progress: (each) => (each === null ? null : stepOf(find(each), done.nodeName)),
     timeoutMs: joinTimeoutMs,
-    late: `${done.nodeName} was added but is not a voter after ${joinTimeoutMs / 60_000} minutes; its log says why. See: holdfast cluster status`,
+    late: `${done.nodeName} was added but is not a voter after ${joinTimeoutMs / 60_000} minutes. See its log, and run: holdfast cluster status`,
   })
   if (flags.json) printJson(find(view))
-  else print(`${done.nodeName} is a member (${by}).`)
+  else print(`${done.nodeName} is now a member (${by}).`)
 }
 
 function stepOf(member: ClusterMember | undefined, name: string): string {
   const steps = {
-    joining: 'has joined but has no vote yet…',
-    restoring: 'copies the facility’s data from another node…',
-    diverged: 'has another state than the others and is being restored…',
-    'read-only': 'answers, but takes no part in Raft yet…',
-    unreachable: 'does not answer yet…',
+    joining: 'has joined but is not a voter yet…',
+    restoring: 'is copying the facility’s data from another node…',
+    diverged: 'has diverged from the other nodes and is being restored…',
+    'read-only': 'is responding but not participating in Raft yet…',
+    unreachable: 'is not responding yet…',
     online: 'is online.',
   } as const
-  return `${name} ${member === undefined ? 'gets its certificate…' : steps[member.state]}`
+  return `${name} ${member === undefined ? 'is getting its certificate…' : steps[member.state]}`
 }
 
 interface RemoveFlags extends NodeFlags {
@@ -175,7 +175,7 @@ async function renewKeys(flags: NodeFlags): Promise<void> {
   if (flags.json) printJson(by)
   else
     print(
-      `The keys between the nodes are being replaced (${carriedOut(by, view)}). See: holdfast cluster status`,
+      `The keys between nodes are being rotated (${carriedOut(by, view)}). See: holdfast cluster status`,
     )
 }
 
@@ -200,18 +200,18 @@ async function takeOut(
   if (!flags.yes) {
     if (!process.stdin.isTTY)
       throw new CommandError(
-        `${member.name} would have to join again afterwards. Give --yes to do it without asking.`,
+        `Once removed, ${member.name} would have to join again. Use --yes to remove it without confirmation.`,
       )
     note(consequences(view, member))
     if ((await ask(`Remove it? Type the name ${member.name}: `)).trim() !== member.name)
-      throw new CommandError('That is not the name; nothing was changed.')
+      throw new CommandError('The name does not match. Nothing was changed.')
   }
   const by = await remote.api.cluster.remove.mutate({
     nodeId: member.nodeId,
     stolen: flags.stolen === true,
   })
   if (flags.json) printJson({ nodeId: member.nodeId, by })
-  else print(`${member.name} is not a member any more (${carriedOut(by, view)}).`)
+  else print(`${member.name} is no longer a member (${carriedOut(by, view)}).`)
 }
 
 function consequences(view: ClusterView, member: ClusterMember): string {
@@ -221,7 +221,7 @@ function consequences(view: ClusterView, member: ClusterMember): string {
     fragile: ' After that, one more failure would make the cluster read-only.',
     fine: '',
   }[risk]
-  return `${member.name} is removed for good; its data cannot be used any more. Voters: ${before.voters} now, ${after.voters} afterwards; ${after.quorum} of them are then needed, ${after.reachable} are available.${warning}`
+  return `${member.name} will be removed permanently, and its data can no longer be used. Voters: ${before.voters} now, ${after.voters} afterwards (${after.quorum} needed for a quorum, ${after.reachable} available).${warning}`
 }
 
 async function setAddress(value: string, flags: NodeFlags): Promise<void> {
@@ -229,7 +229,7 @@ async function setAddress(value: string, flags: NodeFlags): Promise<void> {
   const view = await remote.api.cluster.status.query()
   const by: CarriedOut = await remote.api.cluster.setAddress.mutate({ address: value })
   if (flags.json) printJson(by)
-  else print(`${nameOf(view, view.nodeId)} is now reached at ${value} (${carriedOut(by, view)}).`)
+  else print(`${nameOf(view, view.nodeId)} now has the address ${value} (${carriedOut(by, view)}).`)
 }
 
 function nameOf(view: ClusterView, nodeId: string): string {

@@ -33,8 +33,8 @@ export async function openNode(flags: NodeFlags): Promise<Remote> {
   // After a restore, and where nodes were replaced, a login knows addresses at which nobody is any more.
   const there = await answering(flags)
   if (there.length === 1) return openRemote(flags, there[0])
-  const which = there.length === 0 ? `this login knows ${known.join(', ')}` : `there are ${there.join(', ')}`
-  throw new UsageError(`Name the node with --url; ${which}.`)
+  const which = there.length === 0 ? `this profile lists ${known.join(', ')}` : `these nodes are available: ${there.join(', ')}`
+  throw new UsageError(`Specify the node with --url; ${which}.`)
 }
 
 /** An address of each node that answers. */
@@ -61,7 +61,7 @@ export function carriedOut(by: CarriedOut, view: ClusterView): string {
   const name = by.nodeName
   if (!by.forwarded) return `done by ${name} (leader)`
   const asked = view.members.find((member) => member.nodeId === view.nodeId)?.name ?? view.nodeId
-  return `done by ${name} (leader), asked through ${asked}`
+  return `done by ${name} (leader), forwarded by ${asked}`
 }
 
 /** A member by name or id. @throws CommandError */
@@ -70,9 +70,9 @@ export function findMember(view: ClusterView, reference: string): ClusterMember 
   if (found.length === 1) return found[0]!
   const names = view.members.map((member) => member.name).join(', ')
   if (found.length === 0)
-    throw new CommandError(`There is no member called ${reference}. There are: ${names}.`)
+    throw new CommandError(`There is no member called ${reference}. Members: ${names}.`)
   throw new CommandError(
-    `${found.length} members are called ${reference}. Name one by its id: ${found.map((each) => each.nodeId).join(', ')}.`,
+    `${found.length} members are called ${reference}. Specify one by id: ${found.map((each) => each.nodeId).join(', ')}.`,
   )
 }
 

@@ -7,28 +7,28 @@ import { carriedOut } from './common.ts'
 
 export function inviteCommand(): Command {
   return provenCommand(remoteCommand('invite'))
-    .description('Create a code that lets one new node join, once.')
+    .description('Create a single-use join code for a new node.')
     .option(
       '--minutes <n>',
-      'how long it is valid',
+      'validity of the code in minutes',
       integer(invitationMinutes.least, invitationMinutes.most),
       invitationMinutes.usual,
     )
     .addHelpText(
       'after',
-      '\nThe code lets a node into the cluster: treat it like a password. It is shown only once.',
+      '\nThe code admits a node to the cluster, so treat it like a password. It is shown only once.',
     )
     .action(invite)
 }
 
 export function invitationsCommand(): Command {
-  return remoteCommand('invitations').description('List the codes.').action(list)
+  return remoteCommand('invitations').description('List invitations.').action(list)
 }
 
 export function revokeInvitationCommand(): Command {
   return remoteCommand('revoke-invitation')
-    .description('Revoke a code that has not been used.')
-    .argument('<id>', 'as holdfast cluster invitations shows it')
+    .description('Revoke an unused invitation.')
+    .argument('<id>', 'invitation id, as shown by holdfast cluster invitations')
     .action(revoke)
 }
 
@@ -40,8 +40,8 @@ async function invite(flags: RemoteFlags & { minutes: number }): Promise<void> {
   printSecret(made.code, {
     before: `One node can join with this code until ${dateTime(made.expiresAt)} (${carriedOut(made.by, view)}):`,
     after: [
-      'On the new node, with no data folder yet:',
-      '  holdfast cluster join --data DIR --node NAME     it asks for the code',
+      'Run this on the new node, before it has a data folder:',
+      '  holdfast cluster join --data DIR --node NAME     (prompts for the code)',
       'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
       `To revoke it: holdfast cluster revoke-invitation ${made.id}`,
     ],
@@ -53,13 +53,13 @@ async function list(flags: RemoteFlags): Promise<void> {
   const { invitations } = await remote.api.cluster.status.query()
   printRows<InvitationView>(invitations, {
     json: flags.json,
-    empty: 'There is no invitation. Make one: holdfast cluster invite',
+    empty: 'There are no invitations. Create one: holdfast cluster invite',
     columns: [
       { title: 'id', value: (row) => row.id },
       { title: 'state', value: state },
-      { title: 'made by', value: (row) => row.createdBy },
-      { title: 'made', value: (row) => `${age(row.createdAt)} ago`, right: true },
-      { title: 'until', value: (row) => dateTime(row.expiresAt) },
+      { title: 'created by', value: (row) => row.createdBy },
+      { title: 'created', value: (row) => `${age(row.createdAt)} ago`, right: true },
+      { title: 'expires', value: (row) => dateTime(row.expiresAt) },
     ],
   })
 }
@@ -73,5 +73,5 @@ async function revoke(id: string, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   await remote.api.cluster.revokeInvitation.mutate({ id })
   if (flags.json) printJson({ id, revoked: true })
-  else print(`The invitation ${id} is revoked.`)
+  else print(`Revoked invitation ${id}.`)
 }

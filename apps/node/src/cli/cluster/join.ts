@@ -20,19 +20,19 @@ const port = integer(1, 65_535)
 
 export function joinCommand(): Command {
   return new Command('join')
-    .description('Make this machine a member of a cluster, with the code of an invitation.')
-    .argument('[code]', 'the code; - reads standard input; asked for without it')
-    .requiredOption('--data <dir>', 'folder of everything the node keeps; made when missing')
+    .description('Join this machine to a cluster, using the code from an invitation.')
+    .argument('[code]', 'join code; - reads standard input; prompts if omitted')
+    .requiredOption('--data <dir>', 'data folder of the node; created if missing')
     .requiredOption('--node <name>', 'name of this node')
     .option('--code-file <file>', 'file with the code; - reads standard input')
-    .option('--address <address>', 'where the other nodes reach this one; default: detected')
-    .option('--port <n>', 'HTTPS port for serve, if it differs from the settings', port)
-    .option('--peer-port <n>', 'port of the peer link for serve, likewise', port)
-    .option('--raft-port <n>', 'Raft port for serve, likewise', port)
+    .option('--address <address>', 'address at which other nodes reach this node; default: detected automatically')
+    .option('--port <n>', 'HTTPS port that serve will use, if different from the settings', port)
+    .option('--peer-port <n>', 'peer link port that serve will use, if different from the settings', port)
+    .option('--raft-port <n>', 'Raft port that serve will use, if different from the settings', port)
     .option('--json', 'print one JSON value')
     .addHelpText(
       'after',
-      '\nThe folder must not hold a facility, and no node may run on it. Afterwards: holdfast serve --data DIR\nPrefer - or --code-file: every user of a machine can read the arguments of its programs.',
+      '\nThe folder must not contain a facility or be in use by a running node. Next step: holdfast serve --data DIR\nPrefer - or --code-file: other users of this machine can read command-line arguments.',
     )
     .action(join)
 }
@@ -41,7 +41,7 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
   const code = joinCodeSchema.safeParse(await readJoinCode(argument, flags.codeFile))
   if (!code.success)
     throw new UsageError(
-      `That is not the code of an invitation, which has 20 to ${joinCodeCharacters} characters. Make one on a member: holdfast cluster invite`,
+      `The join code is invalid: it must have 20 to ${joinCodeCharacters} characters. Create one on a cluster member: holdfast cluster invite`,
     )
   const { joinCluster } = await import('../../cluster/join.ts')
   const joined = await joinCluster({
@@ -57,17 +57,17 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
     },
   })
   if (flags.json) return printJson(joined)
-  print(`${flags.node} (${joined.nodeId}) belongs to the cluster of ${joined.facility}.`)
-  print(`Start the node; it copies the facility's data from the others:  holdfast serve --data ${flags.data}`)
+  print(`${flags.node} (${joined.nodeId}) has joined the cluster of ${joined.facility}.`)
+  print(`Start the node to replicate the facility's data:  holdfast serve --data ${flags.data}`)
 }
 
 /** The code of an invitation, from wherever the command line says. */
 export async function readJoinCode(argument: string | undefined, file: string | undefined): Promise<string> {
   if (argument !== undefined && file !== undefined)
-    throw new UsageError('Give the code or --code-file, not both.')
+    throw new UsageError('Specify the code or --code-file, not both.')
   if (argument === '-') return (await readStdin()).trim()
   if (argument !== undefined) return argument
   return (
-    await readPassword({ file, flag: '--code-file', prompt: 'Code of the invitation: ', what: 'code' })
+    await readPassword({ file, flag: '--code-file', prompt: 'Join code: ', what: 'code' })
   ).trim()
 }

@@ -23,14 +23,14 @@ interface Way extends AsyncDisposable {
 
 export function recoverCommand(): Command {
   return provenCommand(nodeCommand('recover'))
-    .description('Make one node the only member, after the others were lost for good.')
+    .description('Recover from a permanent loss of quorum by making one node the only member.')
     .option('--plan', 'only show what would be lost')
-    .option('--confirm <facility>', "the facility's name, to do it without asking")
-    .option('--data <dir>', "on the node's own machine, as root: its data folder, instead of a login")
+    .option('--confirm <facility>', "the facility's name, to skip the confirmation prompt")
+    .option('--data <dir>', "the node's data folder, to run as root on its machine without signing in")
     .addOption(portOption('with --data: HTTPS port of the node'))
     .addHelpText(
       'after',
-      '\nOnly if the other nodes never come back. If one of them can be started again, start it: then nothing is lost.\nFirst ask every remaining node for its plan, and recover on the one with the highest index.\n\nNobody can sign in meanwhile. Without a login from before, run it with --data on the machine itself.',
+      "\nUse this only if the other nodes are permanently lost. If you can restart one of them, do that instead: no data is lost.\nFirst run --plan on every remaining node, then recover the node with the highest index.\n\nSigning in is not possible without a quorum. If you have no session, run the command with --data on the node's machine.",
     )
     .action(recover)
 }
@@ -48,11 +48,11 @@ async function recover(flags: RecoverFlags): Promise<void> {
   for (const line of planLines(plan)) note(line)
   const confirm = (flags.confirm ?? (await asked(facility))).trim()
   if (confirm !== facility)
-    throw new CommandError(`"${confirm}" is not the name of the facility; nothing was changed.`)
+    throw new CommandError(`"${confirm}" is not the name of the facility. Nothing was changed.`)
   const { index } = await way.recover({ confirm, index: plan.index })
   if (flags.json) printJson({ index })
   else
-    print(`The node restarts as the only member, at entry ${index}. Then add others: holdfast cluster invite`)
+    print(`The node is restarting as the only member, at log index ${index}. Then add nodes: holdfast cluster invite`)
 }
 
 async function asPerson(flags: RecoverFlags): Promise<Way> {
@@ -78,20 +78,20 @@ async function asRoot(dataDir: string, { port }: RecoverFlags): Promise<Way> {
 async function asked(facility: string): Promise<string> {
   if (!process.stdin.isTTY)
     throw new CommandError(
-      'What is lost cannot be brought back. Give --confirm FACILITY to do it without asking.',
+      'Data lost in a recovery cannot be restored. Use --confirm FACILITY to proceed without the prompt.',
     )
-  return ask(`Continue without the others? Type the name of the facility, ${facility}: `)
+  return ask(`Continue without the other nodes? Type the facility name ${facility}: `)
 }
 
 /** The survivors side by side, then what is lost. */
 export function planLines(plan: RecoveryPlan, nowMs = Date.now()): string[] {
   return [
-    plan.possible ? plan.reason : red(`Not now: ${plan.reason}`),
+    plan.possible ? plan.reason : red(`Cannot recover: ${plan.reason}`),
     ...table(plan.survivors, [
       { title: 'node', value: (row) => `${row.name}${row.self ? ' *' : ''}` },
-      { title: 'reached', value: (row) => (row.reachable ? 'yes' : 'no') },
-      { title: 'newest entry', value: (row) => row.index, right: true },
-      { title: 'written', value: (row) => age(row.newestAt, nowMs), right: true },
+      { title: 'reachable', value: (row) => (row.reachable ? 'yes' : 'no') },
+      { title: 'last index', value: (row) => row.index, right: true },
+      { title: 'last write', value: (row) => age(row.newestAt, nowMs), right: true },
       {
         title: 'last seen',
         value: (row) => (row.self ? null : age(row.lastSeenAt, nowMs)),
@@ -103,7 +103,7 @@ export function planLines(plan: RecoveryPlan, nowMs = Date.now()): string[] {
     ),
     ...(plan.knownLoss === 0
       ? []
-      : [red(`${count(plan.knownLoss, 'entry', 'entries')} that other nodes had would be LOST.`)]),
+      : [red(`${count(plan.knownLoss, 'entry', 'entries')} stored on other nodes would be LOST.`)]),
     plan.warning,
   ]
 }

@@ -25,12 +25,12 @@ const tolerableSkewMs = 2000
 
 export function clusterStatusCommand(): Command {
   return remoteCommand('status')
-    .option('--url <url>', 'show what this node says; default: ask all, and name differences')
-    .description('Show the members, the leader, and how up to date each one is.')
-    .option('--watch', 'show it again every second until Ctrl-C')
+    .option('--url <url>', "show only this node's view; default: query all nodes and report differences")
+    .description("Show the members, the leader and each member's replication lag.")
+    .option('--watch', 'refresh every second until Ctrl-C')
     .addHelpText(
       'after',
-      '\nLAG: entries behind the most advanced member. CHAIN: whether its state equals that of the node that answered.\nCLOCK: its clock minus that of the node that answered. Exit code 1 when the cluster cannot write.',
+      '\nLAG: log entries behind the most up-to-date member. CHAIN: whether the state hash matches that of the responding node.\nCLOCK: offset from the clock of the responding node. Exits with 1 if the cluster cannot accept writes.',
     )
     .action(status)
 }
@@ -89,8 +89,8 @@ export function statusLines(view: ClusterView, nowMs = Date.now()): string[] {
   const own = view.members.find((member) => member.self)
   if (view.mode === 'single')
     return [
-      `${own?.name ?? view.nodeId} is a single node; a cluster continues when one of its nodes fails.`,
-      'Make it the first of a cluster: holdfast cluster create',
+      `${own?.name ?? view.nodeId} is a single node. A cluster can keep running when a node fails.`,
+      'To create a cluster: holdfast cluster create',
       ...table(view.members, columns(view)),
     ]
   const open = view.invitations.filter((each) => each.usedAt === null && each.expiresAt > nowMs).length
@@ -101,17 +101,17 @@ export function statusLines(view: ClusterView, nowMs = Date.now()): string[] {
     ...view.members.flatMap((member) => troubles(view, member, nowMs)),
     ...(formerKeys === null ? [] : [red(formerKeys)]),
     ...paceLines(view.pace),
-    ...(open > 0 ? [`${count(open, 'invitation')} open: holdfast cluster invitations`] : []),
+    ...(open > 0 ? [`${count(open, 'open invitation')}: holdfast cluster invitations`] : []),
   ]
 }
 
 function verdict(view: ClusterView): string {
   const leader = view.members.find((member) => member.nodeId === view.leader)
   const led = leader ? `led by ${leader.name} in term ${view.term}` : 'without a leader'
-  const reached = `${view.reachableVoters} of ${count(view.voters, 'voter')} there, ${view.quorum} needed`
+  const reached = `${view.reachableVoters} of ${count(view.voters, 'voter')} available, ${view.quorum} needed`
   const missing = view.reachableVoters < view.quorum
   const recover = missing
-    ? ' Start the others; if they are lost for good: holdfast cluster recover --plan'
+    ? ' Start the other nodes. If they are permanently lost: holdfast cluster recover --plan'
     : ''
   if (!view.writable)
     return red(`READ-ONLY: ${reached}; ${led}.${view.reason === null ? '' : ` ${view.reason}`}${recover}`)
@@ -119,9 +119,9 @@ function verdict(view: ClusterView): string {
   const failure = spare === 0 ? 'the next failure makes it read-only' : `${spare} more may fail`
   const hint =
     spareVoters(view.voters) === 0
-      ? ` Add ${view.voters === 1 ? 'two nodes' : 'a node'} so that one may fail: holdfast cluster invite`
+      ? ` Add ${view.voters === 1 ? '2 nodes' : '1 node'} so that the cluster survives 1 failure: holdfast cluster invite`
       : ''
-  return `Writing: ${reached}, ${failure}; ${led}.${hint}`
+  return `Writable: ${reached}, ${failure}; ${led}.${hint}`
 }
 
 function columns(view: ClusterView): Column<ClusterMember>[] {
@@ -147,7 +147,7 @@ function role(row: ClusterMember): string {
 
 function chain(row: ClusterMember): string | null {
   if (row.self) return row.chain.slice(0, chainShown)
-  return row.chainAgrees === null ? null : row.chainAgrees ? 'agrees' : 'DIFFERS'
+  return row.chainAgrees === null ? null : row.chainAgrees ? 'matches' : 'DIFFERS'
 }
 
 function skew(ms: number | null): string | null {
@@ -156,9 +156,9 @@ function skew(ms: number | null): string | null {
 
 function etcd({ etcd }: ClusterMember): string | null {
   if (etcd === null) return null
-  if (etcd.version === '') return 'ILL'
+  if (etcd.version === '') return 'UNHEALTHY'
   const commit = etcd.commitMs === null ? '' : `, ${etcd.commitMs.toFixed(0)} ms`
-  return `${etcd.healthy ? 'ok' : 'ILL'} ${etcd.version}${commit}, ${bytes(etcd.databaseBytes)}`
+  return `${etcd.healthy ? 'ok' : 'UNHEALTHY'} ${etcd.version}${commit}, ${bytes(etcd.databaseBytes)}`
 }
 
 /** Why messages are slow, or how long they take; what each stage takes stands behind it. */
@@ -166,14 +166,14 @@ export function paceLines(pace: Pace | undefined): string[] {
   if (pace === undefined || pace.stages === null) return []
   const ms = (value: number) => `${value.toFixed(value < 10 ? 1 : 0)} ms`
   const { wait, log, apply } = pace.stages
-  const parts = `waiting ${ms(wait)}, log ${ms(log)}, applying ${ms(apply)}`
+  const parts = `queue ${ms(wait)}, log ${ms(log)}, apply ${ms(apply)}`
   const members = pace.members.map(
     ({ name, answerMs }) => `${name} ${answerMs === null ? '-' : ms(answerMs)}`,
   )
   const verdict =
-    pace.slow ?? (pace.ackMs === null ? 'Nothing was sent lately.' : `Messages take ${ms(pace.ackMs)}.`)
+    pace.slow ?? (pace.ackMs === null ? 'No recent messages.' : `Time to store a message: ${ms(pace.ackMs)}.`)
   return [
-    `${pace.slow === null ? verdict : red(verdict)} Changes: ${parts}; etcd answers: ${members.join(', ')}.`,
+    `${pace.slow === null ? verdict : red(verdict)} Write latency: ${parts}; etcd latency: ${members.join(', ')}.`,
   ]
 }
 
@@ -181,20 +181,20 @@ export function paceLines(pace: Pace | undefined): string[] {
 function troubles(view: ClusterView, member: ClusterMember, nowMs: number): string[] {
   const lines: string[] = []
   const seen =
-    member.lastSeenAt === null ? 'never heard of' : `last heard ${age(member.lastSeenAt, nowMs)} ago`
+    member.lastSeenAt === null ? 'never seen' : `last seen ${age(member.lastSeenAt, nowMs)} ago`
   if (member.state === 'unreachable') lines.push(seen)
   const missing = missingContact(member)
   if (missing !== null) lines.push(missing)
   if (member.state === 'diverged' || member.state === 'restoring')
-    lines.push('it copies its state from another node, and serves nobody until then')
+    lines.push('copying its state from another node; not serving clients until that finishes')
   else if (member.chainAgrees === false)
     lines.push(
-      'its state differs from this node’s, and both serve: where no majority decides, run holdfast audit verify on both, then holdfast cluster remove the wrong one and let it join again',
+      'its state differs from this node’s, and both are serving clients. If no majority can decide, run holdfast audit verify on both, remove the faulty node with holdfast cluster remove, and join it again',
     )
   if (member.etcd?.healthy === false)
-    lines.push(`its etcd is not healthy: ${member.etcd.problem ?? 'it does not say why'}`)
+    lines.push(`etcd is unhealthy: ${member.etcd.problem ?? 'no reason reported'}`)
   if (Math.abs(member.clockSkewMs ?? 0) > tolerableSkewMs)
-    lines.push(`its clock is ${skew(member.clockSkewMs)} off this node's; set the wrong one`)
+    lines.push(`its clock differs from this node's by ${skew(member.clockSkewMs)}; correct the wrong clock`)
   if (member.version !== '' && member.version !== view.commonVersion)
     lines.push(`runs ${member.version} while others run ${view.commonVersion}`)
   return lines.map((line) => red(`${member.name}: ${line}`))

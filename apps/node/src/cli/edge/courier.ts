@@ -21,18 +21,18 @@ export function courierCommand(): Command {
     .addCommand(
       carrying('export')
         .description(
-          'At an edge node that is cut off: put what waits for home into a file, to be carried there.',
+          'On an edge node whose link is down: export the queued messages to a file for the core.',
         )
         .addHelpText(
           'after',
-          '\nImport the file at home, on any node; it holds the answer then. Bring it back and import it here.\nThe file is sealed: only these two can read it.',
+          '\nImport the file on any core node, which writes its reply into the file. Then import the file on this edge node.\nThe file is encrypted: only this edge node and the core can read it.',
         )
         .action(exportFile),
     )
     .addCommand(
       carrying('import')
         .description(
-          'Take in what was carried here. At home the file holds the answer afterwards, and goes back.',
+          'Import a courier file. A core node writes its reply into the file, to be taken back to the edge node.',
         )
         .action(importFile),
     )
@@ -40,9 +40,9 @@ export function courierCommand(): Command {
 
 const carrying = (name: string) =>
   new Command(name)
-    .argument('<file>', 'the file, such as one on a USB stick')
+    .argument('<file>', 'courier file, for example on a USB stick')
     .requiredOption('--data <dir>', "the node's data folder")
-    .addOption(portOption('HTTPS port of the node, which has to run'))
+    .addOption(portOption('HTTPS port of the node, which must be running'))
     .option('--json', 'print one JSON value')
 
 async function exportFile(file: string, flags: CourierFlags): Promise<void> {
@@ -50,9 +50,9 @@ async function exportFile(file: string, flags: CourierFlags): Promise<void> {
   await take(flags, file)
   if (flags.json) return printJson({ entries })
   print(
-    `${file} holds ${count(entries, 'message or change that waits', 'messages and changes that wait')} for home.`,
+    `${file} contains ${count(entries, 'queued message or change', 'queued messages and changes')} for the core.`,
   )
-  print(`Import it on a node there:  holdfast courier import FILE --data DIR`)
+  print(`Import it on a core node:  holdfast courier import FILE --data DIR`)
 }
 
 async function importFile(file: string, flags: CourierFlags): Promise<void> {
@@ -60,12 +60,12 @@ async function importFile(file: string, flags: CourierFlags): Promise<void> {
   const done = await ask<CourierImported>('local.courierImport', flags)
   if (done.isHome) await take(flags, file)
   if (flags.json) return printJson(done)
-  print(`Home has decided about ${count(done.entries, 'message or change', 'messages and changes')}.`)
+  print(`The core processed ${count(done.entries, 'message or change', 'messages and changes')}.`)
   if (done.refused > 0)
     print(
-      `It refused ${done.refused}. Their senders get back at home what they wrote, with the reason: holdfast set-aside`,
+      `It rejected ${done.refused}. The senders can see their undelivered messages, with the reason, on the core: holdfast undelivered`,
     )
-  if (done.isHome) print(`${file} holds the answer now: import it at the edge node.`)
+  if (done.isHome) print(`${file} now contains the reply. Import it on the edge node.`)
 }
 
 const ask = <Answer>(procedure: string, { data, port }: CourierFlags): Promise<Answer> =>
@@ -78,7 +78,7 @@ async function give({ data }: CourierFlags, file: string): Promise<void> {
   try {
     await copyIn(file, courierFile(data), process.getuid?.() === 0 ? await stat(data) : null)
   } catch (error) {
-    throw new CommandError(`${file} cannot be brought to the node: ${(error as Error).message}`, {
+    throw new CommandError(`${file} cannot be copied to the node's data folder: ${(error as Error).message}`, {
       cause: error,
     })
   }

@@ -21,87 +21,88 @@ export function edgeCommand(): Command {
   return new Command('edge')
     .addCommand(
       provenCommand(remoteCommand('invite'))
-        .description('Create a code that lets one edge node join, once.')
-        .argument('<name>', 'name of the edge node, such as that of its site')
-        .option('--channels <names>', 'channels that it gets, with commas between; default: all', names)
+        .description('Create a single-use join code for an edge node.')
+        .argument('<name>', 'name of the edge node, such as the name of its site')
+        .option('--channels <names>', 'channels to replicate, separated by commas; default: all', names)
         .option(
           '--groups <names>',
-          'groups whose people are there: it gets the channels that these are in',
+          'groups at the site: the channels of their members are replicated',
           names,
         )
         .option(
           '--days <n>',
-          "days of a channel's past that it gets at first; default: all",
+          'days of channel history to backfill; default: all',
           integer(1, limits.retentionDaysMax),
         )
         .addOption(
           new Option(
             '--relay',
-            'it only hands on connections to home, for clients that cannot reach it',
+            'invite a relay, which only forwards connections from clients that cannot reach the core',
           ).conflicts(['channels', 'groups', 'days']),
         )
         .option(
           '--minutes <n>',
-          'how long the code is valid',
+          'validity of the code in minutes',
           integer(edgeInvitationMinutes.least, edgeInvitationMinutes.most),
           edgeInvitationMinutes.usual,
         )
         .addHelpText(
           'after',
-          '\nThe code lets a node have messages of these channels: treat it like a password. It is shown only once.',
+          '\nThe code gives a node access to the messages in these channels, so treat it like a password. It is shown only once.',
         )
         .action(invite),
     )
     .addCommand(
       remoteCommand('list')
         .description('List the edge nodes.')
-        .option('--removed', 'list those that were removed, and since when they were lost')
+        .option('--removed', 'list removed edge nodes, and when any were lost')
         .action((flags: RemoteFlags & { removed?: true }) => (flags.removed ? listRemoved : list)(flags)),
     )
     .addCommand(
       remoteCommand('status')
-        .description('Show one edge node.')
-        .argument('<name>', 'an edge node by name or id')
+        .description('Show the status of an edge node.')
+        .argument('<name>', 'edge node name or id')
         .action(status),
     )
     .addCommand(
       remoteCommand('line')
-        .description('Say what the line to an edge node carries; without options, show it.')
-        .argument('<name>', 'an edge node by name or id')
-        .option('--speed <kbit/s>', `speed of the line, or ${noBound}: it is found out`, bound)
-        .option('--text <KB>', `for messages in an hour, each way, or ${noBound}`, bound)
-        .option('--marks <KB>', `for who has read what and who is there, or ${noBound}`, bound)
-        .option('--files <KB>', `for files, or ${noBound}`, bound)
+        .alias('link')
+        .description('Set the bandwidth limit and quotas of the link to an edge node. Without options, show them.')
+        .argument('<name>', 'edge node name or id')
+        .option('--speed <kbit/s>', `bandwidth limit of the link, or ${noBound} to measure it automatically`, bound)
+        .option('--text <KB>', `hourly quota for messages and API calls, in each direction, or ${noBound}`, bound)
+        .option('--marks <KB>', `hourly quota for delivery and read receipts and presence, or ${noBound}`, bound)
+        .option('--files <KB>', `hourly quota for files, or ${noBound}`, bound)
         .addHelpText(
           'after',
-          '\nThe most urgent goes first, whatever is said here. Urgent messages go on when text is used up; others wait for the next hour. One person gets a share of the text.',
+          '\nTraffic is always sent in order of priority. When the text quota is exhausted, urgent messages are still sent and others are queued until the next hour. Each user may use only part of the text quota.',
         )
         .action(line),
     )
     .addCommand(pathsCommand())
     .addCommand(
       provenCommand(remoteCommand('remove'))
-        .description('Remove an edge node for good: its key is worth nothing from that moment on.')
-        .argument('<name>', 'an edge node by name or id')
+        .description('Permanently remove an edge node and revoke its key immediately.')
+        .argument('<name>', 'edge node name or id')
         .option(
           '--lost',
-          'somebody else may have it: end the sessions that were used through it, and mark what came through it since',
+          'the node may be stolen: end the sessions used through it, and flag the messages sent through it since it was lost',
         )
         .addOption(
           new Option(
             '--since <time>',
-            `since when, or ${noBound}: mark nothing; default: since its last contact before it was away`,
+            `when the node was lost, or ${noBound} to flag nothing; default: its last contact before it was disconnected`,
           )
             .argParser(orNone(moment))
             .implies({ lost: true }),
         )
-        .option('--yes', 'do not ask')
+        .option('--yes', 'do not ask for confirmation')
         .addHelpText(
           'after',
           `
-Messages that came through a lost edge node say that it is not certain who wrote them, and their channels are told. What the product
-knows is when its line was cut for more than a minute before its last contact. Say --since when it was out of your hands earlier.
-With an edge node that is removed already, --lost ends its sessions too, and --since changes what is marked.`,
+Messages sent through a lost edge node are flagged because their author cannot be verified, and each affected channel gets a notice. The default
+time is the node's last contact before its link was down for more than 1 minute. Use --since if you lost control of the node earlier.
+For an edge node that is already removed, --lost still ends its sessions, and --since changes which messages are flagged.`,
         )
         .action(remove),
     )
@@ -144,11 +145,11 @@ async function invite(name: string, flags: InviteFlags): Promise<void> {
   printSecret(made.code, {
     before: `The ${isRelay ? 'relay' : 'edge node'} ${name} can join with this code until ${dateTime(made.expiresAt)}:`,
     after: [
-      ...(cost === null ? [] : [`What it gets takes ${costText(cost)}.`]),
-      'On the new node, with no data folder yet:',
-      `  holdfast edge join --data DIR --node ${name}     it asks for the code`,
+      ...(cost === null ? [] : [`Estimated traffic: ${costText(cost)}.`]),
+      'Run this on the new node, before it has a data folder:',
+      `  holdfast edge join --data DIR --node ${name}     (prompts for the code)`,
       'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
-      `To take the invitation back: holdfast edge remove ${name}`,
+      `To revoke the invitation: holdfast edge remove ${name}`,
     ],
   })
 }
@@ -157,11 +158,11 @@ async function list(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   printRows<EdgeView>(await remote.api.edges.list.query(), {
     json: flags.json,
-    empty: 'There is no edge node. Invite one: holdfast edge invite NAME',
+    empty: 'There are no edge nodes. Invite one: holdfast edge invite NAME',
     columns: [
       { title: 'name', value: (row) => row.name },
       { title: 'state', value: stateOf },
-      { title: 'follows', value: (row) => row.node ?? '' },
+      { title: 'core node', value: (row) => row.node ?? '' },
       { title: 'channels', value: scopeText },
       { title: 'version', value: (row) => row.version },
     ],
@@ -172,7 +173,7 @@ async function listRemoved(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   printRows<FormerEdgeView>(await remote.api.edges.former.query(), {
     json: flags.json,
-    empty: 'No edge node was removed.',
+    empty: 'No edge nodes have been removed.',
     columns: [
       { title: 'name', value: (row) => row.name },
       { title: 'removed', value: (row) => dateTime(row.removedAt) },
@@ -183,13 +184,13 @@ async function listRemoved(flags: RemoteFlags): Promise<void> {
 
 /** The channels that an edge node gets. */
 function scopeText({ isRelay, channels, groups }: EdgeView): string {
-  if (isRelay) return 'none: a relay'
+  if (isRelay) return 'none (relay)'
   if (channels === null && groups === null) return 'all'
-  return [...(channels ?? []), ...(groups ?? []).map((name) => `those of ${name}`)].join(', ')
+  return [...(channels ?? []), ...(groups ?? []).map((name) => `channels of ${name}`)].join(', ')
 }
 
 const costText = ({ firstBytes, dayBytes }: EdgeCost): string =>
-  `about ${bytes(firstBytes)} of the line at first, and ${bytes(dayBytes)} a day, as in the last week; files come on top`
+  `about ${bytes(firstBytes)} initially and ${bytes(dayBytes)} per day, based on the last 7 days, excluding files`
 
 const stateOf = ({ state, since, expiresAt }: EdgeView): string => {
   if (state === 'invited')
@@ -203,27 +204,27 @@ async function status(reference: string, flags: RemoteFlags): Promise<void> {
   const cost = await remote.api.edges.cost.query({ id: edge.id })
   if (flags.json) return printJson({ ...edge, cost })
   print(`${edge.name}: ${stateOf(edge)}`)
-  if (edge.node !== null) print(`follows:   ${edge.node}`)
+  if (edge.node !== null) print(`core node: ${edge.node}`)
   if (edge.remote !== '') print(`address:   ${edge.remote}`)
   if (edge.version !== '') print(`version:   ${edge.version}`)
   print(
-    `channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${count(edge.days, 'day')} of their past`}`,
+    `channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${count(edge.days, 'day')} of history`}`,
   )
-  if (!edge.isRelay) for (const fact of [`takes:     ${costText(cost)}`, ...lineFacts(edge)]) print(fact)
+  if (!edge.isRelay) for (const fact of [`traffic:   ${costText(cost)}`, ...lineFacts(edge)]) print(fact)
   print(`invited:   ${dateTime(edge.createdAt)} by ${edge.createdBy}`)
   if (edge.joinedAt !== null) print(`joined:    ${dateTime(edge.joinedAt)}`)
 }
 
 /** What its line may carry, and has carried within the last hour. */
 const lineFacts = ({ line: { kbits, hourlyKb }, sent }: EdgeView): string[] => [
-  `speed:     ${kbits === null ? 'found out' : `${kbits} kbit/s`}`,
+  `speed:     ${kbits === null ? 'automatic' : `${kbits} kbit/s`}`,
   ...lineClasses.map((kind) => {
     const allowed = kind === 'urgent' ? null : hourlyKb[kind]
     const facts = [
-      ...(sent === null ? [] : [`${bytes(sent[kind])} sent to it in the last hour`]),
-      ...(allowed === null ? [] : [`at most ${bytes(allowed * 1024)} each way`]),
+      ...(sent === null ? [] : [`${bytes(sent[kind])} sent in the last hour`]),
+      ...(allowed === null ? [] : [`quota ${bytes(allowed * 1024)} per hour each way`]),
     ]
-    return `${`${kind}:`.padEnd(10)} ${facts.join(', ') || 'no bound'}`
+    return `${`${kind}:`.padEnd(10)} ${facts.join(', ') || 'no quota'}`
   }),
 ]
 
@@ -267,22 +268,22 @@ async function remove(reference: string, flags: RemoveFlags): Promise<void> {
   const isRemoved = 'removedAt' in edge
   if (!flags.yes && !isRemoved) {
     if (!process.stdin.isTTY)
-      throw new CommandError(`${edge.name} would have to join again. Give --yes to remove it without asking.`)
+      throw new CommandError(`Once removed, ${edge.name} would have to join again. Use --yes to remove it without confirmation.`)
     note(
-      'What was written there and has not come home stays there, until a courier carries it home for its senders.',
+      'Messages still queued on this edge node stay there until a courier returns them to their senders as undelivered.',
     )
     if ((await ask(`Remove it? Type the name ${edge.name}: `)).trim() !== edge.name)
-      throw new CommandError('That is not the name; nothing was changed.')
+      throw new CommandError('The name does not match. Nothing was changed.')
   }
   const { marked } = await edges.remove.mutate({ id: edge.id, isLost, ...(since !== undefined && { since }) })
   if (flags.json) return printJson({ id: edge.id, removed: true, ...(isLost && { marked }) })
-  if (!isRemoved) print(`${edge.name} is removed; its key is worth nothing any more.`)
+  if (!isRemoved) print(`Removed ${edge.name} and revoked its key.`)
   if (!isLost) return
   const from = since === undefined ? edge.trustedAt : since
   print(
     from === null
-      ? `No message is marked because of ${edge.name}.`
-      : `${count(marked, 'message')} marked that came through it since ${dateTime(from)}.`,
+      ? `No messages are flagged for ${edge.name}.`
+      : `Flagged ${count(marked, 'message')} sent through it since ${dateTime(from)}.`,
   )
 }
 
@@ -296,5 +297,5 @@ function findEdge(edges: readonly EdgeView[], reference: string): EdgeView {
   const found = edges.find(isNamed(reference))
   if (found !== undefined) return found
   const known = edges.map(({ name }) => name).join(', ') || 'none'
-  throw new CommandError(`There is no edge node called ${reference}. There are: ${known}.`)
+  throw new CommandError(`There is no edge node called ${reference}. Edge nodes: ${known}.`)
 }

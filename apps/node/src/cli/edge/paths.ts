@@ -12,11 +12,11 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 export const pathsCommand = (): Command =>
   remoteCommand('paths')
     .description(
-      'Try which nodes reach each other, and show what firewalls between them have to let through.',
+      'Test the network paths between nodes, and show the firewall rules that they need.',
     )
     .addHelpText(
       'after',
-      '\nEvery node tries its ways when this is run. The rules hold for a firewall that drops what nobody has permitted.',
+      '\nTests connectivity from every node. The printed rules assume a default-deny firewall.',
     )
     .action(paths)
 
@@ -27,7 +27,7 @@ async function paths(flags: RemoteFlags): Promise<void> {
   const names = new Map(view.nodes.map(({ id, name }) => [id, name]))
   if (view.paths.length === 0) {
     print(
-      'There is one node, and no other that has to reach it. Invite an edge node: holdfast edge invite NAME',
+      'The facility has only 1 node, so there are no network paths to test. To add an edge node: holdfast edge invite NAME',
     )
     return
   }
@@ -37,7 +37,7 @@ async function paths(flags: RemoteFlags): Promise<void> {
       `\n${from.map((id) => names.get(id)).join(', ')} to ${names.get(to)}, port ${closed.join(', ')}:\n  ${problem}`,
     )
   if (view.passages.length === 0) return
-  print('\nWhat a firewall between them has to let through, TCP:\n')
+  print('\nRequired firewall rules (TCP):\n')
   for (const line of table(view.passages, [
     { title: 'from', value: ({ from }) => placesText(from) },
     { title: 'to', value: ({ to }) => placesText(to) },
@@ -45,7 +45,7 @@ async function paths(flags: RemoteFlags): Promise<void> {
   ]))
     print(line)
   if (view.nftables.length === 0) return
-  print(`\nThe same for the chain ${bold('forward')} of nftables:\n`)
+  print(`\nThe same rules for the nftables ${bold('forward')} chain:\n`)
   for (const rule of view.nftables) print(rule)
 }
 
@@ -74,5 +74,5 @@ function cell(ways: readonly PathView[]): string {
       .map(({ port, number }) => number || ports[port].number)
     return found.length === 0 ? [] : [`${found.join(' ')} ${word}`]
   }
-  return [...list('closed', 'closed'), ...list('unknown', 'not known')].join(', ') || 'ok'
+  return [...list('closed', 'closed'), ...list('unknown', 'unknown')].join(', ') || 'ok'
 }

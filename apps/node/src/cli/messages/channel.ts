@@ -23,24 +23,24 @@ interface MemberFlags extends RemoteFlags {
 
 export function channelCommand(): Command {
   const named = (name: string, summary: string): Command =>
-    remoteCommand(name).description(summary).argument('<channel>', 'a channel by name or id')
+    remoteCommand(name).description(summary).argument('<channel>', 'channel name or id')
   return new Command('channel')
     .addCommand(
       remoteCommand('create')
-        .description('Make a channel.')
+        .description('Create a channel.')
         .argument('<name>', 'name of the channel', matching(nameSchema))
-        .option('--kind <kind>', kinds.join(', '), oneOf(kinds), 'group')
-        .option('--topic <text>', 'what it is about')
+        .option('--kind <kind>', 'group (private), open, announcement', oneOf(kinds), 'group')
+        .option('--topic <text>', 'topic of the channel')
         .option('--members <names>', 'people, separated by commas', names)
-        .option('--groups <names>', 'groups whose members are in it, separated by commas', names)
+        .option('--groups <names>', 'groups whose members belong to the channel, separated by commas', names)
         .option(
           '--retention-days <days>',
-          'remove messages after so many days',
+          'delete messages after this many days',
           integer(1, limits.retentionDaysMax),
         )
         .option(
           '--file-retention-days <days>',
-          'remove files after so many days, before their messages',
+          'delete files after this many days, earlier than their messages',
           integer(1, limits.retentionDaysMax),
         )
         .action(create),
@@ -66,30 +66,30 @@ export function channelCommand(): Command {
         ),
     )
     .addCommand(
-      named('role', 'Set what a member may do in a channel.')
-        .argument('<person>', 'a member by name or id')
+      named('role', "Set a member's role in a channel.")
+        .argument('<person>', 'member name or id')
         .argument('<role>', memberRoles.join(', '), oneOf(memberRoles))
         .action(role),
     )
     .addCommand(
-      named('archive', 'Close a channel for new messages; it stays readable.')
-        .option('--undo', 'open it again')
+      named('archive', 'Archive a channel: it stays readable but accepts no new messages.')
+        .option('--undo', 'unarchive the channel')
         .action(archive),
     )
     .addCommand(named('join', 'Join an open channel.').action(join))
     .addCommand(named('leave', 'Leave a channel.').action(leave))
     .addCommand(
-      provenCommand(named('set', 'Change name, topic or retention.'))
+      provenCommand(named('set', "Change a channel's name, topic or retention."))
         .option('--name <name>', 'new name')
         .option('--topic <text>', 'new topic')
         .option(
           '--retention-days <days>',
-          'remove messages after so many days; 0 keeps them',
+          'delete messages after this many days; 0 keeps them indefinitely',
           integer(0, limits.retentionDaysMax),
         )
         .option(
           '--file-retention-days <days>',
-          'remove files after so many days; 0 keeps them as long as their messages',
+          'delete files after this many days; 0 keeps them as long as their messages',
           integer(0, limits.retentionDaysMax),
         )
         .option(...grantOption)
@@ -104,9 +104,9 @@ export function channelsCommand(): Command {
 
 function listCommand(name: string): Command {
   return remoteCommand(name)
-    .description('List your channels and the open ones.')
-    .option('--all', 'every channel that is not direct, also those that you are not in')
-    .option('--text <text>', 'only those whose name or topic contains this')
+    .description('List your channels and all open channels.')
+    .option('--all', 'all channels except direct conversations, including those that you are not a member of')
+    .option('--text <text>', 'only channels whose name or topic contains this text')
     .action(list)
 }
 
@@ -126,7 +126,7 @@ async function create(
   if (flags.json) printJson(view)
   else
     print(
-      `Made the ${view.kind} channel ${view.title} (${view.id}) with ${count(view.memberCount, 'member')}.`,
+      `Created the ${view.kind === 'group' ? 'private' : view.kind} channel ${view.title} (${view.id}) with ${count(view.memberCount, 'member')}.`,
     )
 }
 
@@ -147,14 +147,14 @@ async function list(flags: RemoteFlags & { all?: boolean; text?: string }): Prom
   )
   printRows(rows, {
     json: flags.json,
-    empty: 'There is no channel yet.',
+    empty: 'No channels found.',
     columns: [
       { title: 'name', value: (row) => (row.kind === 'direct' ? `@${row.title}` : row.title) },
       { title: 'kind', value: (row) => row.kind },
       { title: 'members', value: (row) => row.memberCount, right: true },
       { title: 'messages', value: (row) => row.head, right: true },
-      { title: 'last', value: (row) => age(row.lastAt), right: true },
-      { title: 'in it', value: (row) => (row.archived ? 'archived' : row.joined ? 'yes' : 'no') },
+      { title: 'last message', value: (row) => age(row.lastAt), right: true },
+      { title: 'joined', value: (row) => (row.archived ? 'archived' : row.joined ? 'yes' : 'no') },
       { title: 'topic', value: (row) => row.topic },
     ],
   })
@@ -175,19 +175,19 @@ function showDetail(view: ChannelDetail, flags: RemoteFlags): void {
     ['Channel', `${view.title} (${view.id})`],
     ['Kind', `${view.kind}${view.archived ? ', archived' : ''}`],
     ['Topic', view.topic],
-    ['Messages', `${view.head}${view.lastAt === null ? '' : `, the newest ${age(view.lastAt)} ago`}`],
-    ['Retention', view.retentionDays === null ? 'kept for ever' : count(view.retentionDays, 'day')],
+    ['Messages', `${view.head}${view.lastAt === null ? '' : `, the latest ${age(view.lastAt)} ago`}`],
+    ['Retention', view.retentionDays === null ? 'kept indefinitely' : count(view.retentionDays, 'day')],
     ['Files', view.fileRetentionDays === null ? 'kept with messages' : count(view.fileRetentionDays, 'day')],
     ['Groups', view.groups.map((group) => group.name).join(', ')],
   ])
   for (const line of lines) print(line)
   print('')
   printRows(view.members, {
-    empty: 'It has no members.',
+    empty: 'The channel has no members.',
     columns: [
       { title: 'member', value: (row) => row.name },
-      { title: 'may', value: (row) => row.role },
-      { title: 'by', value: (row) => row.via ?? 'name' },
+      { title: 'role', value: (row) => row.role },
+      { title: 'added', value: (row) => (row.via == null ? 'directly' : `via ${row.via}`) },
       { title: 'delivered', value: (row) => row.delivered, right: true },
       { title: 'read', value: (row) => row.read, right: true },
     ],
@@ -206,7 +206,7 @@ async function members(
   }
   if (change.members.length + change.groups.length === 0)
     throw new UsageError(
-      `Name the people to ${verb}: holdfast channel ${verb} ${channel} NAME… [--groups NAMES]`,
+      `Specify the people to ${verb}: holdfast channel ${verb} ${channel} NAME… [--groups NAMES]`,
     )
   await using remote = await openRemote(flags)
   const { id } = await findChannel(remote.api, channel, { all: true })
@@ -214,7 +214,7 @@ async function members(
   const procedure = verb === 'add' ? channels.addMembers : channels.removeMembers
   const view = await procedure.mutate({ id, ...change })
   if (flags.json) printJson(view)
-  else print(`${view.title} has ${count(view.memberCount, 'member')} now.`)
+  else print(`${view.title} now has ${count(view.memberCount, 'member')}.`)
 }
 
 async function role(
@@ -231,7 +231,7 @@ async function role(
   ])
   const view = await api.channels.setMemberRole.mutate({ id, person: personId, role: memberRole })
   if (flags.json) printJson(view)
-  else print(`${person} is ${memberRole} in ${view.title} now.`)
+  else print(`${person} now has the role ${memberRole} in ${view.title}.`)
 }
 
 async function archive(channel: string, flags: RemoteFlags & { undo?: boolean }): Promise<void> {
@@ -248,7 +248,7 @@ async function join(channel: string, flags: RemoteFlags): Promise<void> {
   const { id } = await findChannel(remote.api, channel)
   const view = await remote.api.channels.join.mutate({ id })
   if (flags.json) printJson(view)
-  else print(`You are in ${view.title} now.`)
+  else print(`You have joined ${view.title}.`)
 }
 
 async function leave(channel: string, flags: RemoteFlags): Promise<void> {
@@ -270,7 +270,7 @@ async function set(
     ...retention(flags),
   }
   if (Object.keys(change).length === 0)
-    throw new UsageError('Say what to change: --name, --topic, --retention-days or --file-retention-days.')
+    throw new UsageError('Specify at least one of --name, --topic, --retention-days or --file-retention-days.')
   const update = async (): Promise<ChannelView> => {
     if (flags.grantFile !== undefined) {
       if (name !== undefined || topic !== undefined)
@@ -284,5 +284,5 @@ async function set(
   }
   const view = await update()
   if (flags.json) printJson(view)
-  else print(`${view.title} is changed.`)
+  else print(`Updated ${view.title}.`)
 }

@@ -42,22 +42,22 @@ const recalled = 200
 const typingEveryMs = 3000
 
 const help = [
-  '/history [N]      the N messages before the oldest one shown',
-  '/reply SEQ TEXT   answer a message',
-  '/edit SEQ TEXT    replace the text of your own message',
+  '/history [N]      show N earlier messages',
+  '/reply SEQ TEXT   reply to a message',
+  '/edit SEQ TEXT    edit one of your messages',
   '/delete SEQ       delete a message',
-  '/urgent TEXT      send with the priority urgent',
-  '/who              who is online',
-  '/quit             leave (also Ctrl-D)',
+  '/urgent TEXT      send an urgent message',
+  '/who              show who is online',
+  '/quit             exit (or press Ctrl-D)',
 ]
 
 export function chatCommand(): Command {
   return remoteCommand('chat')
-    .argument('<channel>', 'a channel by name or id, or @name for the direct one')
-    .option('--lines <n>', 'start with the newest n entries', integer(0, linesMax), linesDefault)
+    .argument('<channel>', 'channel name or id, or @name for a direct conversation')
+    .option('--lines <n>', 'start with the last n entries', integer(0, linesMax), linesDefault)
     .addHelpText(
       'after',
-      `\nA line is sent as it is. Lines that begin with a slash are commands:\n  ${help.join('\n  ')}`,
+      `\nEach line is sent as a message. Lines that begin with a slash are commands:\n  ${help.join('\n  ')}`,
     )
     .action(chat)
 }
@@ -132,7 +132,7 @@ class ChatRoom {
     })
     this.#client.on('typing', async ({ channel, person }) => {
       if (channel === this.#channel && !this.#json)
-        this.#show(dim(`${await this.#names.of(person)} is writing…`))
+        this.#show(dim(`${await this.#names.of(person)} is typing…`))
     })
     tellOfConnection(this.#client, (line) => {
       if (process.stdout.isTTY && process.stderr.isTTY && !this.#json) this.#show(dim(line))
@@ -145,7 +145,7 @@ class ChatRoom {
       this.#tell(missingText(this.#title, missing), red),
     )
     this.#client.on('gap', ({ from, to }) => {
-      this.#tell(`Entries ${from} to ${to} were removed by retention, or are closed to you.`)
+      this.#tell(`Entries ${from} to ${to} were deleted by retention, or you do not have access to them.`)
       this.#passed(to)
     })
     this.#passed(this.#client.positions()[this.#channel] ?? 0)
@@ -197,7 +197,7 @@ class ChatRoom {
       case 'delete':
         return this.#submit((id) => this.#client.delete(this.#channel, seq, { id }))
       default:
-        this.#tell(`There is no command /${name}. /help lists them.`)
+        this.#tell(`Unknown command /${name}. /help lists the commands.`)
     }
   }
 
@@ -215,10 +215,10 @@ class ChatRoom {
 
   async #history(count: number): Promise<void> {
     if (!Number.isInteger(count) || count < 1 || count > 200)
-      throw new Error('/history takes a number from 1 to 200.')
+      throw new Error('/history requires a number from 1 to 200.')
     const before = Number.isFinite(this.#oldest) ? { before: this.#oldest } : {}
     const page = await this.#client.history(this.#channel, { ...before, limit: count })
-    if (page.entries.length === 0) this.#tell('There is nothing older.')
+    if (page.entries.length === 0) this.#tell('There are no older messages.')
     for (const entry of page.entries) await this.#showEntry(entry)
   }
 
@@ -231,7 +231,7 @@ class ChatRoom {
     )
     names.sort()
     if (this.#json) printJson({ here: names })
-    else this.#show(`Here: ${bold(names.join(', '))}`)
+    else this.#show(`Online: ${bold(names.join(', '))}`)
   }
 
   #typing(): void {

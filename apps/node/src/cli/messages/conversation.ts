@@ -42,9 +42,9 @@ export async function channelId(client: Client, api: Api, reference: string): Pr
   }
   if (known !== undefined) return known.id
   const atSite =
-    client.home === null ? '' : ' at this edge node, which has only the channels that it was invited for'
+    client.home === null ? '' : ' on this edge node, which replicates only the channels in its invitation'
   throw new CommandError(
-    `You are in no channel called ${reference}${atSite}. "holdfast channels" lists yours; an open one is joined by: holdfast channel join ${reference}`,
+    `You are not a member of a channel called ${reference}${atSite}. List your channels with "holdfast channels". To join an open channel: holdfast channel join ${reference}`,
   )
 }
 
@@ -81,7 +81,7 @@ export function demandStore({ home }: Pick<Client, 'home'>, { withFiles = false 
   if (home?.refused !== undefined) throw new CommandError(home.refused)
   if (withFiles && home?.isConnected === false)
     throw new CommandError(
-      'This site is cut off from home, where files go first. Send the text alone, or all of it when the line is back.',
+      'Files cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.',
     )
 }
 
@@ -117,7 +117,7 @@ export async function submitAndTell(
   const done = await handOver(client, id ?? createMessageIds()(), submit)
   if (json) return printJson(done)
   if (!('pending' in done)) return print(String(done.seq))
-  print('It waits at this site, and is sent as soon as the line allows.')
+  print('Queued at this site. It will be sent as soon as the link allows.')
   const { home } = client
   // This one is there, although the node may not have said so yet.
   if (home?.isConnected === false)
@@ -137,7 +137,7 @@ export function tellOfConnection(
   let isCut = false
   const tellOfHome = (home: HomeLine | null) => {
     const now = home?.isConnected === false
-    if (now !== isCut) tell(now ? disconnectedText(home) : 'connected with home again')
+    if (now !== isCut) tell(now ? disconnectedText(home) : 'the link to the core is restored')
     isCut = now
   }
   tellOfHome(client.home)
@@ -149,7 +149,7 @@ export function tellOfConnection(
       const { name = null, peer } = client.channels.get(channel) ?? {}
       const title = name === null ? `@${peer?.name ?? channel}` : `#${name}`
       tell(
-        `the node was set back to an earlier state: messages ${from} to ${to} of ${title} are gone; what is there now follows`,
+        `the node was rolled back: messages ${from} to ${to} of ${title} are lost; the current messages follow`,
       )
     }
   })
@@ -163,7 +163,7 @@ export function tellOfConnection(
     tellOfHome(client.home)
     if (client.node.url !== url) tell(`switched to ${client.node.name ?? client.node.url}`)
     url = client.node.url
-    if (state === 'read-only' && !mute) tell(error?.message ?? 'Nothing can be stored for now.')
+    if (state === 'read-only' && !mute) tell(error?.message ?? 'The node is temporarily read-only.')
     if (state === 'live' && mute) tell('messages are accepted again')
     mute = state === 'read-only'
   })
@@ -190,8 +190,8 @@ export function onMissingEntry(
 /** How an edge node is that is cut off. */
 export const disconnectedText = ({ since, waiting, signInUntil }: HomeLine): string =>
   [
-    `disconnected from home${since === undefined ? '' : ` since ${dateTime(since)}`}`,
-    `${count(waiting, 'message')} waiting`,
+    `disconnected from the core${since === undefined ? '' : ` since ${dateTime(since)}`}`,
+    `${count(waiting, 'message')} queued`,
     ...(signInUntil === undefined ? [] : [`sign-in valid until ${dateTime(signInUntil)}`]),
   ].join(', ')
 
@@ -200,7 +200,7 @@ const nextLine = '\n         '
 
 /** What `files get` needs, and whether it can give it. */
 function fileLine({ id, name, size, expired, held }: FileView): string {
-  const state = expired ? ' (expired)' : held ? ' (held back)' : ''
+  const state = expired ? ' (expired)' : held ? ' (quarantined)' : ''
   return `${nextLine}${dim(`file ${id}  ${bytes(size)}`)}  ${name}${dim(state)}`
 }
 
@@ -208,7 +208,7 @@ function fileLine({ id, name, size, expired, held }: FileView): string {
 const doubt = ({ lostNode }: Pick<Entry, 'lostNode'>): string =>
   lostNode === undefined
     ? ''
-    : `${nextLine}${red(`came through ${lostNode} after it was lost; not certain who wrote it`)}`
+    : `${nextLine}${red(`sent through ${lostNode} after it was lost; the author cannot be verified`)}`
 
 /** Without a sequence it waits at the node of a site. */
 export type ShownEntry = Omit<Entry, 'seq'> & { seq?: number }
@@ -224,15 +224,15 @@ export const entryJson = (entry: ShownEntry, fromName: string) => ({
 })
 
 function lineOf(entry: ShownEntry, name: string): string {
-  const waits = entry.seq === undefined ? ` ${dim('(waits)')}` : ''
+  const waits = entry.seq === undefined ? ` ${dim('(queued)')}` : ''
   const head = `${dim(`${String(entry.seq ?? '').padStart(5)}  ${dateTime(entry.at)}`)}  ${bold(name)}${waits}`
   const urgent = entry.priority && entry.priority !== 'normal' ? `${red(`[${entry.priority}]`)} ` : ''
   const body = entry.body.replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
   if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${entry.target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
-  if (entry.kind === 'edit') return `${head}  ${dim(`changed message ${entry.target ?? ''} to:`)} ${body}`
+  if (entry.kind === 'edit') return `${head}  ${dim(`edited message ${entry.target ?? ''} to:`)} ${body}`
   if (entry.kind === 'notice') return `${head}  ${dim(body)}`
-  const reply = entry.target === undefined ? '' : `${dim(`(to ${entry.target})`)} `
+  const reply = entry.target === undefined ? '' : `${dim(`(reply to ${entry.target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
   return `${head}  ${urgent}${reply}${body}${written}`
 }

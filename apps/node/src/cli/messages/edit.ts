@@ -6,10 +6,10 @@ import { type ChangeFlags, change } from './conversation.ts'
 
 export function editCommand(): Command {
   return remoteCommand('edit')
-    .argument('<channel>', 'a channel by name or id, or @name for the direct one')
+    .argument('<channel>', 'channel name or id, or @name for a direct conversation')
     .argument('<seq>', 'sequence number of the message', sequence)
     .argument('<text>', 'the new text; - reads standard input')
-    .option('--id <client-id>', 'id of the change: if it is sent twice with the same id, it is made once')
+    .option('--id <client-id>', 'idempotency key: a change sent twice with the same id is applied once')
     .action(edit)
 }
 

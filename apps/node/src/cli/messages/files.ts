@@ -20,27 +20,27 @@ export function filesCommand(): Command {
   const byId = (name: string, summary: string) =>
     remoteCommand(name)
       .description(summary)
-      .argument('<id>', 'id of the file, as list prints it', matching(idSchema))
+      .argument('<id>', 'file id, as shown by holdfast files list', matching(idSchema))
   return new Command('files')
     .addCommand(
       remoteCommand('list')
         .description('List the files of a channel, newest first.')
-        .argument('<channel>', 'a channel by name or id')
+        .argument('<channel>', 'channel name or id')
         .option('--before <seq>', 'only files of messages before this one', sequence)
         .action(list),
     )
     .addCommand(
-      byId('get', 'Save a file. A download that broke off goes on where it stopped.')
-        .requiredOption('--out <path>', 'where to save it; - writes to standard output')
+      byId('get', 'Download a file. An interrupted download resumes where it stopped.')
+        .requiredOption('--out <path>', 'destination path; - writes to standard output')
         .action(get),
     )
     .addCommand(
-      byId('delete', 'Take a file out of every message that carries it, or cancel an upload.').action(remove),
+      byId('delete', 'Delete a file from every message that it is attached to, or cancel an upload.').action(remove),
     )
     .addCommand(
       provenCommand(remoteCommand('renew-key'))
         .description(
-          'Replace the key of the facility for which files are encrypted on the disks of all nodes.',
+          "Rotate the facility's file key, which encrypts the files stored on all nodes.",
         )
         .action(renewKey),
     )
@@ -72,7 +72,7 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
   const interrupted = new AbortController()
   const onSignal = (signal: EndingSignal) => {
     begun.forget()
-    interrupted.abort(new InterruptedError(`The upload of ${name} is cancelled.`, signal))
+    interrupted.abort(new InterruptedError(`The upload of ${name} was cancelled.`, signal))
     // The process stays until the node has removed what it has.
     setTimeout(() => process.exit(signalCodes[signal]), cancelMs).unref()
   }
@@ -129,9 +129,9 @@ async function list(name: string, { json, ...flags }: RemoteFlags & { before?: n
       { title: 'message', value: (file) => file.seq, right: true },
       { title: 'age', value: (file) => age(file.at) },
       { title: 'size', value: (file) => bytesText(file.size), right: true },
-      { title: 'name', value: (file) => file.name + (file.held ? ' (held back)' : '') },
+      { title: 'name', value: (file) => file.name + (file.held ? ' (quarantined)' : '') },
     ],
-    empty: 'No message of this channel carries a file.',
+    empty: 'This channel has no files.',
   })
 }
 
@@ -140,12 +140,12 @@ async function get(id: string, flags: RemoteFlags & { out: string }): Promise<vo
   const { download } = await import('@holdfast/api/client/node-files')
   if (flags.out === '-') {
     if (process.stdout.isTTY)
-      throw new UsageError('A file is not written to a terminal: give a path, or a pipe.')
+      throw new UsageError('Cannot write a file to a terminal. Specify a path, or pipe the output.')
     for await (const content of download({ ...remote.access, id })) await printBytes(content)
     return
   }
   const there = await stat(flags.out).catch(() => null)
-  if (there?.isDirectory()) throw new UsageError(`${flags.out} is a folder: give the path of a file in it.`)
+  if (there?.isDirectory()) throw new UsageError(`${flags.out} is a folder. Specify a file path.`)
   if (there === null) await save(remote, id, flags.out)
   // A link, a device or a pipe must not be replaced by the file.
   else if (there.isFile()) await save(remote, id, await realpath(flags.out))
@@ -205,7 +205,7 @@ async function remove(id: string, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   await remote.api.files.remove.mutate({ id })
   if (flags.json) printJson({ id })
-  else print('The file is deleted.')
+  else print('Deleted the file.')
 }
 
 async function renewKey(flags: RemoteFlags): Promise<void> {
@@ -214,6 +214,6 @@ async function renewKey(flags: RemoteFlags): Promise<void> {
   if (flags.json) printJson({})
   else
     print(
-      'The facility has a new key for files. Each node now changes its own; the audit log has file.rewrapped when it is done.',
+      'The facility has a new file key. Each node is now applying it to its files; the audit log records file.rewrapped when it finishes.',
     )
 }

@@ -44,7 +44,7 @@ export async function readableFile(path: string): Promise<Stats> {
     .catch((cause: Error) => {
       throw new CommandError(`The file ${path} cannot be read: ${cause.message}.`, { cause })
     })
-  if (!found.isFile()) throw new CommandError(`${path} is no file.`)
+  if (!found.isFile()) throw new CommandError(`${path} is not a file.`)
   return found
 }
 

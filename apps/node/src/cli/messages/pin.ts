@@ -4,13 +4,13 @@ import { print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { channelId, entryLine, Names } from './conversation.ts'
 
-const channelText = 'a channel by name or id, or @name for the direct one'
+const channelText = 'channel name or id, or @name for a direct conversation'
 
 export function pinCommand(): Command {
   return remoteCommand('pin')
     .argument('<channel>', channelText)
     .argument('<seq>', 'sequence number of the message', sequence)
-    .option('--remove', 'unpin it')
+    .option('--remove', 'unpin the message')
     .action(pin)
 }
 
@@ -41,5 +41,5 @@ async function pins(reference: string, flags: RemoteFlags): Promise<void> {
       else print(entryLine(entry, await names.of(entry.from)))
     }
   }
-  if (pinned.length === 0 && !flags.json) print('No message is pinned.')
+  if (pinned.length === 0 && !flags.json) print('There are no pinned messages.')
 }

@@ -16,7 +16,7 @@ const limitDefault = 30
 
 export function searchCommand(): Command {
   return remoteCommand('search')
-    .argument('<text>', 'words to look for', matching(messagesSearch.shape.text))
+    .argument('<text>', 'words to search for', matching(messagesSearch.shape.text))
     .option('--channel <channel>', 'only in this channel')
     .option('--from <person>', 'only from this person')
     .option('--limit <n>', 'maximum number of results', integer(1, limitMax), limitDefault)
@@ -36,16 +36,16 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
     if (flags.json) printJson(hit)
     else
       print(
-        `${bold(hit.channelTitle)} ${dim(`${hit.seq || '(waits)'}  ${dateTime(hit.at)}`)}  ${hit.fromName}: ${marked(hit.snippet)}`,
+        `${bold(hit.channelTitle)} ${dim(`${hit.seq || '(queued)'}  ${dateTime(hit.at)}`)}  ${hit.fromName}: ${marked(hit.snippet)}`,
       )
   }
-  if (hits.length === 0 && !flags.json) print('Nothing was found.')
-  if (more) note('There is more: narrow the search, or raise --limit.')
+  if (hits.length === 0 && !flags.json) print('No messages found.')
+  if (more) note('There are more results. Narrow the search or raise --limit.')
   if (lag > 0) note(lagText(lag))
 }
 
 export const lagText = (lag: number): string =>
-  lag === 1 ? 'The newest entry is not searchable yet.' : `The ${lag} newest entries are not searchable yet.`
+  lag === 1 ? 'The latest entry is not searchable yet.' : `The latest ${lag} entries are not searchable yet.`
 
 /** The hits stand between U+2068 and U+2069. */
 function marked(snippet: string): string {

@@ -30,20 +30,20 @@ const timeoutSeconds = { text: 30, files: 300 }
 
 export function sendCommand(): Command {
   return remoteCommand('send')
-    .argument('<channel>', 'a channel by name or id, or @name for a direct message')
-    .argument('[text]', 'the message; - reads standard input; with files their names, if there is none')
-    .option('--file <path...>', 'files that the message carries')
-    .option('--id <client-id>', 'id of the message: if it is sent twice with the same id, it is stored once')
+    .argument('<channel>', 'channel name or id, or @name for a direct message')
+    .argument('[text]', 'message text; - reads standard input; default with --file: the file names')
+    .option('--file <path...>', 'files to attach')
+    .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--priority <priority>', priorities.join(', '), oneOf(priorities))
-    .option('--reply <seq>', 'sequence number of the message this answers', sequence)
+    .option('--reply <seq>', 'sequence number of the message to reply to', sequence)
     .option(
       '--timeout <seconds>',
-      `how long to wait for the acknowledgement; ${timeoutSeconds.text}, with files ${timeoutSeconds.files} and 1 for each MB`,
+      `time to wait for the acknowledgement; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
       integer(1, 3600),
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has stored the message for good. If it fails after the message may\nhave left, send it again with the same --id: it will not be stored twice.\nAn upload that failed or was killed goes on where it stopped when the file is sent again.\nAt an edge node whose line is cut the message waits, which is said instead of a number.',
+      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
     )
     .action(send)
 }
@@ -57,7 +57,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   // What is wrong with the last file is said before the first one is uploaded.
   if (paths.length > limits.messageFiles)
     throw new UsageError(
-      `A message carries at most ${limits.messageFiles} files: send the others with another one.`,
+      `A message can have at most ${limits.messageFiles} files. Send the rest in another message.`,
     )
   let bytes = 0
   for (const path of paths) bytes += (await readableFile(path)).size
@@ -107,5 +107,5 @@ function tellOnce(): (refusal: { message: string }) => void {
 
 async function tellOfSuspension(api: Api, reference: string): Promise<void> {
   const { name, status } = await findPerson(api, reference)
-  if (status === 'suspended') note(`holdfast: ${name} is suspended, and reads this only after being resumed.`)
+  if (status === 'suspended') note(`holdfast: ${name} is suspended and cannot read this message until the account is resumed.`)
 }

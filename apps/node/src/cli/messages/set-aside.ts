@@ -11,9 +11,9 @@ interface Flags extends RemoteFlags {
 
 export function setAsideCommand(): Command {
   return remoteCommand('set-aside')
-    .argument('[id...]', 'those that are meant; all when none is named')
-    .addOption(new Option('--post', 'post them again').conflicts('discard'))
-    .option('--discard', 'discard them')
+    .argument('[id...]', 'message ids; default: all')
+    .addOption(new Option('--post', 'resend the messages').conflicts('discard'))
+    .option('--discard', 'discard the messages')
     .action(setAside)
 }
 
@@ -22,20 +22,20 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
   const { messages } = remote.api
   const all = await messages.setAside.query()
   const unknown = ids.filter((wanted) => !all.some(({ id }) => id === wanted))
-  if (unknown.length > 0) throw new CommandError(`No message of yours is set aside as ${unknown.join(', ')}.`)
+  if (unknown.length > 0) throw new CommandError(`You have no undelivered message with the id ${unknown.join(', ')}.`)
   const waiting = ids.length === 0 ? all : all.filter(({ id }) => ids.includes(id))
   if (flags.post !== true && flags.discard !== true) {
     printRows(waiting, {
       json: flags.json,
       columns: [
         { title: 'id', value: ({ id }) => id },
-        { title: 'acknowledged', value: ({ at }) => dateTime(at) },
+        { title: 'accepted', value: ({ at }) => dateTime(at) },
         { title: 'by node', value: ({ node }) => node },
         { title: 'channel', value: ({ channelTitle }) => channelTitle ?? '-' },
-        { title: 'why', value: ({ reason }) => reason ?? 'the facility continued without this node' },
+        { title: 'reason', value: ({ reason }) => reason ?? 'the facility continued without this node' },
         { title: 'text', value: ({ body }) => body },
       ],
-      empty: 'No message of yours is set aside.',
+      empty: 'You have no undelivered messages.',
     })
     return
   }
@@ -44,8 +44,8 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
   const done = waiting.length - refused.length
   if (flags.json) printJson({ done, refused })
   else {
-    print(`${done} ${flags.post ? 'posted again' : 'discarded'}.`)
-    for (const { id, reason } of refused) print(`${id} stays: ${reason}`)
+    print(`${done} ${flags.post ? 'resent' : 'discarded'}.`)
+    for (const { id, reason } of refused) print(`${id} is still undelivered: ${reason}`)
   }
   if (refused.length > 0) process.exitCode = exitCodes.refused
 }

@@ -27,11 +27,11 @@ const linesMax = 100_000
 
 export function tailCommand(): Command {
   return remoteCommand('tail')
-    .argument('<channel>', 'a channel by name or id, or @name for the direct one')
+    .argument('<channel>', 'channel name or id, or @name for a direct conversation')
     .option('--since <seq>', 'start after this sequence number; 0 is the beginning', sequence)
     .option(
       '--lines <n>',
-      'without --since: begin with the newest n entries',
+      'without --since: start with the last n entries',
       integer(0, linesMax),
       linesDefault,
     )
@@ -63,13 +63,13 @@ async function tail(reference: string, flags: TailFlags): Promise<void> {
   }
   let end = flags.follow ? Number.POSITIVE_INFINITY : head()
   client.on('gap', ({ from, to }) => {
-    note(`holdfast: entries ${from} to ${to} are gone: the channel's retention removed them.`)
+    note(`holdfast: entries ${from} to ${to} were deleted by the channel's retention policy.`)
     void passed(to)
     if (to >= end) client.close()
   })
   onMissingEntry(client, id, (missing) => {
     note(
-      `holdfast: ${missingText(reference, missing)} To read the later entries, give --since ${missing.to}.`,
+      `holdfast: ${missingText(reference, missing)} To read the later entries, use --since ${missing.to}.`,
     )
     if (flags.follow) return
     process.exitCode = 1

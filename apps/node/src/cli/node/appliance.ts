@@ -6,15 +6,15 @@ import { exitCodes } from '../run.ts'
 export function applianceCommand(): Command {
   const command = new Command('appliance').addHelpText(
     'after',
-    '\nThe units of the appliance run these as root. On other machines they do nothing.',
+    "\nThe appliance's systemd units run these commands as root. On other machines they do nothing.",
   )
   command
     .command('prepare')
-    .description('prepare the data before the daemon starts: finish an update, set up unattended')
+    .description('prepare the data folder before the node starts: finish an update, run unattended set-up')
     .action(prepare)
   command
     .command('join')
-    .description('let the node join the cluster of its set-up file; try again until it can')
+    .description('join the cluster named in the set-up file, retrying until it succeeds')
     .action(join)
   command
     .command('health')
@@ -22,16 +22,16 @@ export function applianceCommand(): Command {
     .action(health)
   command
     .command('console')
-    .argument('<terminals...>', 'devices of the terminals, such as /dev/tty1')
-    .description('show state, address, fingerprint and code on terminals, with a menu')
+    .argument('<terminals...>', 'terminal devices, such as /dev/tty1')
+    .description('show the status, address, CA fingerprint, set-up code and menu on terminals')
     .action(showConsole)
   command
     .command('set-clock')
-    .description('set the clock to what was asked for in the browser; run by a unit')
+    .description('set the clock to the time requested in the browser; run by a systemd unit')
     .action(setClock)
   command
     .command('stick')
-    .description('copy the newest backup to the stick for backups, or do what the node asks about sticks')
+    .description('copy the latest backup to the backup USB stick, or handle a USB stick request from the node')
     .action(useStick)
   return command
 }

@@ -17,28 +17,28 @@ export function caCommand(): Command {
   return new Command('ca')
     .addCommand(
       remoteCommand('status')
-        .description('Show for which names the CA signs, and who does not trust a new one yet.')
+        .description('Show which names the CA may sign for, and which users do not trust a new CA yet.')
         .action(status),
     )
     .addCommand(
       provenCommand(remoteCommand('replace'))
-        .description('Make a new CA, for another domain or other names on the internet. Only owners can.')
-        .option('--domain <name>', 'domain of the facility; without it the present one stays')
+        .description('Create a new CA, for a different domain or additional host names. Requires the owner role.')
+        .option('--domain <name>', 'domain of the facility; default: the current domain')
         .option(
           '--permit <name...>',
-          'names, addresses or networks on the internet for which it may sign; without it the present ones stay',
+          'additional public host names, addresses or networks that the CA may sign for; default: the current list',
         )
-        .option('--days <n>', 'for how long the present CA stays good', integer(least, most), usual)
+        .option('--days <n>', 'days for which the current CA stays valid', integer(least, most), usual)
         .addHelpText(
           'after',
-          '\nEvery computer and phone has to trust the new CA until then: https://NODE/trust says how.',
+          '\nEvery computer and phone must trust the new CA before the current one expires. See https://NODE/trust for instructions.',
         )
         .action(replace),
     )
     .addCommand(
       provenCommand(remoteCommand('end'))
-        .description('Change when the CA before is of no use any more.')
-        .argument('<days>', 'from now on; 0 ends it at once', integer(0, most))
+        .description('Change when the previous CA expires.')
+        .argument('<days>', 'days from now; 0 expires it immediately', integer(0, most))
         .action(end),
     )
 }
@@ -52,7 +52,7 @@ async function replace(flags: ReplaceFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const present = await remote.api.ca.status.query()
   const domain = flags.domain ?? present.domain
-  if (domain === null) throw new UsageError('This facility has no domain yet: give one with --domain.')
+  if (domain === null) throw new UsageError('This facility has no domain yet. Specify one with --domain.')
   const value = {
     domain: valid(domainSchema.safeParse(domain), '--domain'),
     publicNames: valid(
@@ -63,7 +63,7 @@ async function replace(flags: ReplaceFlags): Promise<void> {
   }
   tell(await remote.api.ca.replace.mutate(value), flags)
   if (!flags.json)
-    note('Codes of invitations and grants, also that of gateways, name the CA before: make new ones now.')
+    note('Existing invitation and grant codes, including gateway codes, refer to the previous CA. Create new ones now.')
 }
 
 async function end(days: number, flags: RemoteFlags): Promise<void> {
@@ -76,7 +76,7 @@ function valid<T>(
   flag: string,
 ): T {
   if (parsed.success) return parsed.data
-  throw new UsageError(`${flag} cannot be used: ${parsed.error.issues[0]?.message}.`)
+  throw new UsageError(`${flag} is invalid: ${parsed.error.issues[0]?.message}.`)
 }
 
 function tell(view: CaView, { json }: RemoteFlags): void {
@@ -88,18 +88,18 @@ function tell(view: CaView, { json }: RemoteFlags): void {
   const lines = facts([
     ['CA fingerprint', fingerprint],
     ['Domain', domain ?? 'none'],
-    ['Also signs for', publicNames === null ? 'everything' : publicNames.join(', ') || 'nothing public'],
-    ['The CA before', former === null ? 'none in use' : `stays good until ${dateTime(former.endsAt)}`],
+    ['Also signs for', publicNames === null ? 'any name' : publicNames.join(', ') || 'no public names'],
+    ['Previous CA', former === null ? 'none in use' : `valid until ${dateTime(former.endsAt)}`],
   ])
   for (const line of lines) print(line)
   if (former === null) return
-  print('\nThese have not shown yet that they trust the new CA:')
+  print('\nUsers who are not yet known to trust the new CA:')
   printRows<CaLaggard>(former.laggards, {
-    empty: 'Nobody is left.',
+    empty: 'None.',
     columns: [
       { title: 'person', value: (row) => row.person },
       { title: 'signed in', value: (row) => dateTime(row.signedInAt) },
-      { title: 'with', value: (row) => row.userAgent },
+      { title: 'client', value: (row) => row.userAgent },
     ],
   })
   if (former.others > 0) note(`and ${former.others} more`)

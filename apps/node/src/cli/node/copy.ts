@@ -9,28 +9,28 @@ interface CopyFlags extends RemoteFlags {
 }
 
 const copyRemote = (name: string): Command =>
-  remoteCommand(name).option('--url <url>', 'the copy that is meant, https://host:port')
+  remoteCommand(name).option('--url <url>', 'address of the copy: https://HOST:PORT')
 
 /** About one node, which has to be named where the login knows several: the copies are told apart by their addresses alone. */
 async function openCopy({ url, ...flags }: CopyFlags): Promise<Remote> {
   const known = (await loadProfile(flags.profile))?.urls ?? []
   if (url === undefined && known.length > 1)
-    throw new UsageError(`Name the copy that is meant with --url; this login knows ${known.join(', ')}.`)
+    throw new UsageError(`Specify the copy with --url; this profile lists ${known.join(', ')}.`)
   return openRemote(flags, url)
 }
 
 export function copyCommand(): Command {
   return new Command('copy')
-    .addCommand(copyRemote('show').description('Show whether another copy of the node runs.').action(show))
+    .addCommand(copyRemote('show').description('Show whether another copy of the node is running.').action(show))
     .addCommand(
       copyRemote('keep')
-        .description('This copy is the real one: it takes changes, and the other one does not.')
+        .description('Keep this copy as the real node: it accepts writes, and the other copy becomes read-only.')
         .action(keep),
     )
     .addCommand(
       copyRemote('renew')
         .description(
-          'Give this copy an id and keys of its own, and sign everybody out. A member of a cluster has to join again.',
+          'Give this copy a new id and new keys, and sign everyone out. A cluster member must then join again.',
         )
         .action(renew),
     )
@@ -44,7 +44,7 @@ async function show(flags: CopyFlags): Promise<void> {
   else
     for (const line of facts([
       ['Other copy', `${copy.address} port ${copy.port}, seen ${dateTime(copy.seenAt)}`],
-      ['This one', copy.held ? 'takes no changes until you decide' : 'goes on'],
+      ['This copy', copy.held ? 'read-only until you keep or renew it' : 'accepts writes'],
     ]))
       print(line)
 }
@@ -53,12 +53,12 @@ async function keep(flags: CopyFlags): Promise<void> {
   await using remote = await openCopy(flags)
   await remote.api.copies.keep.mutate()
   if (flags.json) return printJson({ kept: true })
-  print('This copy takes changes. The other one does not, as soon as the two have heard of each other.')
+  print('This copy accepts writes. The other copy becomes read-only as soon as the two detect each other.')
 }
 
 async function renew(flags: CopyFlags): Promise<void> {
   await using remote = await openCopy(flags)
   await remote.api.copies.renew.mutate()
   if (flags.json) return printJson({ renewed: true })
-  print('This copy restarts as a node of its own. Everybody has to sign in to it again.')
+  print('This copy is restarting as a separate node. Everyone must sign in to it again.')
 }

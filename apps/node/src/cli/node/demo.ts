@@ -13,18 +13,18 @@ interface DemoFlags {
 
 export function demoCommand(): Command {
   return new Command('demo')
-    .option('--data <dir>', 'folder of the demo; emptied at each start', '.holdfast-demo')
+    .option('--data <dir>', 'data folder of the demo; emptied at each start', '.holdfast-demo')
     .option(
       '--port <port>',
-      'TCP port of HTTPS, on 127.0.0.1 only; 0 takes any free port',
+      'HTTPS port, on 127.0.0.1 only; 0 picks a free port',
       integer(0, 65_535),
       configSchema.shape.port.parse(undefined),
     )
-    .option('--keep', 'continue with the data in the folder')
-    .option('--json', 'print one JSON value with the address and the login')
+    .option('--keep', 'keep the existing data in the folder')
+    .option('--json', 'print one JSON value with the address and credentials')
     .addHelpText(
       'after',
-      '\nThe harbour, its people and their messages are invented. Everybody has the same password, so the demo listens on\nthis machine only and is not announced. SIGINT and SIGTERM stop it.',
+      '\nThe harbour, its people and their messages are fictional. All users have the same password, so the demo listens on\nthis machine only and is not announced on the network. SIGINT or SIGTERM stops it.',
     )
     .action(demo)
 }
@@ -44,12 +44,12 @@ async function demo(flags: DemoFlags): Promise<void> {
   else
     print(
       [
-        `DEMO: ${facilityName}, which does not exist, on ${url}`,
+        `DEMO: ${facilityName} (fictional) at ${url}`,
         `  Sign in as      ${ownerName} (owner)`,
-        `  Password        ${demoPassword}   (everybody else has the same)`,
+        `  Password        ${demoPassword}   (the same for all users)`,
         `  CA fingerprint  ${caFingerprint}`,
         `  Data folder     ${flags.data}, emptied at each start without --keep`,
-        '  Ctrl-C stops it. Nothing in it is real; do not put anything real into it.',
+        '  Press Ctrl-C to stop. All data is fictional; do not enter real data.',
       ].join('\n'),
     )
   await stopped(running.stop)

@@ -14,12 +14,12 @@ const timeoutSeconds = 2
 export function discoverCommand(): Command {
   return new Command('discover')
     .option('--timeout <seconds>', 'how long to listen', integer(1, 60), timeoutSeconds)
-    .option('--host <address...>', 'also ask these addresses, outside the LAN')
-    .option('--interface <name...>', "ask on these interfaces instead of all of the LAN's")
+    .option('--host <address...>', 'also query these addresses, for nodes outside the LAN')
+    .option('--interface <name...>', 'query only these interfaces; default: all LAN interfaces')
     .option('--json', 'print JSON, one value per line')
     .addHelpText(
       'after',
-      '\n"verified" means that the node has signed the answer with its key. Only the CA fingerprint shows whether it is a node\nof your facility: compare it with the one on the console.\nExit code 1 when no node was found.',
+      '\n"verified" means that the node signed its response with its key. To confirm that a node belongs to your facility,\ncompare its CA fingerprint with the one on the console.\nExits with 1 if no node is found.',
     )
     .action(discover)
 }
@@ -34,14 +34,14 @@ async function discover(flags: DiscoverFlags): Promise<void> {
   printRows(peers, {
     json: flags.json,
     empty:
-      'No node answered. Is discovery switched on there, and UDP 7447 and 5353 open between here and there?',
+      'No nodes responded. Check that discovery is enabled on them and that UDP ports 7447 and 5353 are open.',
     columns: [
       { title: 'facility', value: (row) => row.facility ?? null },
       { title: 'node', value: (row) => row.nodeName ?? null },
       { title: 'address', value: (row) => addressOf(row) },
-      { title: 'by', value: (row) => row.origins.join(', ') },
+      { title: 'found by', value: (row) => row.origins.join(', ') },
       { title: 'verified', value: (row) => (row.contested ? 'CONTESTED' : row.verified ? 'yes' : 'no') },
-      { title: 'seen', value: (row) => age(row.lastSeenAt), right: true },
+      { title: 'last seen', value: (row) => age(row.lastSeenAt), right: true },
       { title: 'ca fingerprint', value: (row) => colons(row.caFingerprint) },
     ],
   })

@@ -11,9 +11,9 @@ interface DnsFlags extends RemoteFlags {
 export function discoveryCommand(): Command {
   return new Command('discovery').addCommand(
     remoteCommand('dns')
-      .description("Print the lines by which the site's DNS knows the names of all nodes.")
+      .description("Print the DNS records of all nodes, for the site's DNS server.")
       .addOption(
-        new Option('--format <server>', 'for a zone file, dnsmasq, or Windows DNS (PowerShell)')
+        new Option('--format <server>', 'output format: zone file, dnsmasq or Windows DNS (PowerShell)')
           .choices(dnsFormats)
           .default('zone'),
       )
@@ -29,6 +29,6 @@ async function dns(flags: DnsFlags): Promise<void> {
     return
   }
   if (view.domain === null)
-    throw new CommandError('This facility has no domain yet. Give it one: holdfast ca replace --domain NAME')
+    throw new CommandError('This facility has no domain yet. Set one: holdfast ca replace --domain NAME')
   for (const line of dnsWriters[flags.format].lines(view.domain, view.records)) print(line)
 }

@@ -24,19 +24,19 @@ export function causeOutside(path: string, error: unknown): Cause | null {
   const code = errorCode(cause)
   if (damage.test(code) || isGone(path)) return null
   if (/^SQLITE_(BUSY|LOCKED)/.test(code))
-    return { found: 'another program uses it', mend: 'Stop that program, and check again.' }
+    return { found: 'another program is using it', mend: 'Stop that program, and check again.' }
   const place = placeFault(path)
   if (place !== null) return place
   if (/^(EIO|SQLITE_IOERR)/.test(code))
     return {
       found: 'the disk reports errors',
-      mend: 'Copy the data folder to another disk now, and look at the kernel’s messages: dmesg. Replace the disk.',
+      mend: 'Copy the data folder to another disk now, check the kernel log (dmesg), and replace the disk.',
     }
   // An error of the system or of SQLite says nothing about the content; any other is about what was read.
   if (code === '') return null
   return {
     found: errorMessage(cause),
-    mend: 'Nothing shows that the data is damaged: remove this cause, and check again.',
+    mend: 'There is no sign of data corruption. Fix this error and check again.',
   }
 }
 
@@ -45,8 +45,8 @@ export function placeFault(path: string): Cause | null {
   const folder = dirname(path)
   if (refusal(path, constants.R_OK) !== null)
     return {
-      found: 'this user may not read it',
-      mend: `Run this as the user that runs Holdfast, or give the files to that user: chown -R USER ${folder}`,
+      found: 'this user has no read permission',
+      mend: `Run this as the user that runs Holdfast, or make that user the owner: chown -R USER ${folder}`,
     }
   // SQLite writes into the files beside a database, too.
   const [writing, closed] =
@@ -56,21 +56,21 @@ export function placeFault(path: string): Cause | null {
   if (writing === 'EROFS')
     return {
       found: 'its file system is read-only',
-      mend: 'The kernel does that when a disk fails: look at dmesg. When the disk is sound, mount it for writing again: mount -o remount,rw',
+      mend: 'The kernel does this when a disk fails, so check dmesg. If the disk is healthy, remount it read-write: mount -o remount,rw',
     }
   if (writing !== undefined)
     return {
-      found: `this user may not write to ${closed}`,
-      mend: `Run this as the user that runs Holdfast, or give it to that user: chown -R USER ${folder}; chmod -R u+rw ${folder}`,
+      found: `this user has no write permission for ${closed}`,
+      mend: `Run this as the user that runs Holdfast, or make that user the owner: chown -R USER ${folder}; chmod -R u+rw ${folder}`,
     }
   const { files, ffree, bavail } = statfsSync(folder)
   if (files > 0 && ffree === 0)
     return {
-      found: 'its file system has no inodes left, so no file can be made',
-      mend: 'Remove files that are not needed, however small: df -i shows the count.',
+      found: 'its file system has no inodes left, so no files can be created',
+      mend: 'Delete unneeded files, including small ones. df -i shows inode usage.',
     }
   if (bavail === 0)
-    return { found: 'its disk is full', mend: 'Free some space; the data itself is not touched by that.' }
+    return { found: 'its disk is full', mend: 'Free some disk space. The data is not damaged by a full disk.' }
   return null
 }
 

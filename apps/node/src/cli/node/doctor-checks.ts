@@ -66,7 +66,7 @@ export async function* diagnose(options: DoctorOptions): AsyncGenerator<Finding>
 /** The port that the node has by its flags, its variables and its settings file; or what is wrong with them. */
 async function settingsOf({ data, port }: DoctorOptions): Promise<{ port: number } | Finding> {
   const given = configSchema.shape.port.safeParse(port === undefined ? undefined : Number(port))
-  if (!given.success) throw new UsageError(`"${port}" is not a port: write a number from 0 to 65535.`)
+  if (!given.success) throw new UsageError(`"${port}" is not a valid port. Enter a number from 0 to 65535.`)
   const { holdfast: variables } = readEnvironment()
   // Without a folder there is no settings file; the name is only needed.
   const dataDir = data ?? variables[variableName('dataDir')] ?? 'none'
@@ -77,17 +77,17 @@ async function settingsOf({ data, port }: DoctorOptions): Promise<{ port: number
     })
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
-    return wrong('settings', error.message, 'Correct it: the node does not start with it.')
+    return wrong('settings', error.message, 'Correct the setting. The node cannot start until you do.')
   }
 }
 
 function checkClock(): Finding {
   const now = new Date()
-  if (now.getTime() >= earliest) return ok('clock', `It is ${now.toISOString()}.`)
+  if (now.getTime() >= earliest) return ok('clock', `The time is ${now.toISOString()}.`)
   return wrong(
     'clock',
-    `It is ${now.toISOString()}, which is before this program was released.`,
-    'Set it, for example: timedatectl set-time "2026-11-23 12:00". Certificates and message times depend on it.',
+    `The time is ${now.toISOString()}, which is before this program was released.`,
+    'Set the clock, for example: timedatectl set-time "2026-11-23 12:00". Certificates and message times depend on it.',
   )
 }
 
@@ -95,10 +95,10 @@ async function* checkTimeServer(): AsyncGenerator<Finding> {
   const { timeServerState } = await import('../../machine/machine-clock.ts')
   const { runTool } = await import('../../machine/tools.ts')
   const state = await timeServerState(runTool, Date.now())
-  if (state === 'reached') yield ok('time server', 'It keeps the clock of this machine.')
+  if (state === 'reached') yield ok('time server', "This machine's clock is synchronised with a time server.")
   // A program that follows time servers runs on most machines, and has none to follow in a place without internet.
   if (state === 'not-reached')
-    yield ok('time server', 'None answers, so the clock runs by itself: compare it now and then.')
+    yield ok('time server', 'No time server responds, so the clock may drift. Check it regularly.')
 }
 
 /** Every client needs a descriptor; the kernel's default of 1024 is reached long before the processor is busy. */
@@ -122,33 +122,33 @@ async function checkDescriptors(): Promise<Finding> {
   return warning(
     check,
     `${found} A node with ${limits.connections} clients needs more.`,
-    `Raise it: LimitNOFILE=${limits.connections + 1000} in the systemd unit, or ulimit -Hn.`,
+    `Raise the limit: LimitNOFILE=${limits.connections + 1000} in the systemd unit, or ulimit -Hn.`,
   )
 }
 
 async function checkPort(port: number): Promise<Finding> {
   const check = `port ${port}/tcp`
   const taken = await listenError(port)
-  if (taken === null) return ok(check, 'It is free.')
+  if (taken === null) return ok(check, 'The port is free.')
   if (taken === 'EACCES')
     return wrong(
       check,
-      'This user may not listen on it.',
+      'This user has no permission to listen on this port.',
       `Choose a port above 1023, or allow it: sysctl net.ipv4.ip_unprivileged_port_start=${port}`,
     )
   if (taken !== 'EADDRINUSE')
     return wrong(
       check,
-      `It cannot be listened on (${taken}).`,
+      `Cannot listen on this port (${taken}).`,
       'Make sure that the network of this machine is up.',
     )
   const facility = await askHoldfast(port)
   if (facility !== null)
-    return ok(check, `A Holdfast node serves on it${facility === '' ? '' : `, of ${facility}`}.`)
+    return ok(check, `A Holdfast node${facility === '' ? '' : ` of ${facility}`} is listening on this port.`)
   return wrong(
     check,
-    'Something listens on it that does not answer as a Holdfast node.',
-    `If the node has just started, wait a moment and check again. Else find it with: ss -ltnp 'sport = :${port}'. Stop it, or give the node another port with --port.`,
+    'The port is in use by a process that does not respond as a Holdfast node.',
+    `If the node has just started, wait a moment and check again. Otherwise, find the process with: ss -ltnp 'sport = :${port}'. Stop it, or give the node another port with --port.`,
   )
 }
 
@@ -204,12 +204,12 @@ function checkInterfaces(): Finding {
   if (lan.length > 0)
     return ok(
       check,
-      `Clients on the LAN can find a node here by ${lan.map((each) => `${each.name} (${announcedAddresses(each).join(' ')})`).join(', ')}.`,
+      `Clients on the LAN can discover a node on this machine through ${lan.map((each) => `${each.name} (${announcedAddresses(each).join(' ')})`).join(', ')}.`,
     )
   const why = decisions.map((each) => ` ${each.name}: ${each.reason}`).join('')
   return warning(
     check,
-    `No interface is treated as part of the LAN.${why || ' There is none.'}`,
-    'Connect the machine, or name the interfaces in Settings; clients can always be given the address by hand.',
+    `No interface is treated as part of the LAN.${why || ' The machine has no network interfaces.'}`,
+    'Connect the machine to the network, or select the interfaces in Settings. Clients can also enter the address manually.',
   )
 }

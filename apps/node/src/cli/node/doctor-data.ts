@@ -24,11 +24,11 @@ const anybodyElse = 0o077
 /** How far the newest event may be ahead of this clock: other nodes of a cluster write too. */
 const clockToleranceMs = 60_000
 
-const restoreBackup = 'Stop the node and restore the newest backup.'
+const restoreBackup = 'Stop the node and restore the latest backup.'
 const replaceMember =
-  'The other nodes have the data: remove this one there (holdfast cluster remove), and let it join with an empty folder.'
+  'The other nodes have the data. Remove this node from the cluster (holdfast cluster remove), then join it again with an empty data folder.'
 const renewNodeDb =
-  'No messages are in it. Stop the node, move node.db* aside and start it: it loses only its own settings. An edge node has to join again.'
+  'This database contains no messages. Stop the node, move node.db* out of the folder, and start the node. Only its local settings are lost. An edge node must join again.'
 
 /** Looks at the folder; stops early where there is nothing to look at. */
 export async function* checkData(folder: string): AsyncGenerator<Finding> {
@@ -37,14 +37,14 @@ export async function* checkData(folder: string): AsyncGenerator<Finding> {
     yield wrong(
       'data folder',
       `${path} contains no node.`,
-      'Name the right folder, or make a node in it with: holdfast init --data DIR …, or holdfast serve --data DIR',
+      'Specify the correct folder, or create a node in it: holdfast init --data DIR …, or holdfast serve --data DIR',
     )
     return
   }
   if (!existsSync(join(path, 'cluster.db'))) {
     yield wrong(
       'data folder',
-      `${path} was not checked: this user may not enter it.`,
+      `${path} was not checked: this user has no permission to access it.`,
       'Run this as root, or as the user that runs Holdfast.',
     )
     return
@@ -73,13 +73,13 @@ async function checkOwner(path: string): Promise<Finding> {
     return wrong(
       check,
       `${path} belongs to user ${uid}, and you are ${me.username} (${me.uid}).`,
-      `Run this as its owner, or give it to the user that runs Holdfast: chown -R USER ${path}`,
+      `Run this as its owner, or change its owner to the user that runs Holdfast: chown -R USER ${path}`,
     )
   if ((mode & anybodyElse) !== 0)
     return warning(
       check,
-      `${path} can be entered by other users (mode ${modeText(mode)}).`,
-      `Close it: chmod 700 ${path}`,
+      `${path} is accessible to other users (mode ${modeText(mode)}).`,
+      `Restrict access: chmod 700 ${path}`,
     )
   return ok(check, `${path} is accessible only to its owner.`)
 }
@@ -91,13 +91,13 @@ async function checkSecrets(path: string): Promise<Finding> {
   try {
     open = await openFiles(folder)
   } catch (error) {
-    return unusable(check, folder, error, 'Restore it from the backup; without it no client trusts the node.')
+    return unusable(check, folder, error, 'Restore it from a backup. Without it, no client trusts the node.')
   }
   if (open.length === 0) return ok(check, `Only the owner can read ${folder}.`)
   return wrong(
     check,
     `Other users can read ${open.join(', ')}.`,
-    `Close them: chmod -R go= ${folder}. If others have been on this machine, treat the keys as stolen.`,
+    `Restrict access: chmod -R go= ${folder}. If other people have used this machine, treat the keys as compromised.`,
   )
 }
 
@@ -112,18 +112,18 @@ async function checkDisk(path: string): Promise<Finding> {
   const check = 'disk'
   const space = await diskSpace(path)
   const found = `${bytes(space.freeBytes)} of ${bytes(space.totalBytes)} are free.`
-  const fix = 'Free some: delete old backups, shorten retention, or enlarge the disk.'
+  const fix = 'Free some space: delete old backups, shorten retention, or enlarge the disk.'
   const level = diskLevel(space, 'ok')
   const place = placeFault(join(path, 'cluster.db'))
   if (place !== null) return wrong(check, `${path} cannot be used: ${place.found}.`, place.mend)
   if (level !== 'ok' && isShortOfFiles(space)) {
     const files = `There is room for ${space.files?.free} more files (inodes).`
-    const remove = 'Remove files that are not needed, however small: df -i shows the count.'
+    const remove = 'Delete unneeded files, including small ones. df -i shows inode usage.'
     return level === 'full'
-      ? wrong(check, `${files} The node refuses messages.`, remove)
+      ? wrong(check, `${files} The node rejects new messages.`, remove)
       : warning(check, files, remove)
   }
-  if (level === 'full') return wrong(check, `${found} The node refuses messages.`, fix)
+  if (level === 'full') return wrong(check, `${found} The node rejects new messages.`, fix)
   return level === 'low' ? warning(check, found, fix) : ok(check, found)
 }
 
@@ -131,11 +131,11 @@ function checkLock(path: string): Finding {
   const check = 'lock'
   try {
     acquireLock(path).release()
-    return ok(check, 'No node runs on this folder.')
+    return ok(check, 'No node is using this folder.')
   } catch (error) {
     if (error instanceof LockedError)
-      return ok(check, `A node runs on this folder (process ${error.holderPid ?? 'unknown'}).`)
-    return unusable(check, path, error, 'See who owns the folder and whether it can be written.')
+      return ok(check, `A node is using this folder (process ${error.holderPid ?? 'unknown'}).`)
+    return unusable(check, path, error, "Check the folder's owner and write permissions.")
   }
 }
 
@@ -147,26 +147,26 @@ async function checkCertificate(path: string, name: 'authority' | 'node'): Promi
     pem = await readFile(file, 'utf8')
     fingerprint(pem)
   } catch (error) {
-    if (name === 'authority') return unusable(check, file, error, `Restore ${file} from the backup.`)
+    if (name === 'authority') return unusable(check, file, error, `Restore ${file} from a backup.`)
     return isGone(file)
-      ? warning(check, `${file} is missing.`, 'The next start of the node makes a new one.')
-      : unusable(check, file, error, 'Move it aside: the next start of the node makes a new one.')
+      ? warning(check, `${file} is missing.`, 'The node creates a new certificate when it next starts.')
+      : unusable(check, file, error, 'Move the file out of the folder. The node creates a new certificate when it next starts.')
   }
   const { from, until } = validity(pem)
   const now = Date.now()
-  const dates = `It is valid from ${new Date(from).toISOString()} to ${new Date(until).toISOString()}`
+  const dates = `The certificate is valid from ${new Date(from).toISOString()} to ${new Date(until).toISOString()}`
   if (now < from)
-    return wrong(check, `${dates}, which is in the future.`, 'The clock of this machine is behind: set it.')
+    return wrong(check, `${dates}, so it is not valid yet.`, "This machine's clock is behind. Set the correct time.")
   if (now > until)
     return wrong(
       check,
-      `${dates}, which is in the past.`,
+      `${dates}, so it has expired.`,
       name === 'node'
-        ? 'Restart the node: it makes a new one.'
-        : 'Set the clock if it is wrong; else make a new CA and let every client trust it.',
+        ? 'Restart the node to renew the certificate.'
+        : 'Correct the clock if it is wrong. Otherwise, create a new CA and install it on every client.',
     )
   if (name === 'node' && renewalDue(pem, now))
-    return warning(check, `${dates}.`, 'Restart the node soon: it makes a new one.')
+    return warning(check, `${dates}.`, 'Restart the node soon to renew the certificate.')
   return ok(check, `${dates}, SHA-256 ${fingerprint(pem).colons}.`)
 }
 
@@ -178,8 +178,8 @@ function checkDatabase(file: string, fix: string): Finding {
     try {
       const rows = db.pragma('quick_check') as { quick_check: string }[]
       const faults = rows.map((row) => row.quick_check).filter((text) => text !== 'ok')
-      if (faults.length === 0) return ok(check, 'Its structure is intact.')
-      return wrong(check, `It is damaged: ${faults.slice(0, 3).join('; ')}.`, fix)
+      if (faults.length === 0) return ok(check, 'The database passed the integrity check.')
+      return wrong(check, `The database is damaged: ${faults.slice(0, 3).join('; ')}.`, fix)
     } finally {
       db.close()
     }
@@ -202,8 +202,8 @@ function* checkMembership(file: string): Generator<Finding> {
   if (why !== null)
     yield wrong(
       'cluster',
-      `The node serves nobody: ${why}`,
-      'When it joins again with the folder that it has, messages that only it took are given back to their senders.',
+      `The node is fenced and serves no clients: ${why}`,
+      'If it joins again with this data folder, messages that only this node accepted are returned to their senders as undelivered.',
     )
 }
 
@@ -228,8 +228,8 @@ function* checkClockAgainst(file: string): Generator<Finding> {
   if (newest === null || newest <= now + clockToleranceMs) return
   yield wrong(
     'clock',
-    `It is ${new Date(now).toISOString()} here, and the newest event of this node is of ${new Date(newest).toISOString()}.`,
-    'The clock of this machine is behind, or was ahead when that was written: set it before the node continues.',
+    `The time is ${new Date(now).toISOString()} on this machine, but the node's latest event is dated ${new Date(newest).toISOString()}.`,
+    "This machine's clock is behind, or was ahead when that event was written. Set the correct time before the node continues.",
   )
 }
 
@@ -240,8 +240,8 @@ function* checkTimeOff(file: string): Generator<Finding> {
   if (lastAt === null || now - lastAt <= doubtedOffMs) return
   yield warning(
     'clock',
-    `It is ${new Date(now).toISOString()} here, and this node ran last on ${new Date(lastAt).toISOString()}.`,
-    'If that is wrong, the clock of this machine is ahead: set it, because new messages carry its date.',
+    `The time is ${new Date(now).toISOString()} on this machine, and the node last ran at ${new Date(lastAt).toISOString()}.`,
+    "If that gap is wrong, this machine's clock is ahead. Correct it, because it sets the timestamps of new messages.",
   )
 }
 
@@ -251,8 +251,8 @@ function* checkWentBack(file: string): Generator<Finding> {
   if (at === null || at < Date.now() - wentBackAlertMs) return
   yield warning(
     'state',
-    `The node was found on ${new Date(at).toISOString()} to have been set back to an earlier state: messages that people had are gone.`,
-    `"holdfast status" names them, and so does: holdfast audit search --action ${wentBackAction}. A copy that has them is still of use: keep it.`,
+    `A rollback of this node was detected at ${new Date(at).toISOString()}: messages that users had received are lost.`,
+    `To list them, run "holdfast status" or: holdfast audit search --action ${wentBackAction}. Keep any copy of the data that still contains them.`,
   )
 }
 

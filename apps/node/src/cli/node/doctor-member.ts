@@ -26,14 +26,14 @@ function* findings(folder: string, db: Database.Database): Generator<Finding> {
     yield wrong(
       'address',
       lost,
-      `Add that address to this machine again, beside the new one; then tell the others the new one: holdfast cluster address NEW. See "Change a node's address" in docs/operating/cluster.md.`,
+      `Add that address to this machine again, alongside the new one. Then announce the new address to the other nodes: holdfast cluster address NEW. See "Change a node's address" in docs/operating/cluster.md.`,
     )
   const nodeId = db.prepare('SELECT nodeId FROM identity').pluck().get() as string
   const log = walFolder(join(folder, 'etcd'))
   if (new RaftPlaces(db, systemClock).of(nodeId) !== null && !existsSync(log))
     yield warning(
       'cluster',
-      `Its Raft log, ${log}, is gone.`,
-      'Start the node: it joins its cluster again by itself, as soon as the others are there.',
+      `The Raft log, ${log}, is missing.`,
+      'Start the node. It rejoins its cluster automatically once the other nodes are available.',
     )
 }

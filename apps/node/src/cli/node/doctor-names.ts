@@ -23,7 +23,7 @@ export function nameCollisions(db: Database.Database): Finding[] {
         warning(
           'names',
           `${same.length} ${plural} have names that differ only in their Unicode form: ${same.map(({ id, name }) => `${name} (${id})`).join(', ')}.`,
-          `Each is found by its exact spelling or its id. ${fix}`,
+          `Refer to each by its exact spelling or its id. ${fix}`,
         ),
       )
   })

@@ -24,7 +24,7 @@ export async function* checkNode(folder: string, port: number): AsyncGenerator<F
     for (const reason of Object.values(
       readNodeDb(join(dataDir, 'node.db'), (db) => keptHolds(new NodeValues(db, systemClock))) ?? {},
     ))
-      yield { check, level: 'wrong', found: `It takes no changes. ${reason}`, mend: null }
+      yield { check, level: 'wrong', found: `The node is read-only. ${reason}`, mend: null }
 }
 
 /** A relay answers nothing by itself. */
@@ -33,12 +33,12 @@ async function* askThroughRelay(dataDir: string, port: number): AsyncGenerator<F
   const { appliancePaths } = await import('../../machine/paths.ts')
   const answer = await new LocalNode({ ...appliancePaths(), node: dataDir }, port).readiness()
   yield answer.ready
-    ? ok(check, 'It is a relay, and a node at home serves through it.')
+    ? ok(check, 'This node is a relay, and a core node is reachable through it.')
     : {
         check,
         level: 'wrong',
-        found: `It is a relay, and no node at home serves through port ${port} (${answer.reason}).`,
-        mend: 'Check the nodes at home, the line and the firewall between; holdfast edge paths there prints the rules.',
+        found: `This node is a relay, but no ready core node is reachable through port ${port} (${answer.reason}).`,
+        mend: 'Check the core nodes, the link and any firewall between them. Run holdfast edge paths on the core to print the firewall rules.',
       }
 }
 
@@ -52,16 +52,16 @@ async function* askRunning(dataDir: string, port: number): AsyncGenerator<Findin
     // Who may not write into the folder was told so.
     if (error instanceof TrustFileError) return
     if (cause instanceof LocalNodeError)
-      yield { check, level: 'wrong', found: `It serves nobody. ${message}`, mend: null }
+      yield { check, level: 'wrong', found: `The node is not serving clients. ${message}`, mend: null }
     else
       yield warning(
         check,
-        `It runs, and does not answer on port ${port}.`,
-        'If it has just started, wait a moment. Else give its port with --port, or look at its log.',
+        `The node is running but not responding on port ${port}.`,
+        'If it has just started, wait a moment. Otherwise, specify its port with --port or check its log.',
       )
     return
   }
   const news = alerts.filter(({ code }) => !foundHere.has(code))
-  if (news.length === 0) yield ok(check, 'It reports no fault.')
+  if (news.length === 0) yield ok(check, 'The node reports no problems.')
   for (const { level, message } of news) yield { check, level: levels[level], found: message, mend: null }
 }

@@ -12,13 +12,13 @@ interface DoctorFlags {
 export function doctorCommand(): Command {
   return new Command('doctor')
     .option('--data <dir>', "the node's data folder; its disk, keys, lock and databases are checked too")
-    .option('--port <port>', 'HTTPS port of the node; default: that of its settings')
+    .option('--port <port>', 'HTTPS port of the node; default: the port in its settings')
     .option('--json', 'print JSON, one value per check')
-    .addHelpText('after', '\nChanges nothing. Exit code 1 when something is wrong.')
+    .addHelpText('after', '\nMakes no changes. Exits with 1 if a check fails.')
     .action(doctor)
 }
 
-const words = { ok: green('ok   '), warning: 'warn ', wrong: red('WRONG') } as const
+const words = { ok: green('ok   '), warning: 'warn ', wrong: red('FAIL ') } as const
 
 async function doctor(flags: DoctorFlags): Promise<void> {
   const { diagnose } = await import('./doctor-checks.ts')
@@ -31,7 +31,7 @@ async function doctor(flags: DoctorFlags): Promise<void> {
   if (wrong > 0) process.exitCode = exitCodes.refused
   if (!flags.json)
     print(
-      wrong === 0 ? '\nNothing is wrong.' : `\n${wrong} ${wrong === 1 ? 'thing is' : 'things are'} wrong.`,
+      wrong === 0 ? '\nNo checks failed.' : `\n${wrong} ${wrong === 1 ? 'check' : 'checks'} failed.`,
     )
 }
 

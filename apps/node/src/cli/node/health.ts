@@ -20,11 +20,11 @@ interface Answer {
 
 export function healthCommand(): Command {
   return new Command('health')
-    .option('--data <dir>', "the node's data folder, whose CA the answer is checked with")
-    .option('--port <port>', `HTTPS port of the node; default ${configSchema.shape.port.parse(undefined)}`)
+    .option('--data <dir>', "the node's data folder, whose CA is used to verify the response")
+    .option('--port <port>', `HTTPS port of the node; default: ${configSchema.shape.port.parse(undefined)}`)
     .addHelpText(
       'after',
-      '\nFor containers, service managers and scripts. Exit code 0 when the node serves, 1 when it does not.\nRun it as the user of the node, because it reads the data folder.',
+      '\nFor containers, service managers and scripts. Exits with 0 if the node is ready, and with 1 if it is not.\nRun it as the user that runs the node, because it reads the data folder.',
     )
     .action(health)
 }
@@ -41,8 +41,8 @@ async function health(flags: { data?: string; port?: string }): Promise<void> {
   const { status, body } = await ask(loopback(host), port, ca)
   const { ready, reason, readOnly } = readiness(body)
   if (status === 200 && ready)
-    return print(readOnly === null ? 'The node serves.' : `The node can only be read: ${readOnly}`)
-  print(sentence(`The node does not serve: ${reason ?? `it answered with status ${status}`}`))
+    return print(readOnly === null ? 'The node is ready.' : `The node is read-only: ${readOnly}`)
+  print(sentence(`The node is not ready: ${reason ?? `it responded with status ${status}`}`))
   process.exitCode = exitCodes.refused
 }
 
@@ -58,12 +58,12 @@ async function readAuthority(path: string): Promise<string> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT')
-      throw new Error(`There is no ${path}: name the folder of a node that has started before with --data.`)
-    throw new Error(`${path} cannot be read (${code}): run this as the user of the node.`)
+      throw new Error(`${path} does not exist. Use --data to specify the folder of a node that has been started before.`)
+    throw new Error(`${path} cannot be read (${code}). Run this as the user that runs the node.`)
   }
   // The file may also hold the authority's key, which is of no use here.
   const certificate = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/.exec(text)?.[0]
-  if (certificate === undefined) throw new Error(`${path} holds no certificate: run "holdfast doctor".`)
+  if (certificate === undefined) throw new Error(`${path} contains no certificate. Run "holdfast doctor".`)
   return certificate
 }
 
@@ -71,7 +71,7 @@ function ask(host: string, port: number, ca: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const fail = (why: string) =>
       reject(
-        new Error(`The node does not answer on ${host} port ${port} (${why}): see its log, or start it.`),
+        new Error(`The node is not responding on ${host} port ${port} (${why}). Check its log, or start it.`),
       )
     const asked = askOwnNode(ca, { host, port, path: '/readyz' })
     asked.on('response', (answer) => {
@@ -87,7 +87,7 @@ function ask(host: string, port: number, ca: string): Promise<Answer> {
       })
     })
     // For the whole exchange: a socket that sends a byte now and then never becomes idle.
-    const guard = setTimeout(() => asked.destroy(new Error('no answer in time')), answerTimeoutMs)
+    const guard = setTimeout(() => asked.destroy(new Error('timed out')), answerTimeoutMs)
     asked.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(guard)
       fail(error.code ?? error.message)

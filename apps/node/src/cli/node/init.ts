@@ -16,27 +16,27 @@ interface InitFlags {
 
 export function initCommand(): Command {
   return new Command('init')
-    .requiredOption('--data <dir>', 'folder of everything the node keeps; made when missing')
+    .requiredOption('--data <dir>', 'data folder of the node; created if missing')
     .requiredOption('--facility <name>', 'name of the facility')
     .option(
       '--domain <name>',
-      'domain of the facility, in which the nodes have their names; made from its name when absent, such as kaldvik.internal',
+      'domain for the host names of the nodes, such as kaldvik.internal; default: derived from the facility name',
     )
     .option(
       '--permit <name...>',
-      'names, addresses or networks on the internet for which its CA may issue too; the setting publicNames is among them',
+      'additional public host names, addresses or networks that the CA may sign for; the publicNames setting is always included',
     )
     .requiredOption('--node <name>', 'name of this node')
     .requiredOption('--admin <user>', 'login name of the first owner')
-    .option('--display-name <name>', "the owner's name as people see it")
+    .option('--display-name <name>', "the owner's display name")
     .option(
       '--admin-password-file <file>',
-      "file with the owner's password; - reads standard input; asked for without it",
+      "file with the owner's password; - reads standard input; prompts if omitted",
     )
     .option('--json', 'print one JSON value')
     .addHelpText(
       'after',
-      '\nPrints the recovery codes of the owner once. Print them and lock them away.\nAfterwards: holdfast serve --data DIR',
+      "\nShows the owner's recovery codes once. Print them and store them securely.\nNext step: holdfast serve --data DIR",
     )
     .action(init)
 }
@@ -45,7 +45,7 @@ async function init(flags: InitFlags): Promise<void> {
   const adminPassword = await readNewPassword({
     file: flags.adminPasswordFile,
     flag: '--admin-password-file',
-    prompt: `New password of ${flags.admin}: `,
+    prompt: `New password for ${flags.admin}: `,
   })
   const { initNode } = await import('../../roles/init-node.ts')
   const made = await initNode({
@@ -70,7 +70,7 @@ async function init(flags: InitFlags): Promise<void> {
     ['CA fingerprint', made.caFingerprint],
   ])
   for (const line of lines) print(line)
-  print('\nRecovery codes of the owner. Each works once. Print them and lock them away:')
+  print("\nThe owner's recovery codes. Each works once. Print them and store them securely:")
   for (const code of made.recoveryCodes) print(`  ${code}`)
-  print(`\nRun the node:  holdfast serve --data ${flags.data}`)
+  print(`\nStart the node:  holdfast serve --data ${flags.data}`)
 }

@@ -9,7 +9,7 @@ import { exitCodes } from '../run.ts'
 export function serveCommand(): Command {
   const command = new Command('serve').addHelpText(
     'after',
-    '\nSettings can also be in the file holdfast.json in the data folder and in variables: docs/reference/settings.md.\nSIGTERM and SIGINT shut the node down cleanly; a second one ends it at once.',
+    '\nSettings can also come from holdfast.json in the data folder and from environment variables: see docs/reference/settings.md.\nSIGTERM or SIGINT shuts the node down cleanly; a second signal stops it immediately.',
   )
   for (const key of configKeys) {
     const text = configSchema.shape[key].description ?? ''
@@ -52,7 +52,7 @@ async function serve(flags: Record<string, string | undefined>): Promise<void> {
   if (node.setupCode !== null)
     lines.push(
       `  Set-up code     ${node.setupCode}`,
-      `  Open the address in a browser and enter the code to set the node up.`,
+      `  Open the address in a browser and enter the code to set up the node.`,
     )
   // Standard output is for the log, so these lines for people go to standard error.
   // The listener is in place before the node says that it serves: it may be stopped at once.

@@ -23,7 +23,7 @@ export function settingsCommand(): Command {
       provenCommand(remoteCommand('set'))
         .description("Change one of the facility's settings.")
         .argument('<setting>', keys.join(', '))
-        .argument('<value>', 'the new value; true or false, a number, a word, JSON, or none to unset it')
+        .argument('<value>', 'new value: true, false, a number, a word, JSON, or none to unset it')
         .option(...grantOption)
         .action(set),
     )
@@ -32,7 +32,7 @@ export function settingsCommand(): Command {
 function keyOf(setting: string): Key {
   const key = keys.find((name) => name === setting)
   if (key === undefined)
-    throw new UsageError(`There is no setting "${setting}". There are: ${keys.join(', ')}.`)
+    throw new UsageError(`There is no setting "${setting}". Available settings: ${keys.join(', ')}.`)
   return key
 }
 
@@ -51,7 +51,7 @@ async function set(setting: string, value: string, flags: RemoteFlags & GrantFil
   const key = keyOf(setting)
   const settings = await update({ [key]: parseValue(key, value) }, flags)
   if (flags.json) printJson(settings)
-  else print(`${key} is ${text(settings[key])} now.`)
+  else print(`${key} is now ${text(settings[key])}.`)
 }
 
 async function update(
@@ -82,7 +82,7 @@ function parseJson(value: string): unknown {
   try {
     return JSON.parse(value)
   } catch (cause) {
-    throw new UsageError(`${value} is not JSON: ${(cause as Error).message}.`)
+    throw new UsageError(`${value} is not valid JSON: ${(cause as Error).message}.`)
   }
 }
 

@@ -9,28 +9,28 @@ import { print } from '../output.ts'
 export function signaturesCommand(): Command {
   return new Command('signatures')
     .description(
-      'Take malware signatures from a folder, such as that of a stick, or from an update bundle, for clamd on this machine. As root. Each file is tried first, and clamd uses it at once.',
+      'Install malware signatures for clamd on this machine, from a folder (for example on a USB stick) or an update bundle. Requires root. Each file is tested first, and clamd uses it immediately.',
     )
-    .argument('<source>', 'a folder with main.cvd, daily.cvd and bytecode.cvd, or the file of a bundle')
-    .option('--database <folder>', 'where clamd reads them', debianClamav.database)
-    .option('--clamd <file>', 'its settings', debianClamav.clamd)
+    .argument('<source>', 'folder with main.cvd, daily.cvd and bytecode.cvd, or an update bundle file')
+    .option('--database <folder>', "clamd's signature database folder", debianClamav.database)
+    .option('--clamd <file>', "clamd's configuration file", debianClamav.clamd)
     .option(
       '--release-root <file>',
-      'the vendor certificate, if this program was not installed by the vendor',
+      'vendor certificate, if this installation does not include one',
     )
     .action(take)
 }
 
 async function take(source: string, flags: Clamav & { releaseRoot?: string }): Promise<void> {
   const about = statSync(source, { throwIfNoEntry: false })
-  if (about === undefined) throw new CommandError(`There is no ${source}.`)
+  if (about === undefined) throw new CommandError(`${source} does not exist.`)
   const unpacked = about.isFile() ? await unpack(source, flags.releaseRoot) : null
   try {
     const { found, taken } = await takeSignatures(unpacked ?? source, flags)
     if (found.length === 0)
-      throw new UsageError(`${source} has no signatures: files such as main.cvd and daily.cvd.`)
-    if (taken.length === 0) print('clamd has these signatures already, or newer ones.')
-    else print(`clamd has these signatures now: ${taken.join(', ')}.`)
+      throw new UsageError(`${source} contains no signature files, such as main.cvd or daily.cvd.`)
+    if (taken.length === 0) print('clamd already has these signatures or newer ones.')
+    else print(`Installed signatures for clamd: ${taken.join(', ')}.`)
   } finally {
     if (unpacked !== null) rmSync(unpacked, { recursive: true })
   }

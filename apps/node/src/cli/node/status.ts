@@ -26,18 +26,18 @@ function show(view: StatusView, backups: BackupStatus | null): void {
   const lines = facts([
     ['Facility', view.facility],
     ['Node', `${view.nodeName} (${view.nodeId}), version ${view.version}`],
-    ...(home ? [['Line', disconnectedText(home)] as const] : []),
-    ['Up', age(view.startedAt, view.now)],
+    ...(home ? [['Link', disconnectedText(home)] as const] : []),
+    ['Uptime', age(view.startedAt, view.now)],
     ['Addresses', view.addresses.join(' ')],
     ['CA fingerprint', view.caFingerprint],
-    ['Certificate', `until ${dateTime(view.certificateExpiresAt)}`],
-    ['People', `${view.people} (${sample.peopleOnline} here, ${count(sample.connections, 'connection')})`],
-    ['Devices', atHome(`${devices.approved} approved, ${devices.pending} waiting`)],
+    ['Certificate', `valid until ${dateTime(view.certificateExpiresAt)}`],
+    ['People', `${view.people} (${sample.peopleOnline} online, ${count(sample.connections, 'connection')})`],
+    ['Devices', atHome(`${devices.approved} approved, ${devices.pending} pending`)],
     ['Channels', view.channels],
     ['Messages', `${view.messages} (${sample.messagesPerSecond.toFixed(1)}/s)`],
     ['Files', atHome(view.files ? `${view.files.count} (${bytes(view.files.bytes)})` : null)],
     [
-      'Ack time',
+      'Time to store',
       sample.ackP50Ms === null
         ? null
         : `p50 ${sample.ackP50Ms.toFixed(1)} ms, p99 ${sample.ackP99Ms?.toFixed(1)} ms`,
@@ -45,8 +45,8 @@ function show(view: StatusView, backups: BackupStatus | null): void {
     ['Audit events', atHome(view.auditEvents)],
     ['Log index', view.logIndex],
     ['Data', `${bytes(view.dataBytes)}, ${bytes(view.diskFreeBytes)} of ${bytes(view.diskTotalBytes)} free`],
-    ['Newest backup', backups && newestText(backups, view.now)],
-    ['Memory', `${bytes(sample.rssBytes)}, processor ${sample.cpuPercent.toFixed(0)} %`],
+    ['Latest backup', backups && newestText(backups, view.now)],
+    ['Memory', `${bytes(sample.rssBytes)}, CPU ${sample.cpuPercent.toFixed(0)} %`],
   ])
   for (const line of lines) print(line)
   for (const alert of view.alerts)

@@ -13,22 +13,22 @@ export function deviceCommand(): Command {
   const named = (name: string, summary: string): Command =>
     remoteCommand(name)
       .description(summary)
-      .argument('<device>', 'a device by id, or by name if only one has it')
+      .argument('<device>', 'device id, or its name if that is unique')
   return new Command('device')
     .addCommand(
       remoteCommand('list')
         .description('List devices.')
         .option('--status <status>', statuses.join(', '), oneOf(statuses))
-        .option('--person <name>', 'only those of this person')
-        .option('--text <text>', 'only those whose name, platform or site contains this')
+        .option('--person <name>', "only this person's devices")
+        .option('--text <text>', 'only devices whose name, platform or site contains this text')
         .action(list),
     )
     .addCommand(named('show', 'Show a device and its certificate.').action(show))
-    .addCommand(named('approve', 'Approve a waiting device.').action(approve))
+    .addCommand(named('approve', 'Approve a pending device.').action(approve))
     .addCommand(
-      named('revoke', 'Revoke a device: its connections end at once, and its key is never accepted again.')
-        .option('--reason <text>', 'why, for the audit log')
-        .option('--end-sessions', 'end all other sessions of its person, too')
+      named('revoke', 'Revoke a device: its connections close immediately, and its key is never accepted again.')
+        .option('--reason <text>', 'reason, for the audit log')
+        .option('--end-sessions', "also end all other sessions of the device's user")
         .action(revoke),
     )
     .addCommand(
@@ -47,7 +47,7 @@ const columns: Column<DeviceView>[] = [
   { title: 'status', value: (row) => row.status },
   { title: 'platform', value: (row) => row.platform },
   { title: 'site', value: (row) => row.site },
-  { title: 'here', value: (row) => row.presence },
+  { title: 'presence', value: (row) => row.presence },
   { title: 'last seen', value: (row) => age(row.lastSeenAt), right: true },
 ]
 
@@ -62,13 +62,13 @@ async function list(
     ...(flags.person === undefined ? {} : { person: (await findPerson(api, flags.person)).id }),
   }
   const rows = await allRows((page) => api.devices.list.query({ ...filter, ...page }))
-  printRows(rows, { json: flags.json, empty: 'No device matches.', columns })
+  printRows(rows, { json: flags.json, empty: 'No devices match.', columns })
 }
 
 async function mine(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const rows: DeviceView[] = await remote.api.devices.mine.query()
-  printRows(rows, { json: flags.json, empty: 'You have no device.', columns })
+  printRows(rows, { json: flags.json, empty: 'You have no devices.', columns })
 }
 
 async function show(reference: string, flags: RemoteFlags): Promise<void> {
@@ -104,7 +104,7 @@ async function approve(reference: string, flags: RemoteFlags): Promise<void> {
   const { id } = await findDevice(remote.api, reference)
   const view = await remote.api.devices.approve.mutate({ id })
   if (flags.json) printJson(view)
-  else print(`${view.name} of ${view.personName} is approved.`)
+  else print(`Approved the device ${view.name} of ${view.personName}.`)
 }
 
 async function revoke(
@@ -119,7 +119,7 @@ async function revoke(
     ...(flags.endSessions && { endSessions: true }),
   })
   if (flags.json) printJson(view)
-  else print(`${view.name} of ${view.personName} is revoked.`)
+  else print(`Revoked the device ${view.name} of ${view.personName}.`)
 }
 
 async function enrol(flags: RemoteFlags & { name?: string }): Promise<void> {
@@ -141,5 +141,5 @@ async function enrol(flags: RemoteFlags & { name?: string }): Promise<void> {
   if (flags.json) printJson(view)
   else if (view.status === 'approved')
     print(`${view.name} (${view.id}) is approved. Sign in again to bind the session to it.`)
-  else print(`${view.name} (${view.id}) waits for approval. Sign in again once it is approved.`)
+  else print(`${view.name} (${view.id}) is awaiting approval. Sign in again once it is approved.`)
 }

@@ -26,22 +26,22 @@ type GrantFlags = RemoteFlags & Omit<GrantCreate, 'call'>
 export function grantCommand(): Command {
   return new Command('grant')
     .addCommand(createCommand())
-    .addCommand(remoteCommand('list').description('List grants, and what became of them.').action(list))
+    .addCommand(remoteCommand('list').description('List grants and their usage.').action(list))
     .addCommand(
       remoteCommand('revoke')
         .description(
-          'Revoke a grant: its code is of no use any more, nor are open invitations that were made with it.',
+          'Revoke a grant. Its code and any open invitations created with it become invalid.',
         )
-        .argument('<id>', 'as holdfast grant list shows it')
+        .argument('<id>', 'grant id, as shown by holdfast grant list')
         .action(revoke),
     )
     .addCommand(
       new Command('use')
         .description(
-          'Make the call of a fixed grant. Needs its code, and no login. Settings, staff and retention grants are used with --grant-file.',
+          'Run the operation of a fixed grant, using its code instead of signing in. For settings, staff and retention grants, use --grant-file on the command itself.',
         )
-        .option('--code-file <file>', 'file with the code; - reads standard input; asked for without it')
-        .option('--json', 'print what the node answers, as JSON')
+        .option('--code-file <file>', 'file with the code; - reads standard input; prompts if omitted')
+        .option('--json', "print the node's response as JSON")
         .action(use),
     )
 }
@@ -50,15 +50,15 @@ function createCommand(): Command {
   const creating = (name: string, summary: string): Command =>
     provenCommand(remoteCommand(name))
       .description(summary)
-      .option('--uses <n>', 'how often', integer(grantUses.least, grantUses.most), grantUses.usual)
-      .option('--days <n>', 'for how long', integer(grantDays.least, grantDays.most), grantDays.usual)
+      .option('--uses <n>', 'maximum number of uses', integer(grantUses.least, grantUses.most), grantUses.usual)
+      .option('--days <n>', 'validity of the grant in days', integer(grantDays.least, grantDays.most), grantDays.usual)
   return new Command('create')
     .description('Let a script run a privileged operation without signing in. Only owners can create grants.')
     .addCommand(
-      creating('invite', 'Make codes for new nodes, as holdfast cluster invite does.')
+      creating('invite', 'Create join codes for new nodes, like holdfast cluster invite.')
         .option(
           '--minutes <n>',
-          'how long each of them is valid',
+          'validity of each join code in minutes',
           integer(invitationMinutes.least, invitationMinutes.most),
           invitationMinutes.usual,
         )
@@ -68,7 +68,7 @@ function createCommand(): Command {
     )
     .addCommand(
       creating('remove-node', 'Remove a member of the cluster.')
-        .argument('<node>', 'a member by name or id')
+        .argument('<node>', 'member name or id')
         .action((name: string, flags: GrantFlags) =>
           create(flags, async ({ api }) => {
             const { nodeId } = findMember(await api.cluster.status.query(), name)
@@ -77,13 +77,13 @@ function createCommand(): Command {
         ),
     )
     .addCommand(
-      creating('renew-keys', 'Replace the keys between the nodes.').action((flags: GrantFlags) =>
+      creating('renew-keys', 'Rotate the keys between nodes.').action((flags: GrantFlags) =>
         create(flags, () => ({ action: 'cluster.renewKeys', input: {} })),
       ),
     )
     .addCommand(
-      creating('gateway', 'Let gateways join by themselves, each with all channels.')
-        .option('--name <name>', 'what they are called, each with a number behind it', 'gateway')
+      creating('gateway', 'Let gateways join automatically, each with all channels.')
+        .option('--name <name>', 'name prefix of the gateways; a number is appended', 'gateway')
         .action((flags: GrantFlags & { name: string }) =>
           create(flags, () => ({
             action: 'edges.invite',
@@ -99,8 +99,8 @@ function createCommand(): Command {
         ),
     )
     .addCommand(
-      creating('set-role', 'Give a person a role.')
-        .argument('<name>', 'a person by name or id')
+      creating('set-role', "Set a person's role.")
+        .argument('<name>', 'login name or id')
         .argument('<role>', roles.join(', '), oneOf(roles))
         .action((name: string, role: Role, flags: GrantFlags) =>
           create(flags, async ({ api }) => ({
@@ -111,7 +111,7 @@ function createCommand(): Command {
     )
     .addCommand(
       creating('erase', 'Erase a person.')
-        .argument('<name>', 'a person by name or id')
+        .argument('<name>', 'login name or id')
         .action((name: string, flags: GrantFlags) =>
           create(flags, async ({ api }) => ({
             action: 'people.erase',
@@ -138,7 +138,7 @@ function createCommand(): Command {
     )
     .addCommand(
       creating('retention', 'Set the retention of channels, with holdfast channel set --grant-file.')
-        .argument('[channels...]', 'channels by name or id; without any, all except direct ones')
+        .argument('[channels...]', 'channel names or ids; default: all except direct conversations')
         .requiredOption(
           '--min-days <days>',
           'the shortest retention that the script may set',
@@ -174,8 +174,8 @@ async function create(
     before: `${title}: ${times(uses)} until ${dateTime(expiresAt)}, by anyone who has this code:`,
     after: [
       action === 'edges.invite'
-        ? 'Keep it in a file that only the gateways can read, and name it in their setting gatewayCodeFile.'
-        : `Keep it in a file that only the script can read:  ${commands.join('  or  ')}`,
+        ? 'Store it in a file that only the gateways can read, and set their gatewayCodeFile to that file.'
+        : `Store it in a file that only the script can read:  ${commands.join('  or  ')}`,
       `To revoke it: holdfast grant revoke ${id}`,
     ],
   })
@@ -187,19 +187,19 @@ async function list(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   printRows<GrantView>(await remote.api.grants.list.query(), {
     json: flags.json,
-    empty: 'There is no grant. Make one: holdfast grant create',
+    empty: 'There are no grants. Create one: holdfast grant create',
     columns: [
       { title: 'id', value: (row) => row.id },
-      { title: 'what', value: (row) => row.title },
-      { title: 'by', value: (row) => row.createdBy },
+      { title: 'operation', value: (row) => row.title },
+      { title: 'created by', value: (row) => row.createdBy },
       { title: 'used', value: (row) => `${row.used} of ${row.uses}`, right: true },
       {
         title: 'open invitations',
         value: (row) => (row.invitations === 0 ? '' : String(row.invitations)),
         right: true,
       },
-      { title: 'last', value: (row) => (row.usedAt === null ? '' : dateTime(row.usedAt)) },
-      { title: 'until', value: (row) => dateTime(row.expiresAt) },
+      { title: 'last used', value: (row) => (row.usedAt === null ? '' : dateTime(row.usedAt)) },
+      { title: 'expires', value: (row) => dateTime(row.expiresAt) },
     ],
   })
 }
@@ -208,7 +208,7 @@ async function revoke(id: string, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   await remote.api.grants.revoke.mutate({ id })
   if (flags.json) printJson({ id, revoked: true })
-  else print(`The grant ${id} is revoked.`)
+  else print(`Revoked grant ${id}.`)
 }
 
 async function use({ codeFile, json }: { codeFile?: string; json?: boolean }): Promise<void> {

@@ -7,20 +7,20 @@ import { allRows, findGroup } from '../resolve.ts'
 
 export function groupCommand(): Command {
   const named = (name: string, summary: string): Command =>
-    remoteCommand(name).description(summary).argument('<group>', 'a group by name or id')
+    remoteCommand(name).description(summary).argument('<group>', 'group name or id')
   return new Command('group')
     .addCommand(
       remoteCommand('create')
-        .description('Make a group.')
+        .description('Create a group.')
         .argument('<name>', 'name of the group', matching(nameSchema))
-        .option('--description <text>', 'who is in it')
+        .option('--description <text>', 'description of the group')
         .option('--members <names>', 'people, separated by commas', names)
         .action(create),
     )
     .addCommand(
       remoteCommand('list')
         .description('List groups.')
-        .option('--text <text>', 'only those whose name contains this')
+        .option('--text <text>', 'only groups whose name contains this text')
         .action(list),
     )
     .addCommand(
@@ -38,7 +38,7 @@ export function groupCommand(): Command {
         ),
     )
     .addCommand(
-      named('delete', 'Delete a group; its members leave the channels that they are in through it.').action(
+      named('delete', 'Delete a group. Its members lose the channel memberships that came from the group.').action(
         remove,
       ),
     )
@@ -56,7 +56,7 @@ async function create(
   })
   if (flags.json) printJson(view)
   else
-    print(`Made the group ${view.name} (${view.id}) with ${count(view.members.length, 'person', 'people')}.`)
+    print(`Created the group ${view.name} (${view.id}) with ${count(view.members.length, 'person', 'people')}.`)
 }
 
 async function list(flags: RemoteFlags & { text?: string }): Promise<void> {
@@ -65,7 +65,7 @@ async function list(flags: RemoteFlags & { text?: string }): Promise<void> {
   const rows = await allRows((page) => remote.api.groups.list.query({ ...filter, ...page }))
   printRows(rows, {
     json: flags.json,
-    empty: 'There is no group yet.',
+    empty: 'No groups found.',
     columns: [
       { title: 'name', value: (row) => row.name },
       { title: 'people', value: (row) => row.members.length, right: true },
@@ -89,7 +89,7 @@ async function members(
     members: people,
   })
   if (flags.json) printJson(view)
-  else print(`${view.name} has ${count(view.members.length, 'person', 'people')} now.`)
+  else print(`${view.name} now has ${count(view.members.length, 'person', 'people')}.`)
 }
 
 async function remove(group: string, flags: RemoteFlags): Promise<void> {
@@ -97,5 +97,5 @@ async function remove(group: string, flags: RemoteFlags): Promise<void> {
   const { id, name } = await findGroup(remote.api, group)
   await remote.api.groups.remove.mutate({ id })
   if (flags.json) printJson({ id, deleted: true })
-  else print(`The group ${name} is deleted.`)
+  else print(`Deleted the group ${name}.`)
 }

@@ -32,7 +32,7 @@ export function columnChoice(text: string, before: ColumnChoice = {}): ColumnCho
   const [, name = '', title = ''] = /^([^=]*)=(.*)$/.exec(text) ?? []
   const field = fields.find((each) => keyOf(each) === keyOf(name))
   if (field === undefined)
-    throw new InvalidArgumentError(`Write FIELD=TITLE, where FIELD is one of ${fields.join(', ')}.`)
+    throw new InvalidArgumentError(`Use FIELD=TITLE, where FIELD is one of ${fields.join(', ')}.`)
   return { ...before, [field]: title.trim() }
 }
 
@@ -53,7 +53,7 @@ export async function readPeople(path: string, flags: ReadFlags): Promise<People
     const others = source.sheets.filter(({ name, rows }) => name !== file.sheet && rows.length > 0)
     if (file.sheet !== undefined && others.length > 0)
       note(
-        `holdfast: reading the sheet ${excerpt(file.sheet)}, and not ${others.map(({ name }) => excerpt(name)).join(', ')}`,
+        `holdfast: reading the sheet ${excerpt(file.sheet)}; ignoring ${others.map(({ name }) => excerpt(name)).join(', ')}`,
       )
   } else if (source.encoding === 'windows-1252' && flags.encoding === undefined)
     await confirmNames(path, file, flags)
@@ -79,13 +79,13 @@ async function confirmNames(path: string, { people }: PeopleFile, { dryRun }: Re
   const { encodedSamples } = await import('@holdfast/api/client/people-import/person-row')
   const names = encodedSamples(people).slice(0, shownNames)
   if (names.length === 0) return
-  const read = `${path} is not Unicode. Read as Windows-1252 its names are: ${names.join(', ')}.`
-  const advice = `${read} If they are right, give --encoding windows-1252; or save the file as "CSV UTF-8".`
+  const read = `${path} is not Unicode. Read as Windows-1252, it contains these names: ${names.join(', ')}.`
+  const advice = `${read} If they are correct, use --encoding windows-1252. Otherwise, save the file as "CSV UTF-8".`
   if (dryRun) return note(`holdfast: ${advice}`)
   if (path === '-' || !process.stdin.isTTY) throw new CommandError(advice)
   note(read)
-  if ((await ask('Are they right? Type yes: ')).trim().toLowerCase() !== 'yes')
-    throw new CommandError('Nobody was added. Save the file as "CSV UTF-8" and import it again.')
+  if ((await ask('Are the names correct? Type yes: ')).trim().toLowerCase() !== 'yes')
+    throw new CommandError('No people were added. Save the file as "CSV UTF-8" and import it again.')
 }
 
 /** Names the source of each field, unless the titles are Holdfast's own, and the unused columns. */
@@ -112,7 +112,7 @@ export function noteFix({ refused, header, columns }: PeopleFile): void {
       `Line ${header.line} has: ${titles.slice(0, shownTitles).join(', ')}${titles.length > shownTitles ? ', …' : ''}`,
     )
   if (options.has('headerLine'))
-    note('Name the line of the header with --header-line N, or 0 if the file has none.')
+    note('Specify the header line with --header-line N, or 0 if the file has none.')
   note('Choose columns with --column FIELD=TITLE or FIELD=#N (FIELD= for none), and check with --dry-run.')
   if (columns.name !== undefined) return
   const example = (choice: string, result: string) => note(`  --column name=${choice.padEnd(12)}${result}`)

@@ -36,7 +36,7 @@ const progressLines = 10
 export function importCommand(): Command {
   return provenCommand(remoteCommand('import'))
     .description(
-      'Add people from a CSV file or an Excel workbook with the columns name, displayName, role, password, or their usual titles in English, German or Active Directory. A malformed or ambiguous file adds nobody. To resume an interrupted import, import its file of passwords.',
+      'Import people from a CSV file or an Excel workbook with the columns name, displayName, role, password, or their usual titles in English, German or Active Directory. Nothing is imported from a malformed or ambiguous file. To resume an interrupted import, import its password file.',
     )
     .argument(
       '<file>',
@@ -52,12 +52,12 @@ export function importCommand(): Command {
     .option('--sheet <name>', 'worksheet to read, if the workbook has several')
     .option(
       '--passwords <file>',
-      'write the generated passwords to this new file and do not print them; without it they are printed and written to FILE-passwords.csv',
+      'write the generated passwords to this new file instead of printing them; by default they are printed and written to FILE-passwords.csv',
     )
     .addOption(new Option('--no-passwords-file', 'only print the generated passwords').conflicts('passwords'))
     .option(
       '--encoding <name>',
-      'take a file that is not Unicode without asking: windows-1252',
+      'accept a non-Unicode file without confirmation: windows-1252',
       oneOf(['windows-1252']),
     )
     .action(importPeopleFile)
@@ -73,7 +73,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   // Before anybody is added: a password that only this process knows would be lost with it.
   const written = file.people.some(({ isMade }) => isMade) ? await writeSheet(path, file.people, flags) : null
   if (written !== null && file.people.length > limits.importPeople)
-    note(`holdfast: the passwords are in ${written}. If this import is cut off, import that file to go on.`)
+    note(`holdfast: the passwords are in ${written}. If this import is interrupted, import that file to resume.`)
   const { added, refused } = await importPeople(remote.api, file.people, progressOf(file.people.length))
   const made = added.filter(({ isMade }) => isMade).length
   const sheet = made > 0 ? written : null
@@ -87,7 +87,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
     password: isMade ? person.password : null,
   }))
   const summary = [
-    added.length === 0 ? 'Nobody was added.' : `${count(added.length, 'person', 'people')} added.`,
+    added.length === 0 ? 'No people were added.' : `${count(added.length, 'person', 'people')} added.`,
     ...(sheet === null
       ? []
       : [`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`]),
@@ -122,7 +122,7 @@ function reportRows(verb: string, skipped: readonly RowReport[], refused: readon
 function reportRejected(file: PeopleFile, flags: ImportFlags): void {
   const refused = file.refused.map(({ line, why }) => ({ line, why }))
   if (flags.json) printResult({ added: [], refused, skipped: file.skipped, passwords: null })
-  else print('Nobody was added.')
+  else print('No people were added.')
   for (const { line, why } of refused) note(`holdfast: line ${line}: ${why}`)
   noteFix(file)
   process.exitCode = 1
@@ -143,7 +143,7 @@ async function dryRun(file: PeopleFile, flags: ImportFlags): Promise<void> {
   if (flags.json) printResult({ added, refused, skipped: file.skipped, passwords: null, dryRun: true })
   else
     printRows(added, {
-      empty: 'Nobody would be added.',
+      empty: 'No people would be added.',
       columns: [
         { title: 'line', value: (row) => row.line, right: true },
         { title: 'name', value: (row) => row.name },
@@ -166,7 +166,7 @@ async function writeSheet(
   if (!passwordsFile) return null
   if (passwords !== undefined && existsSync(passwords))
     throw new CommandError(
-      `${passwords} is there already, with the passwords of an earlier import. Import it to continue that one, or name another file with --passwords.`,
+      `${passwords} already exists and may contain the passwords of a previous import. Import it to resume that import, or specify another file with --passwords.`,
     )
   const sheet = passwords ?? unusedSheetPath(path)
   const { passwordSheet } = await import('@holdfast/api/client/people-file')
@@ -189,7 +189,7 @@ function unusedSheetPath(path: string): string {
     if (!existsSync(sheet)) return sheet
     if (n === 1)
       note(
-        `holdfast: ${sheet} of an earlier import is kept. If that import was interrupted, import that file.`,
+        `holdfast: keeping ${sheet} from a previous import. If that import was interrupted, import that file.`,
       )
   }
 }

@@ -20,37 +20,37 @@ import { importCommand } from './import.ts'
 
 const statuses = ['active', 'suspended', 'erased'] as const
 
-const ownPassword = 'file with your own password, if the node asks for it again'
+const ownPassword = 'file with your own password, if you must re-authenticate'
 
 export function personCommand(): Command {
   const named = (name: string, summary: string): Command =>
-    remoteCommand(name).description(summary).argument('<name>', 'a person by name or id')
+    remoteCommand(name).description(summary).argument('<name>', 'login name or id')
   return new Command('person')
     .addCommand(
       remoteCommand('add')
-        .description('Add a person. Without a password the person cannot sign in until one is set.')
+        .description('Add a person. The person cannot sign in until a password is set.')
         .argument('<name>', 'login name', matching(nameSchema))
-        .option('--display-name <name>', 'name as people see it')
-        .option('--password-file <file>', 'file with the first password; - reads standard input')
+        .option('--display-name <name>', 'display name')
+        .option('--password-file <file>', 'file with the initial password; - reads standard input')
         .option('--own-password-file <file>', ownPassword)
         .option(...codeOption)
         .option('--role <role>', roles.join(', '), oneOf(roles))
-        .option('--service', 'a program, not a person')
-        .option('--must-change', 'a new password must be chosen at the first login')
+        .option('--service', 'create a service account for a program')
+        .option('--must-change', 'require a password change at the first sign-in')
         .option(...grantOption)
         .action(add),
     )
     .addCommand(
       remoteCommand('list')
         .description('List people.')
-        .option('--text <text>', 'only those whose name contains this')
+        .option('--text <text>', 'only people whose name contains this text')
         .option('--role <role>', 'only this role', oneOf(roles))
         .option('--status <status>', statuses.join(', '), oneOf(statuses))
         .action(list),
     )
     .addCommand(named('show', 'Show a person with groups, channels, devices and sessions.').action(show))
     .addCommand(
-      named('suspend', 'Suspend a person: every session ends at once.').action(
+      named('suspend', 'Suspend a person and end all their sessions immediately.').action(
         change('suspended', (api, id) => api.people.suspend.mutate({ id })),
       ),
     )
@@ -68,14 +68,14 @@ export function personCommand(): Command {
       provenCommand(
         named(
           'confirm',
-          'After somebody else has set a password: say that the person chose the present one. The account reads older messages again.',
+          'After a password reset, confirm that the person chose the current password. This restores their access to older messages.',
         ),
       )
-        .option('--yes', 'do not ask')
+        .option('--yes', 'do not ask for confirmation')
         .action(confirm),
     )
     .addCommand(
-      provenCommand(named('set-role', 'Set what a person may do.'))
+      provenCommand(named('set-role', "Set a person's role."))
         .argument('<role>', roles.join(', '), oneOf(roles))
         .option(...grantOption)
         .action(setRole),
@@ -84,29 +84,29 @@ export function personCommand(): Command {
       named('set-password', 'Set a new password.')
         .option(
           '--password-file <file>',
-          'file with the password; - reads standard input; asked for without it',
+          'file with the password; - reads standard input; prompts if omitted',
         )
         .option('--own-password-file <file>', ownPassword)
         .option(...codeOption)
         .option(
           '--keep',
-          'fail unless the account keeps the password: a service does, a person must change it',
+          'fail if the password would be temporary: a service account keeps it, but a person must change it',
         )
         .action(setPassword),
     )
     .addCommand(
-      provenCommand(named('reset-factors', 'Remove the second factors of somebody who lost them.'))
-        .addHelpText('after', '\nOf the helpdesk two people have to do it, one after the other.')
+      provenCommand(named('reset-factors', 'Remove the second factors of a person who has lost them.'))
+        .addHelpText('after', '\nFor the helpdesk role, 2 people must each run this command, one after the other.')
         .action(resetFactors),
     )
     .addCommand(
       provenCommand(
         named(
           'erase',
-          'Erase a person for good: name, devices, sessions and sent files are deleted, messages stay without the name.',
+          'Permanently erase a person. Their name, devices, sessions and sent files are deleted; their messages remain, without the name.',
         ),
       )
-        .option('--yes', 'do not ask')
+        .option('--yes', 'do not ask for confirmation')
         .action(erase),
     )
     .addCommand(importCommand())
@@ -145,7 +145,7 @@ async function add(name: string, flags: AddFlags): Promise<void> {
   if (flags.json) return printJson(view)
   print(`Added ${view.name} (${view.role}, ${view.id}).`)
   if (password === undefined && view.kind === 'person')
-    print(`Without a password ${view.name} cannot sign in: holdfast person set-password ${view.name}`)
+    print(`${view.name} cannot sign in until you set a password: holdfast person set-password ${view.name}`)
 }
 
 async function addPerson(
@@ -170,13 +170,13 @@ async function list(
   const rows = await allRows((page) => remote.api.people.list.query({ ...filter, ...page }))
   printRows(rows, {
     json: flags.json,
-    empty: 'No person matches.',
+    empty: 'No people match.',
     columns: [
       { title: 'name', value: (row) => row.name },
-      { title: 'shown as', value: (row) => row.displayName },
+      { title: 'display name', value: (row) => row.displayName },
       { title: 'role', value: (row) => (row.kind === 'service' ? `${row.role}, service` : row.role) },
       { title: 'status', value: (row) => (isLocked(row) ? 'locked' : row.status) },
-      { title: 'here', value: (row) => row.presence },
+      { title: 'presence', value: (row) => row.presence },
       { title: 'last seen', value: (row) => age(row.lastSeenAt), right: true },
     ],
   })
@@ -201,7 +201,7 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
     ['Presence', presence(view)],
     ['Added', dateTime(view.createdAt)],
     ['Second factors', view.factors.join(', ')],
-    ['Older messages', view.pastClosedAt === null ? 'open' : `closed since ${dateTime(view.pastClosedAt)}`],
+    ['Older messages', view.pastClosedAt === null ? 'readable' : `locked since ${dateTime(view.pastClosedAt)}`],
     ['Groups', view.groups.map((group) => group.name).join(', ')],
     ['Channels', view.channels.map((channel) => channel.name ?? 'direct').join(', ')],
     ['Devices', view.devices.map((device) => `${device.name} (${device.status})`).join(', ')],
@@ -242,14 +242,14 @@ async function setRole(name: string, role: Role, flags: RemoteFlags & GrantFileF
   }
   const view = await update()
   if (flags.json) printJson(view)
-  else print(`${view.name} is ${view.role} now.`)
+  else print(`${view.name} now has the role ${view.role}.`)
 }
 
 async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean }): Promise<void> {
   const password = await readNewPassword({
     file: flags.passwordFile,
     flag: '--password-file',
-    prompt: `New password of ${name}: `,
+    prompt: `New password for ${name}: `,
   })
   await using remote = await openRemote(asCaller(flags))
   const { id, name: known, kind } = await findPerson(remote.api, name)
@@ -258,7 +258,7 @@ async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean
   if (flags.json) printJson({ id, mustChange })
   else
     print(
-      `The password of ${known} is set${mustChange ? '; another one must be chosen at the next login' : ''}.`,
+      `The password for ${known} is set${mustChange ? '; it must be changed at the next sign-in' : ''}.`,
     )
 }
 
@@ -267,8 +267,8 @@ async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {
   const { id, name: known } = await findPerson(remote.api, name)
   const { isDone } = await remote.api.people.resetFactors.mutate({ id })
   if (flags.json) printJson({ id, isDone })
-  else if (isDone) print(`${known} has no second factor any more.`)
-  else print('You have asked for it. Somebody else has to do the same, or an owner or security officer.')
+  else if (isDone) print(`Removed the second factors of ${known}.`)
+  else print('Reset requested. A second helpdesk user, an owner or a security officer must run the same command.')
 }
 
 async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Promise<void> {
@@ -279,10 +279,10 @@ async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Pr
   if (!flags.yes && pastClosedAt !== null && !mustChange) {
     const changed = `The account was last changed at ${dateTime(updatedAt)}.`
     if (!process.stdin.isTTY)
-      throw new CommandError(`${changed} Give --yes if ${known} says that they chose the password then.`)
-    note(`${changed} Ask the person now: who has the account will read everything that was said to them.`)
-    const answer = await ask(`Did they choose the present password? Type the name ${known}: `)
-    if (answer.trim() !== known) throw new CommandError('That is not the name; nothing was opened.')
+      throw new CommandError(`${changed} Use --yes if ${known} confirms that they chose the password at that time.`)
+    note(`${changed} Check with the person now: whoever controls the account will be able to read all their older messages.`)
+    const answer = await ask(`Did they choose the current password? Type the name ${known}: `)
+    if (answer.trim() !== known) throw new CommandError('The name does not match. Older messages remain locked.')
   }
   await remote.api.people.confirm.mutate({ id, updatedAt })
   if (flags.json) printJson(await remote.api.people.get.query({ id }))
@@ -294,11 +294,11 @@ async function erase(name: string, flags: RemoteFlags & { yes?: boolean }): Prom
   const person = await findPerson(remote.api, name)
   if (!flags.yes) {
     if (!process.stdin.isTTY)
-      throw new CommandError('Erasing cannot be undone. Give --yes to do it without asking.')
-    const answer = await ask(`Erase ${person.displayName} for good? Type the name ${person.name}: `)
-    if (answer.trim() !== person.name) throw new CommandError('That is not the name; nobody was erased.')
+      throw new CommandError('Erasing cannot be undone. Use --yes to erase without confirmation.')
+    const answer = await ask(`Permanently erase ${person.displayName}? Type the name ${person.name}: `)
+    if (answer.trim() !== person.name) throw new CommandError('The name does not match. No one was erased.')
   }
   await remote.api.people.erase.mutate({ id: person.id })
   if (flags.json) printJson({ id: person.id, status: 'erased' })
-  else print(`${person.name} is erased.`)
+  else print(`Erased ${person.name}.`)
 }

@@ -28,7 +28,7 @@ const protocol = (known: readonly string[]) => (text: string) => oneOf(known)(te
 export const snmpUserCommand = (): Command =>
   provenCommand(remoteCommand('snmp-user'))
     .description('Set or remove the SNMPv3 user of a device.')
-    .argument('<name>', 'the program')
+    .argument('<name>', 'name of the program')
     .argument('[user]', 'the SNMPv3 user name, as configured on the device', matching(snmpUserName))
     .option(
       '--auth <protocol>',
@@ -68,7 +68,7 @@ async function setSnmpUser(name: string, userName: string | undefined, flags: Sn
 async function readUser(name: string | undefined, flags: SnmpUserFlags): Promise<SnmpUser> {
   const { auth, priv, authPasswordFile, privPasswordFile } = flags
   if (name === undefined || auth === undefined)
-    throw new UsageError('Give the SNMPv3 user name and --auth, or give --remove.')
+    throw new UsageError('Specify the SNMPv3 user name and --auth, or use --remove.')
   if (priv === undefined && privPasswordFile !== undefined)
     throw new UsageError('--priv-password-file needs --priv, such as --priv aes.')
   const password = await readPassword({

@@ -17,26 +17,26 @@ export interface TokenFlags extends RemoteFlags {
 export function tokenCommand(): Command {
   return new Command('token')
     .addCommand(
-      makingToken('create', 'Add a program and make its token.')
+      makingToken('create', 'Add a program and create its token.')
         .argument('<name>', 'login name of the program', matching(nameSchema))
-        .requiredOption('--channels <names>', 'the channels that it is put into, separated by commas', names)
+        .requiredOption('--channels <names>', 'channels to add the program to, separated by commas', names)
         .requiredOption(
           '--can <what>',
-          `what it may do there: ${abilities.join(', ')}; several separated by commas`,
+          `permissions in those channels, separated by commas: ${abilities.join(', ')}`,
           abilityList,
         )
-        .option('--display-name <name>', 'name as people see it')
-        .addHelpText('after', '\nThe token is shown once. It opens these channels and nothing else.')
+        .option('--display-name <name>', 'display name')
+        .addHelpText('after', '\nThe token is shown only once. It gives access to these channels only.')
         .action(create),
     )
     .addCommand(remoteCommand('list').description('List programs and their tokens.').action(list))
     .addCommand(
       withLife(provenCommand(remoteCommand('rotate')))
-        .description('Make another token for a program; those of before stay good for a while.')
-        .argument('<name>', 'the program')
+        .description('Create a new token for a program. Previous tokens stay valid for an overlap period.')
+        .argument('<name>', 'name of the program')
         .option(
           '--overlap <time>',
-          'for how long: 0h ends them at once',
+          'how long previous tokens stay valid; 0h expires them immediately',
           duration(0, tokenOverlapMs.most),
           tokenOverlapMs.usual,
         )
@@ -44,9 +44,9 @@ export function tokenCommand(): Command {
     )
     .addCommand(
       remoteCommand('revoke')
-        .description('Revoke the tokens of a program: its connections end at once.')
-        .argument('<name>', 'the program')
-        .option('--token <id>', 'only this one, as holdfast token list --json shows it')
+        .description('Revoke the tokens of a program: its connections close immediately.')
+        .argument('<name>', 'name of the program')
+        .option('--token <id>', 'revoke only this token, by the id from holdfast token list --json')
         .action(revoke),
     )
     .addCommand(snmpUserCommand())
@@ -55,14 +55,14 @@ export function tokenCommand(): Command {
 const withLife = (command: Command): Command =>
   command.option(
     '--expires <time>',
-    'when the token ends, such as 90d or 1y; without it when it is revoked',
+    'lifetime of the token, such as 90d or 1y; default: valid until revoked',
     duration(tokenLifeMs.least, tokenLifeMs.most),
   )
 
 export const makingToken = (name: string, summary: string): Command =>
   withLife(provenCommand(remoteCommand(name)))
     .description(summary)
-    .option('--from <networks>', 'only from these, such as 10.0.1.0/24, separated by commas', names)
+    .option('--from <networks>', 'accept the token only from these networks, such as 10.0.1.0/24, separated by commas', names)
 
 /** What the flags say of a new token. */
 export const madeFor = ({ from, expires }: TokenFlags) => ({
@@ -74,7 +74,7 @@ function abilityList(text: string): Ability[] {
   const chosen = names(text)
   const known = abilities.filter((ability) => chosen.includes(ability))
   if (known.length > 0 && known.length === new Set(chosen).size) return known
-  throw new InvalidArgumentError(`Write ${abilities.join(', ')}; several separated by commas.`)
+  throw new InvalidArgumentError(`Enter one or more of ${abilities.join(', ')}, separated by commas.`)
 }
 
 async function create(
@@ -114,8 +114,8 @@ function show(made: NewToken, { json }: RemoteFlags): void {
   const places = channels.map((channel) => channel.name).join(', ')
   const end = until === null ? 'until the token is revoked' : `until ${dateTime(until)}`
   printSecret(made.token, {
-    before: `${name} may ${what.join(' and ')} in ${places}\n${end}. The token is shown only now:`,
-    after: ['Keep it in a file that only the program can read.'],
+    before: `${name} may ${what.join(' and ')} in ${places}\n${end}. The token is shown only once:`,
+    after: ['Store it in a file that only the program can read.'],
   })
 }
 
@@ -123,17 +123,17 @@ async function list(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   printRows<ProgramView>(await remote.api.tokens.list.query(), {
     json: flags.json,
-    empty: 'There is no program with tokens. Add one: holdfast token create',
+    empty: 'There are no programs with tokens. Add one: holdfast token create',
     columns: [
       { title: 'name', value: (row) => row.name },
-      { title: 'may', value: (row) => row.can.join(', ') },
-      { title: 'in', value: (row) => row.channels.map(({ name }) => name).join(', ') },
-      { title: 'from', value: (row) => row.networks.join(', ') },
-      { title: 'sent to', value: (row) => row.pushTo },
-      { title: 'waiting', value: (row) => (row.pushTo === null ? '' : row.waiting), right: true },
+      { title: 'permissions', value: (row) => row.can.join(', ') },
+      { title: 'channels', value: (row) => row.channels.map(({ name }) => name).join(', ') },
+      { title: 'networks', value: (row) => row.networks.join(', ') },
+      { title: 'webhook URL', value: (row) => row.pushTo },
+      { title: 'queued', value: (row) => (row.pushTo === null ? '' : row.waiting), right: true },
       { title: 'tokens', value: (row) => row.tokens.length, right: true },
-      { title: 'used', value: (row) => age(lastUse(row)), right: true },
-      { title: 'until', value: endOf },
+      { title: 'last used', value: (row) => age(lastUse(row)), right: true },
+      { title: 'expires', value: endOf },
       { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
     ],
   })
@@ -158,5 +158,5 @@ async function revoke(name: string, flags: RemoteFlags & { token?: string }): Pr
   })
   if (flags.json) return printJson(program)
   const left = program.tokens.length
-  print(`${program.name} has ${left === 0 ? 'no token any more' : `${count(left, 'token')} left`}.`)
+  print(`${program.name} has ${left === 0 ? 'no tokens left' : `${count(left, 'token')} left`}.`)
 }

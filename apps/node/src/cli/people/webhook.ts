@@ -12,32 +12,32 @@ import { madeFor, makingToken, type TokenFlags } from './token.ts'
 export function webhookCommand(): Command {
   return new Command('webhook')
     .addCommand(
-      makingToken('push', 'Send each new message of a channel to an address.')
-        .argument('<channel>', 'a channel by name or id')
-        .argument('<url>', 'where it is posted to, as JSON')
-        .option('--name <name>', 'login name of the program that reads; made from the channel without it')
+      makingToken('push', 'Create an outgoing webhook, which sends each new message in a channel to a URL.')
+        .argument('<channel>', 'channel name or id')
+        .argument('<url>', 'URL that receives each message as a JSON POST request')
+        .option('--name <name>', "login name of the webhook's program; default: derived from the channel name")
         .option('--ca-file <file>', 'also trust this CA certificate (PEM or DER) for the receiver')
         .addHelpText(
           'after',
-          '\nThe token is the key of the signature. holdfast token list shows what waits.',
+          '\nRequests are signed with the token. holdfast token list shows the number of queued messages.',
         )
         .action(push),
     )
     .addCommand(
-      makingToken('create', 'Make an address that posts into a channel what is sent to it.')
-        .argument('<channel>', 'a channel by name or id')
-        .option('--name <name>', 'login name of the program that posts; made from the channel without it')
-        .option('--display-name <name>', 'name as people see it')
+      makingToken('create', 'Create an incoming webhook: a URL that posts the requests it receives to a channel.')
+        .argument('<channel>', 'channel name or id')
+        .option('--name <name>', "login name of the webhook's program; default: derived from the channel name")
+        .option('--display-name <name>', 'display name')
         .addHelpText(
           'after',
-          '\nAnyone who has the address can post. holdfast token lists, replaces and revokes it.',
+          '\nAnyone who has the URL can post. Use holdfast token to list, rotate or revoke it.',
         )
         .action(create),
     )
     .addCommand(
       provenCommand(remoteCommand('trust'))
         .description('Set or remove the CA that an outgoing webhook trusts. Its backlog is kept.')
-        .argument('<name>', 'the program, as holdfast token list shows it')
+        .argument('<name>', 'name of the program, as shown by holdfast token list')
         .option('--ca-file <file>', 'the CA certificate (PEM or DER)')
         .option('--remove', 'trust only the default CAs')
         .action(trust),
@@ -63,10 +63,10 @@ async function create(
   const [url = ''] = urls
   if (flags.json) return printJson({ url, urls, program })
   printSecret(url, {
-    before: `What is sent to this address is posted into ${channel}, by ${program.name}:`,
+    before: `Requests to this URL are posted to ${channel} as ${program.name}:`,
     after: [
-      `It is shown only now. To try it:  curl --cacert ca.pem -d 'Pump 3 is hot' ADDRESS`,
-      'The CA is at /ca.pem of each node.',
+      `The URL is shown only once. To test it:  curl --cacert ca.pem -d 'Pump 3 is hot' URL`,
+      'The CA certificate is at /ca.pem on each node.',
     ],
   })
 }
@@ -90,14 +90,14 @@ async function push(
   })
   if (flags.json) return printJson(made)
   printSecret(made.token, {
-    before: `Each new message of ${channel} is sent to ${url}. Its signature is made with this token:`,
-    after: ['It is shown only now.'],
+    before: `Each new message in ${channel} is sent to ${url}. Requests are signed with this token:`,
+    after: ['The token is shown only once.'],
   })
 }
 
 async function trust(name: string, flags: RemoteFlags & { caFile?: string; remove?: true }): Promise<void> {
   if ((flags.caFile === undefined) === (flags.remove === undefined))
-    throw new CommandError('Give either --ca-file FILE or --remove.')
+    throw new CommandError('Specify either --ca-file FILE or --remove.')
   const pushCa = flags.caFile === undefined ? null : await readCa(flags.caFile)
   await using remote = await openRemote(flags)
   const program = await remote.api.tokens.setPushCa.mutate({ program: name, pushCa })

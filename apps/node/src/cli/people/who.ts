@@ -12,7 +12,7 @@ type Row = PresenceState & { name: string }
 const order = { online: 0, away: 1, offline: 2 } as const
 
 export function whoCommand(): Command {
-  return remoteCommand('who').option('--all', 'also people who are offline').action(who)
+  return remoteCommand('who').option('--all', 'include people who are offline').action(who)
 }
 
 async function who(flags: WhoFlags): Promise<void> {
@@ -24,7 +24,7 @@ async function who(flags: WhoFlags): Promise<void> {
   rows.sort((a, b) => order[a.state] - order[b.state] || a.name.localeCompare(b.name))
   printRows(rows, {
     json: flags.json,
-    empty: 'Nobody is online.',
+    empty: 'No one is online.',
     columns: [
       { title: 'name', value: (row) => row.name },
       { title: 'state', value: (row) => row.state },

@@ -47,23 +47,23 @@ export function loginCommand(): Command {
   return new Command('login')
     .option(
       '--url <url>',
-      'address of a node, https://NAME:7443, may be repeated; default: those of the last login',
+      'node address (https://NAME:7443); repeatable; default: the addresses saved in the profile',
       (url: string, before: string[] | undefined) => [...(before ?? []), url],
     )
-    .option('--user <name>', 'login name; default: that of the last login')
-    .option('--password-file <file>', 'file with the password; - reads standard input; asked for without it')
+    .option('--user <name>', 'login name; default: the name saved in the profile')
+    .option('--password-file <file>', 'file with the password; - reads standard input; prompts if omitted')
     .option(
       '--code-file <file>',
-      'file with the code of your app, or a recovery code, if you have a second factor; - reads standard input',
+      'file with an authenticator app code or a recovery code, if you have a second factor; - reads standard input',
     )
-    .option('--passkey', 'sign in with a passkey that you show in a browser, without a password')
-    .option('--new-password-file <file>', 'file with the new password, for a person who must choose one')
-    .option('--recover', 'set a new password with a code of the recovery kit, and sign in with it')
-    .option('--recovery-code-file <file>', 'file with the code; - reads standard input; asked for without it')
-    .option('--ca <file>', "file with the facility's CA; without it the fingerprint is shown and asked about")
-    .option('--fingerprint <sha256>', "accept the node's CA without asking if it has this fingerprint")
+    .option('--passkey', 'sign in with a passkey in a browser instead of a password')
+    .option('--new-password-file <file>', 'file with the new password, if a password change is required')
+    .option('--recover', 'set a new password with a recovery code, then sign in')
+    .option('--recovery-code-file <file>', 'file with the recovery code; - reads standard input; prompts if omitted')
+    .option('--ca <file>', "file with the facility's CA certificate; if omitted, you are asked to confirm its fingerprint")
+    .option('--fingerprint <sha256>', "accept the node's CA without confirmation if it has this fingerprint")
     .option('--no-device', 'do not enrol this machine as a device; the session is then not bound to it')
-    .option('--profile <name>', 'name to remember this login by', defaultProfile)
+    .option('--profile <name>', 'profile in which to save the session', defaultProfile)
     .option('--json', 'print one JSON value')
     .action(login)
 }
@@ -73,7 +73,7 @@ async function login(flags: LoginFlags): Promise<void> {
   const urls = flags.url ?? last?.urls
   const given = flags.user ?? last?.user
   if (urls === undefined || (given === undefined && !flags.passkey))
-    throw new UsageError('The first login of a profile needs --url https://NODE:7443 and --user NAME.')
+    throw new UsageError('The first sign-in with a profile requires --url https://NODE:7443 and --user NAME.')
   const { loginOrigin } = await import('./login-origin.ts')
   const origins = urls.map((url) => loginOrigin(url, note))
   const ca = await trustedCa(origins, flags, last)
@@ -91,7 +91,7 @@ async function login(flags: LoginFlags): Promise<void> {
         (await readPassword({
           file: flags.passwordFile,
           flag: '--password-file',
-          prompt: `Password of ${name}: `,
+          prompt: `Password for ${name}: `,
         })))
       : undefined
   // The facility is its CA: any of its nodes knows the key of this device.
@@ -150,8 +150,8 @@ async function tellFactorDue(api: Api): Promise<void> {
     due.demand === 'passkey'
       ? ['a passkey', 'In the browser: Settings, My account.']
       : ['a second factor', 'Run: holdfast factor add']
-  const when = due.isOver ? 'now;' : `by ${dateTime(due.until)}; then`
-  note(`Add ${what} ${when} nothing else works without it. ${how}`)
+  const when = due.isOver ? 'now. You' : `by ${dateTime(due.until)}. After that, you`
+  note(`Add ${what} ${when} cannot use your account without it. ${how}`)
 }
 
 /** A session that is good at a site alone does not take the place of one that is good everywhere, and for longer. */
@@ -175,12 +175,12 @@ async function recover(options: {
   const { nodes, name, fetch, flags } = options
   if (flags.passwordFile !== undefined)
     throw new UsageError(
-      '--recover sets a new password: give --new-password-file instead of --password-file.',
+      '--recover sets a new password: use --new-password-file instead of --password-file.',
     )
   const code = await readPassword({
     file: flags.recoveryCodeFile,
     flag: '--recovery-code-file',
-    prompt: `Recovery code of ${name}: `,
+    prompt: `Recovery code for ${name}: `,
   })
   const newPassword = await readNewPassword({
     file: flags.newPasswordFile,
@@ -194,7 +194,7 @@ async function recover(options: {
     newPassword,
   })
   if (recovered.token === undefined)
-    throw new CommandError(`${nodes.best} gave no token. Is a proxy between this machine and the node?`)
+    throw new CommandError(`${nodes.best} returned no session token. Check whether a proxy is between this machine and the node.`)
   const { token } = recovered
   const end = () => createApi({ urls: nodes, fetch, token }).auth.logout.mutate()
   return { password: newPassword, token, end }
@@ -301,27 +301,27 @@ async function trustedCa(
   if (flags.fingerprint !== undefined) {
     if (bare(flags.fingerprint) === bare(fingerprint)) return offered
     throw new CommandError(
-      `The CA of ${origin} has the fingerprint ${fingerprint}, not the one given. Do not trust it: compare with the node's console.`,
+      `The CA of ${origin} has the fingerprint ${fingerprint}, which does not match --fingerprint. Do not trust it. Check the fingerprint on the node's console.`,
     )
   }
   if (!process.stdin.isTTY || flags.passwordFile === '-')
     throw new UsageError(
-      `The CA of ${origin} is not known here. Give --ca FILE, or after comparing it with the node's console: --fingerprint ${fingerprint}`,
+      `The CA of ${origin} is not trusted yet. Use --ca FILE, or compare the fingerprint with the node's console and use: --fingerprint ${fingerprint}`,
     )
   if (last?.urls.includes(origin))
-    note(`The CA of ${origin} is NOT the one of your last login. Somebody may be between you and the node.`)
+    note(`The CA of ${origin} has CHANGED since you last signed in. Someone may be intercepting the connection.`)
   note(
     `The CA of ${origin} has the fingerprint\n  ${fingerprint}\nCompare it with the one on the node's console.`,
   )
-  if ((await ask('Is it the same? Type yes: ')).trim().toLowerCase() !== 'yes')
-    throw new CommandError('The CA was not accepted; nothing was sent.')
+  if ((await ask('Do the fingerprints match? Type yes: ')).trim().toLowerCase() !== 'yes')
+    throw new CommandError('The CA was not accepted. No credentials were sent.')
   return offered
 }
 
 /** The CA that the first node to answer offers, or why none did. */
 async function offeredCa(origins: readonly string[]): Promise<{ origin: string; offered: string } | Error> {
   const { fetchUntrustedCa } = await import('@holdfast/api/client/node')
-  let failure = new Error('No address of a node was given.')
+  let failure = new Error('No node address was specified.')
   for (const origin of origins)
     try {
       return { origin, offered: await fetchUntrustedCa(origin, { hasNext: origin !== origins.at(-1) }) }
@@ -341,14 +341,14 @@ async function readCa(path: string): Promise<string> {
   try {
     return certificatesIn(text)
   } catch (cause) {
-    throw new CommandError(`${path} holds no certificate in PEM form.`, { cause })
+    throw new CommandError(`${path} contains no PEM certificate.`, { cause })
   }
 }
 
 /** The certificates of a PEM text, and nothing else that may stand in it. */
 function certificatesIn(text: string): string {
   const found = text.match(/-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g)
-  if (!found) throw new CommandError('There is no certificate in PEM form.')
+  if (!found) throw new CommandError('No PEM certificate was found.')
   for (const pem of found) new X509Certificate(pem)
   return `${found.join('\n')}\n`
 }
@@ -366,7 +366,7 @@ async function chooseNewPassword(options: {
 }): Promise<void> {
   const { profile, current, fetch, flags } = options
   if (flags.newPasswordFile === undefined && !process.stdin.isTTY)
-    throw new UsageError('This person must choose a new password first. Give --new-password-file FILE.')
+    throw new UsageError('You must choose a new password first. Use --new-password-file FILE.')
   if (flags.newPasswordFile === undefined) note('You must choose a new password.')
   const next = await readNewPassword({
     file: flags.newPasswordFile,
@@ -400,11 +400,11 @@ function tell(done: Login, origin: string, flags: LoginFlags): void {
   )
   if (session.isOfSite)
     print(
-      'This session is good at this site alone, which is cut off from home, and ends when the line is back.',
+      'The link to the core is down. This session is valid only at this site and ends when the link is restored.',
     )
   if (binding === 'bound') print('The session is bound to the key of this device.')
   if (binding === 'pending')
     print(
-      `This device waits for approval (${device?.id ?? 'device'}). Once it is approved, sign in again to bind the session to it.`,
+      `This device is awaiting approval (${device?.id ?? 'device'}). Once it is approved, sign in again to bind the session to it.`,
     )
 }

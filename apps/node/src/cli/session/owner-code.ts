@@ -19,15 +19,15 @@ interface OwnerCodeFlags {
 export function ownerCodeCommand(): Command {
   return new Command('owner')
     .description(
-      "On the node's own machine: make a recovery code for an owner who lost the password and all codes.",
+      "Create a recovery code for an owner who has lost their password and all recovery codes. Run this on the node's machine.",
     )
-    .argument('[name]', 'login name of the owner; needed when there are several')
+    .argument('[name]', 'login name of the owner; required if there are several owners')
     .requiredOption('--data <dir>', "the node's data folder")
-    .addOption(portOption('HTTPS port of the node, if it runs'))
+    .addOption(portOption('HTTPS port of the node, if it is running'))
     .option('--json', 'print JSON')
     .addHelpText(
       'after',
-      '\nNeeds root, or the user that runs the node. Earlier codes of the owner become invalid. The audit log records it, and the overview shows an alert.',
+      "\nRun as root or as the user that runs the node. The owner's previous codes become invalid. The action is recorded in the audit log and raises an alert on the Overview page.",
     )
     .action(makeOwnerCode)
 }
@@ -41,7 +41,7 @@ async function makeOwnerCode(name: string | undefined, flags: OwnerCodeFlags): P
   if (flags.json) return printJson(made)
   print(`${made.owner}  ${made.code}`)
   note(
-    'It works once: in the browser "Use a recovery code", or holdfast login --recover. Then renew the recovery kit.',
+    'The code works once. Choose "Use a recovery code" in the browser, or run holdfast login --recover. Then renew the recovery kit.',
   )
 }
 
@@ -67,7 +67,7 @@ async function makeOffline(dataDir: string, name?: string): Promise<OwnerCode> {
   })
   if (folder.membership.read() !== null) {
     folder.close()
-    throw new CommandError('This node is a member of a cluster: start it, and run the command again.')
+    throw new CommandError('This node is a cluster member. Start it and run the command again.')
   }
   return await workOffline(folder, { logger: createLogger({ level: 'error' }) }, (core) =>
     newOwnerCode(core, name),

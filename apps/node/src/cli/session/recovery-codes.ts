@@ -9,10 +9,10 @@ export function recoveryCodesCommand(): Command {
     .addCommand(ownerCodeCommand())
     .addCommand(
       remoteCommand('renew')
-        .description('Create new recovery codes; all earlier ones become invalid.')
+        .description('Create new recovery codes; all previous codes become invalid.')
         .option(
           '--password-file <file>',
-          'file with your password; - reads standard input; asked for without it',
+          'file with your password; - reads standard input; prompts if omitted',
         )
         .addHelpText(
           'after',
@@ -27,13 +27,13 @@ async function renew(flags: RemoteFlags & { passwordFile?: string }): Promise<vo
   const password = await readPassword({
     file: flags.passwordFile,
     flag: '--password-file',
-    prompt: `Password of ${remote.profile.user}: `,
+    prompt: `Password for ${remote.profile.user}: `,
   })
   const { recoveryCodes } = await remote.api.auth.renewRecoveryCodes.mutate({ password })
   if (flags.json) {
     printJson({ recoveryCodes })
     return
   }
-  print('Your recovery codes. Each works once; the old ones are invalid. Print them and lock them away:')
+  print('Your recovery codes. Each works once; the old ones are invalid. Print them and store them securely:')
   for (const code of recoveryCodes) print(`  ${code}`)
 }

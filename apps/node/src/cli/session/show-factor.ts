@@ -27,7 +27,7 @@ export async function showFactor(
   const typed = await readPassword({
     file: codeFile,
     flag: '--code-file',
-    prompt: 'Code of your app, or a recovery code: ',
+    prompt: 'Authenticator app code or recovery code: ',
     what: 'code',
   })
   return { kind: /^[\d\s]+$/.test(typed) ? 'code' : 'recovery-code', code: typed.trim() }
@@ -44,11 +44,11 @@ export async function showAgain(
 ): Promise<ProveInput> {
   const { factors } = await api.factors.mine.query()
   if (factors.length > 0) {
-    note('This needs your second factor again.')
+    note('Re-authenticate with your second factor to continue.')
     const hasPasskey = factors.some(({ kind }) => kind === 'passkey')
     return showFactor(hasPasskey ? 'passkey-needed' : 'code-needed', asking)
   }
-  const prompt = 'This needs your password again: '
+  const prompt = 'Enter your password to re-authenticate: '
   return {
     kind: 'password',
     password: await readPassword({ file: passwordFile, flag: passwordFlag, prompt }),
@@ -65,7 +65,7 @@ export async function showPasskey(
   const { code, secret, host } = await terminals.ask.mutate()
   const page = new URL('/terminal', url)
   page.hostname = host
-  note(`Open ${page} in a browser, type the code ${code} there, and show your passkey.`)
+  note(`Open ${page} in a browser, enter the code ${code}, and use your passkey.`)
   for (;;) {
     await sleep(askEveryMs)
     const answer = await terminals.answer.mutate({ secret })

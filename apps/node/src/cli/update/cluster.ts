@@ -22,16 +22,16 @@ interface Flags extends RemoteFlags {
 
 export function updateClusterCommand(): Command {
   return remoteCommand('cluster')
-    .description('install a bundle on every node of the cluster, one after the other, and follow it')
-    .argument('<bundle>', 'file of the bundle, on this machine')
-    .option('--again', 'also if this bundle was rolled back before')
-    .option('--allow-pause', 'also in a cluster of two, where nobody can write while a node restarts')
+    .description('install a bundle on all cluster nodes, one at a time, and show the progress')
+    .argument('<bundle>', 'update bundle file on this machine')
+    .option('--again', 'install even if this bundle was rolled back before')
+    .option('--allow-pause', 'allow the update in a 2-node cluster, where writes pause while a node restarts')
     .action(updateCluster)
 }
 
 export function stopClusterCommand(): Command {
   return remoteCommand('stop')
-    .description('stop the update of the cluster after the node that is being updated')
+    .description('stop the cluster update after the current node')
     .action(stop)
 }
 
@@ -47,7 +47,7 @@ async function updateCluster(file: string, flags: Flags): Promise<void> {
   const stopping = findings.find(({ level }) => level === 'stop' || (level === 'confirm' && !allowPause))
   if (stopping !== undefined) throw new CommandError(`${stopping.found} ${stopping.mend ?? ''}`.trim())
   await updates.install.mutate({ id, again: flags.again === true, allowPause })
-  if (!flags.json) print(`Holdfast ${version} goes to every node, one after the other.`)
+  if (!flags.json) print(`Installing Holdfast ${version} on all nodes, one at a time.`)
   await follow(remote, flags)
 }
 
@@ -60,7 +60,7 @@ async function nodeToUse({ api, at }: Remote) {
     )
   const { members } = await api.cluster.status.query()
   const url = members.find(({ self }) => self)?.url
-  if (url == null) throw new CommandError('The node does not say at which address it is: try again.')
+  if (url == null) throw new CommandError('The node did not report its address. Try again.')
   const { updates } = at(url)
   return { node: url, updates, send: (part: UpdateUpload) => updates.upload.mutate(part) }
 }
@@ -91,7 +91,7 @@ function tell({ rollout }: Pick<UpdateStatusView, 'rollout'>, told: Set<string>,
     told.add(line)
     note(line)
   }
-  const waits = rollout.waits === null ? null : `waits: ${rollout.waits}`
+  const waits = rollout.waits === null ? null : `waiting: ${rollout.waits}`
   if (waits !== null && !told.has(waits)) note(waits)
   if (waits !== null) told.add(waits)
   if (rollout.state === 'running' || rollout.state === 'stopping') return false
@@ -103,13 +103,13 @@ function tell({ rollout }: Pick<UpdateStatusView, 'rollout'>, told: Set<string>,
 
 function sentence({ state, version, nodes, reason }: RolloutView): string {
   const updated = nodes.filter((node) => node.state === 'updated').length
-  if (state === 'done') return `Every node runs ${version}.`
-  return `Stopped after ${updated} of ${nodes.length} nodes: ${reason ?? 'no reason is known'}.`
+  if (state === 'done') return `All nodes are running ${version}.`
+  return `Stopped after ${updated} of ${nodes.length} nodes: ${reason ?? 'reason unknown'}.`
 }
 
 async function stop(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   await remote.api.updates.stopRollout.mutate()
   if (flags.json) printJson({ stopping: true })
-  else print('No further node will be updated.')
+  else print('No more nodes will be updated.')
 }

@@ -32,14 +32,14 @@ interface Unpacked {
 
 export function unpackCommand(): Command {
   return new Command('unpack')
-    .description('check a bundle and unpack parts of it, such as the container image')
-    .argument('<bundle>', 'file of the bundle')
-    .requiredOption('--to <folder>', 'folder for the files')
-    .option('--kind <kinds...>', `what to unpack, after the file of the bundle: ${kinds.join(', ')}`, ['oci'])
+    .description('verify a bundle and unpack parts of it, such as the container image')
+    .argument('<bundle>', 'update bundle file')
+    .requiredOption('--to <folder>', 'destination folder')
+    .option('--kind <kinds...>', `parts to unpack (put this option after the bundle file): ${kinds.join(', ')}`, ['oci'])
     .option('--load <engine>', `load the container image into ${engines.join(' or ')}`)
     .option(
       '--release-root <file>',
-      'the vendor certificate, if this program was not installed by the vendor',
+      'vendor certificate, if this installation does not include one',
     )
     .option('--json', 'print JSON, one value per line')
     .action(unpack)
@@ -49,7 +49,7 @@ async function unpack(file: string, flags: Flags): Promise<void> {
   const wanted = chosen(flags.kind, kinds, '--kind')
   const [engine] = flags.load === undefined ? [] : chosen([flags.load], engines, '--load')
   if (engine !== undefined && !wanted.includes('oci'))
-    throw new UsageError('--load loads the container image: add oci to --kind, or leave --load out.')
+    throw new UsageError('--load loads the container image: add oci to --kind, or omit --load.')
   const { appliancePaths } = await import('../../machine/paths.ts')
   const { readBundle } = await import('../../machine/bundle.ts')
   const paths = appliancePaths()
@@ -82,7 +82,7 @@ function chosen<T extends string>(given: readonly string[], known: readonly T[],
   return given.map((name) => {
     const found = known.find((each) => each === name)
     if (found === undefined)
-      throw new UsageError(`${flag} ${name} is not known: give some of ${known.join(', ')}.`)
+      throw new UsageError(`${flag} ${name} is not valid. Choose from ${known.join(', ')}.`)
     return found
   })
 }
@@ -98,14 +98,14 @@ async function takeOut(bundle: Bundle, wanted: readonly Kind[], folder: string):
     if (found.length === 0)
       throw new BundleError(
         'wrong-machine',
-        `The bundle holds no ${kind} for this machine (${debianArchitecture}).`,
+        `The bundle contains no ${kind} for this machine (${debianArchitecture}).`,
       )
     return found
   })
   makeFolder(folder)
   const needed = artefacts.reduce((sum, { bytes }) => sum + bytes, 0)
   if (freeBytesAt(folder) < needed)
-    throw new BundleError('preflight', `${folder} has no space for ${needed} bytes; give another folder.`)
+    throw new BundleError('preflight', `${folder} does not have ${needed} bytes free. Specify another folder.`)
   const unpacked: Unpacked[] = []
   for (const artefact of artefacts) {
     const to = join(folder, artefact.name)
@@ -141,20 +141,20 @@ function nextSteps(steps: {
   if (chart !== null)
     return [
       '',
-      'After a backup, when every pod is ready and holdfast cluster status shows all voters:',
-      `  load ${image} on every machine, or push it to the registry of the site`,
+      'Create a backup, and check that every pod is ready and holdfast cluster status shows all voters. Then:',
+      `  load ${image} on every machine, or push it to the site's registry`,
       `  helm upgrade holdfast ${chart} -n holdfast --reset-then-reuse-values`,
     ]
   return [
     '',
-    'A container cannot replace itself. After a backup, on the machine that runs it:',
+    "A container cannot update itself. Create a backup, then run this on the container's host:",
     ...(loaded === null
-      ? [`  podman load -i ${image}        # or docker load -i, or push it to the registry of the site`]
+      ? [`  podman load -i ${image}        # or docker load -i, or push it to the site's registry`]
       : []),
-    `  HOLDFAST_VERSION=${version}     # this line into the file .env beside the compose file, in place of the old one`,
-    '  docker compose up -d       # in a cluster one node after the other, each when holdfast cluster status shows all voters',
+    `  HOLDFAST_VERSION=${version}     # replace this line in the .env file next to the Compose file`,
+    '  docker compose up -d       # in a cluster, one node at a time, each once holdfast cluster status shows all voters',
     '  docker compose exec holdfast holdfast health',
-    'The old image stays. Not healthy, and no client has written yet: put the old line back, start that version, and restore the',
-    'backup if it says that its database is newer.',
+    'The previous image is kept. If the node is unhealthy and no client has written yet, restore the previous .env line and start',
+    'that version. If it reports that the database is newer, restore the backup.',
   ]
 }

@@ -22,21 +22,21 @@ interface Flags {
 export function updateCommand(): Command {
   const command = new Command('update').addHelpText(
     'after',
-    '\nA bundle is one signed file from the vendor: docs/operating/update.md. Installing needs root, on the appliance or on a\nmachine with the Debian package.',
+    '\nA bundle is a signed update file from the vendor: see docs/operating/update.md. Installing requires root, on the appliance\nor on a machine with the Debian package.',
   )
   command
     .command('check')
-    .description('read and check a bundle and this machine, and change nothing')
-    .argument('<bundle>', 'file of the bundle')
+    .description('verify a bundle and check that this machine can install it, without making changes')
+    .argument('<bundle>', 'update bundle file')
     .option('--json', 'print one JSON value')
     .action(check)
   command
     .command('install')
     .description('install a bundle on this machine; a version that does not become healthy is rolled back')
-    .argument('<bundle>', 'file of the bundle')
-    .option('--again', 'also if this bundle was rolled back before')
-    .option('--allow-pause', 'also in a cluster of two, where nobody can write while this node restarts')
-    .option('--by <who>', 'who asked for it, for the audit log', characters(1, updateByCharacters))
+    .argument('<bundle>', 'update bundle file')
+    .option('--again', 'install even if this bundle was rolled back before')
+    .option('--allow-pause', 'allow the update in a 2-node cluster, where writes pause while this node restarts')
+    .option('--by <who>', 'name of the requester, for the audit log', characters(1, updateByCharacters))
     .action(install)
   command.addCommand(updateClusterCommand())
   command.addCommand(stopClusterCommand())
@@ -48,25 +48,25 @@ export function updateCommand(): Command {
     .action(status)
   command
     .command('history')
-    .description('list earlier updates and their results')
+    .description('list previous updates and their results')
     .option('--json', 'print JSON, one value per line')
     .action(history)
   command
     .command('stick')
-    .description('install the newest bundle of a folder, such as a mounted stick; run by a unit')
+    .description('install the newest bundle in a folder, such as a mounted USB stick; run by a systemd unit')
     .argument('<folder>', 'folder with bundles')
     .action(stick)
   command
     .command('requested')
-    .description('install the bundle that was uploaded to the node; run by a unit')
+    .description('install the bundle that was uploaded to the node; run by a systemd unit')
     .action(requested)
   command
     .command('run')
-    .description('install the requested update on a machine with the package; run by a unit')
+    .description('install the requested update on a machine with the Debian package; run by a systemd unit')
     .action(run)
   command
     .command('settle')
-    .description('finish or undo an interrupted update before the node starts; run by a unit')
+    .description('finish or roll back an interrupted update before the node starts; run by a systemd unit')
     .action(settle)
   return command
 }
@@ -86,7 +86,7 @@ async function check(file: string, flags: Flags): Promise<void> {
   if (findings.some((finding) => finding.level === 'stop')) process.exitCode = exitCodes.refused
   if (flags.json)
     return printJson({ version: bundle.version, id: bundle.id, contents: bundle.contents, findings })
-  print(`Holdfast ${bundle.version} of ${bundle.contents.date.slice(0, 10)}, signed by the vendor, whole.`)
+  print(`Holdfast ${bundle.version} (${bundle.contents.date.slice(0, 10)}): the bundle is intact and signed by the vendor.`)
   for (const finding of findings) showFinding(finding)
 }
 
@@ -119,7 +119,7 @@ async function status(flags: Flags): Promise<void> {
   for (const line of facts([
     ['Version', release.version],
     ['Slot', slot],
-    ['Newest update', updateSentence(update)],
+    ['Latest update', updateSentence(update)],
   ]))
     print(line)
 }
@@ -129,14 +129,14 @@ async function history(flags: Flags): Promise<void> {
   const { UpdateJournal } = await import('../../machine/update-state.ts')
   printRows(new UpdateJournal(appliancePaths().update).history(), {
     json: flags.json,
-    empty: 'No update was tried on this machine.',
+    empty: 'No updates have been attempted on this machine.',
     columns: [
-      { title: 'when', value: (row) => new Date(row.at).toISOString() },
-      { title: 'what', value: (row) => row.phase },
+      { title: 'time', value: (row) => new Date(row.at).toISOString() },
+      { title: 'status', value: (row) => row.phase },
       { title: 'from', value: (row) => row.from },
       { title: 'to', value: (row) => row.to },
       { title: 'by', value: (row) => row.by },
-      { title: 'why', value: (row) => row.reason },
+      { title: 'reason', value: (row) => row.reason },
     ],
   })
 }
