@@ -62,7 +62,7 @@ const programs = [
 const connectionTimeoutSeconds = 15
 /** A start that could not fetch etcd does not try again at once: a single node works without it. */
 const retryAfterMs = 3_600_000
-const remedy = `see that apt reaches Debian's mirror, or install etcd 3.5 (3.5.${minimumPatch} or newer) as /usr/bin/etcd`
+const remedy = `check that apt can reach a Debian mirror, or install etcd 3.5 (3.5.${minimumPatch} or newer) as /usr/bin/etcd`
 
 /**
  * Brings etcd and etcdctl when they are not there.
@@ -75,7 +75,7 @@ export async function installEtcd(root, { required }) {
   const failed = join(root, '.tools/etcd/failed')
   try {
     if (!required && triedRecently(failed)) throw new StepError('the last attempt to fetch it failed')
-    await step(`Fetching etcd ${version} of Debian 13`, () => fetchInto(folder))
+    await step(`Fetching etcd ${version} from Debian 13`, () => fetchInto(folder))
     rmSync(failed, { force: true })
   } catch (error) {
     if (!(error instanceof StepError)) throw error
@@ -88,7 +88,7 @@ export async function installEtcd(root, { required }) {
       writeFileSync(failed, error.message)
     }
     console.warn(
-      `Without etcd ${version} this node cannot be part of a cluster: ${remedy}. It runs alone meanwhile.`,
+      `Without etcd ${version} this node cannot be part of a cluster: ${remedy}. Until then it runs as a single node.`,
     )
   }
 }
@@ -127,7 +127,7 @@ function systemHasIt() {
 
 async function fetchInto(folder) {
   for (const program of ['apt-get', 'dpkg-deb']) {
-    if (spawnSync(program, ['--version']).error) throw new StepError(`there is no ${program} here`)
+    if (spawnSync(program, ['--version']).error) throw new StepError(`${program} is not installed`)
   }
   const work = mkdtempSync(join(tmpdir(), 'holdfast-etcd-'))
   try {
@@ -158,7 +158,7 @@ async function mirror() {
     .filter(([, release, component]) => component === 'main' && /^[a-z]+$/.test(release))
   // The origin is known only where apt has read its lists before.
   const [, , , uri] = sources.find(([origin]) => origin === 'Debian') ?? sources[0] ?? []
-  if (!uri) throw new StepError("apt's sources on this machine name no mirror of Debian")
+  if (!uri) throw new StepError("this machine's apt sources list no Debian mirror")
   return uri
 }
 
@@ -204,15 +204,15 @@ async function unpack(work, entry) {
   const file = join(work, `${entry.package}_${packageVersion}_${pin.debian}.deb`)
   if (!existsSync(file) || sha256(file) !== pin.package) {
     throw new StepError(
-      `${entry.package} ${packageVersion} from Debian's mirror is not the one that is pinned here`,
+      `${entry.package} ${packageVersion} from Debian's mirror does not match the pinned checksum`,
     )
   }
   await must('dpkg-deb', ['-x', file, work], {
-    advice: 'the package cannot be unpacked; see that the disk has room',
+    advice: 'the package cannot be unpacked; check the free disk space',
   })
   if (!isPinned(join(work, 'usr/bin', entry.name), entry)) {
     throw new StepError(
-      `${entry.package} ${packageVersion} does not hold the ${entry.name} that is pinned here`,
+      `${entry.package} ${packageVersion} does not contain the pinned ${entry.name} binary`,
     )
   }
 }

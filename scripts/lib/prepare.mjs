@@ -42,7 +42,7 @@ export async function prepare({ admin = true, etcd = false } = {}) {
 
 export async function installPackages() {
   if (packagesCurrent()) return
-  await step('Installing packages (a minute or two, once)', () =>
+  await step('Installing packages (1 to 2 minutes, first run only)', () =>
     // Packages that only builds and tests need are wanted too, whatever NODE_ENV or npm's settings say.
     // --ignore-scripts repeats .npmrc, which npm leaves out of a tarball.
     must(
@@ -51,13 +51,13 @@ export async function installPackages() {
       {
         cwd: root,
         env: npmEnv(),
-        advice: 'see that npm reaches its registry (npm ping), then run this again',
+        advice: 'check that npm can reach its registry (npm ping), then run this again',
       },
     ),
   )
   if (!existsSync(pinnedNode)) {
     throw new StepError(
-      `npm brought no Node for ${process.platform}-${process.arch}: Holdfast runs on linux-x64 and linux-arm64`,
+      `npm installed no Node binary for ${process.platform}-${process.arch}: Holdfast runs on linux-x64 and linux-arm64`,
     )
   }
 }
@@ -117,7 +117,7 @@ async function bundleDaemon() {
       must(pinnedNode, ['scripts/lib/bundle.mjs', root], {
         cwd: root,
         env: toolEnv(),
-        advice: 'correct what the message names, then run this again',
+        advice: 'fix the error above, then run this again',
       }),
   })
 }
@@ -139,7 +139,7 @@ export async function buildAdmin() {
         cwd: root,
         // The same sources make the same files: Next would draw a name for each build.
         env: { ...toolEnv(), HOLDFAST_BUILD_ID: sum.slice(0, 20) },
-        advice: 'correct what the message names, then run this again',
+        advice: 'fix the error above, then run this again',
       }),
   })
   await buildManual()
@@ -152,7 +152,7 @@ async function buildManual() {
     must(pinnedNode, args, {
       cwd: root,
       env: toolEnv(),
-      advice: 'correct what the message names, then run this again',
+      advice: 'fix the error above, then run this again',
     })
   await whenChanged({
     name: 'manual',

@@ -40,7 +40,7 @@ function reader(checker) {
   }
 
   function schemaOf(type) {
-    if (type.isErrorType()) throw new Error('the types of the API have errors: npm run typecheck names them')
+    if (type.isErrorType()) throw new Error('the API has type errors: run npm run typecheck to list them')
     if (type.isUnionType()) return unionOf(type.getTypes().filter(({ flags }) => !(flags & Undefined)))
     if (type.isLiteralType()) return { enum: [type.value] }
     if (type.flags & (Any | Unknown)) return {}
@@ -58,7 +58,7 @@ function reader(checker) {
       named.set(name, type.id)
       schemas[name] = described(symbol, objectOf(type))
     }
-    if (named.get(name) !== type.id) throw new Error(`two types of results are called ${name}: rename one`)
+    if (named.get(name) !== type.id) throw new Error(`2 result types are named ${name}: rename one`)
     return { $ref: `#/components/schemas/${name}` }
   }
 

@@ -61,5 +61,5 @@ export function run(command, args, { cwd, env = process.env, show = false } = {}
 export async function must(command, args, { advice, ...options }) {
   const { status, output } = await run(command, args, options)
   if (status === 0) return
-  throw new StepError(`${output}\n${[command, ...args].join(' ')} ended with status ${status}: ${advice}`)
+  throw new StepError(`${output}\n${[command, ...args].join(' ')} exited with status ${status}: ${advice}`)
 }

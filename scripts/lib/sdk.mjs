@@ -28,7 +28,7 @@ export async function buildSdk(root, dist) {
   const browser = await compile(root, 'index', { platform: 'browser', target: 'es2022', minify: true })
   const bytes = gzipSync(browser).length
   if (bytes > browserBytes)
-    throw new Error(`the SDK has ${bytes} bytes in a browser, over the ${browserBytes} that it may have`)
+    throw new Error(`the browser SDK is ${bytes} bytes compressed; the limit is ${browserBytes}`)
   const files = {
     'package.json': manifest({ version, license }),
     'README.md': readme,
@@ -86,7 +86,7 @@ async function types(root) {
       {
         cwd: root,
         env: process.env,
-        advice: 'correct what the message names, then run this again',
+        advice: 'fix the error above, then run this again',
       },
     )
     const files = {}
@@ -99,7 +99,7 @@ async function types(root) {
       for (const [, target] of text.matchAll(/(?:from|import\()\s*['"]([^'"]+)['"]/g)) {
         if (!target.startsWith('.'))
           throw new Error(
-            `the SDK's types need the package ${target}, by ${module}: keep it out of sdk/api.ts`,
+            `the SDK's types need the package ${target}, imported by ${module}: keep it out of sdk/api.ts`,
           )
         waiting.push(posix.join(dirname(module), target.replace(/\.ts$/, '')))
       }
@@ -150,15 +150,15 @@ const page = (version) => `<!doctype html>
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Holdfast for programs</title></head>
 <body>
 <h1>Holdfast for programs</h1>
-<p>Version ${version}. Nothing here needs the internet.</p>
+<p>Version ${version}. None of these files needs internet access.</p>
 <ul>
 <li><a href="README.md">Documentation</a>, and the <a href="client-protocol.md">protocol</a> for other languages</li>
-<li><a href="${name}-${version}.tgz">${name}-${version}.tgz</a>: the package for Node and for browsers with a build:
-<code>npm install --cafile ca.pem https://NODE:7443/sdk/${name}-${version}.tgz</code>, or the file itself</li>
-<li><a href="${name}-${version}.js">${name}-${version}.js</a>: the same in one file, for a page without a build</li>
-<li><a href="holdfast.py">holdfast.py</a>: the client in Python, one file, without other packages</li>
+<li><a href="${name}-${version}.tgz">${name}-${version}.tgz</a>: the package for Node and for browser apps with a bundler:
+<code>npm install --cafile ca.pem https://NODE:7443/sdk/${name}-${version}.tgz</code>, or install the downloaded file</li>
+<li><a href="${name}-${version}.js">${name}-${version}.js</a>: the browser client as a single file, for pages without a bundler</li>
+<li><a href="holdfast.py">holdfast.py</a>: the Python client, a single file without dependencies</li>
 <li><a href="openapi.json">openapi.json</a>: every procedure of the API (OpenAPI 3.1), to generate a client in any language</li>
-<li><a href="/ca.pem">ca.pem</a>: the certificate that they have to trust</li>
+<li><a href="/ca.pem">ca.pem</a>: the CA certificate that clients must trust</li>
 </ul>
 </body>
 </html>

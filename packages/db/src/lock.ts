@@ -75,7 +75,7 @@ function lockFile(home: string, file: string, note: string): Database.Database {
   } catch (error) {
     db?.close()
     if (errorCode(error).startsWith('SQLITE_BUSY')) throw held(home, file, note)
-    const fix = `check that the folder exists and that the user that runs Holdfast may write to it`
+    const fix = `check that the folder exists and that the user that runs Holdfast can write to it`
     throw new OpenError(file, `${home} cannot be locked (${errorMessage(error)}): ${fix}`, { cause: error })
   }
 }
@@ -84,10 +84,10 @@ function held(home: string, file: string, note: string): LockedError {
   const holder = readHolder(note)
   const who = holder
     ? `process ${holder.pid} on ${holder.host} (since ${holder.since})`
-    : 'a process that left no note'
+    : 'an unidentified process'
   return new LockedError(
     file,
-    `${home} is in use by another Holdfast, ${who}: stop it first, or give this one another folder with --data`,
+    `${home} is in use by another Holdfast instance, ${who}: stop it first, or choose another folder with --data`,
     holder?.pid ?? null,
   )
 }

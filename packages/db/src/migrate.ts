@@ -86,13 +86,13 @@ function readMigrations(file: string, folder: string): Migration[] {
       const sql = readFileSync(join(folder, name, 'migration.sql'), 'utf8')
       return { name, sql, checksum: createHash('sha256').update(sql).digest('hex') }
     })
-    if (migrations.length === 0) throw new Error('it holds no migration')
+    if (migrations.length === 0) throw new Error('it contains no migrations')
     return migrations.sort((a, b) => (a.name < b.name ? -1 : 1))
   } catch (error) {
     throw new MigrationError(
       'folder',
       { file, migration: '' },
-      `the migrations in ${folder} cannot be read (${errorMessage(error)}): install Holdfast again`,
+      `the migrations in ${folder} cannot be read (${errorMessage(error)}): reinstall Holdfast`,
       { cause: error },
     )
   }
@@ -115,7 +115,7 @@ function pending(db: Database.Database, known: Migration[]): Migration[] {
   if (late !== undefined) {
     throw fault('out-of-order', db, late.name, {
       what: `has migration ${newest} but not the earlier ${late.name}`,
-      fix: 'restore a backup made before the update, or install the version that wrote it',
+      fix: 'restore a backup from before the update, or install the version that wrote it',
     })
   }
   return missing
@@ -135,19 +135,19 @@ function readApplied(db: Database.Database): Applied[] {
 function refuseUnfit(db: Database.Database, row: Applied, known: Migration | undefined): void {
   if (known === undefined) {
     throw fault('newer', db, row.name, {
-      what: `was made by a newer Holdfast (migration ${row.name} is unknown here)`,
+      what: `was written by a newer version of Holdfast (unknown migration ${row.name})`,
       fix: 'install that version or restore a backup',
     })
   }
   if (row.finishedAt === null) {
     throw fault('unfinished', db, row.name, {
-      what: `holds migration ${row.name} half applied`,
-      fix: 'restore a backup made before the update',
+      what: `has the partially applied migration ${row.name}`,
+      fix: 'restore a backup from before the update',
     })
   }
   if (known.checksum !== row.checksum) {
     throw fault('edited', db, row.name, {
-      what: `was made with another text of migration ${row.name} than the one installed here`,
+      what: `has a version of migration ${row.name} that differs from the installed one`,
       fix: 'install the version that wrote it, or restore a backup',
     })
   }
@@ -169,7 +169,7 @@ function apply(db: Database.Database, migration: Migration, now: () => number): 
     db.exec(migration.sql)
   } catch (error) {
     const what = `could not apply migration ${migration.name} and was not changed (${errorMessage(error)})`
-    const fix = 'return to the previous version, and report this text'
+    const fix = 'return to the previous version, and report this error'
     throw fault('failed', db, migration.name, { what, fix }, error)
   }
   db.prepare(

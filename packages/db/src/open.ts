@@ -97,17 +97,17 @@ export function explain(file: string, error: unknown): string {
   // No backup has node.db.
   const fix =
     name === 'node.db'
-      ? 'move it aside and start again; no messages are in it'
+      ? 'move it aside and start again; it contains no messages'
       : `restore ${name} from a backup`
   if (code === 'SQLITE_NOTADB') return `${file} is not a database: ${fix}`
   if (code.startsWith('SQLITE_CORRUPT')) return `${file} is damaged (${errorMessage(error)}): ${fix}`
-  if (code === 'ENOENT') return `the folder ${dirname(file)} does not exist: make it with 'holdfast init'`
+  if (code === 'ENOENT') return `the folder ${dirname(file)} does not exist: create it with 'holdfast init'`
   if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS' || code.startsWith('SQLITE_READONLY'))
-    return `${file} cannot be written: give ${dirname(file)} and the files in it to the user that runs Holdfast`
+    return `${file} cannot be written: the user that runs Holdfast must own ${dirname(file)} and its files`
   if (code.startsWith('SQLITE_CANTOPEN'))
-    return `${file} cannot be opened: check that it exists and that the user that runs Holdfast may read it`
+    return `${file} cannot be opened: check that it exists and that the user that runs Holdfast can read it`
   if (code === 'SQLITE_FULL' || code === 'ENOSPC')
-    return `there is no space on the disk of ${dirname(file)}: free some and start again`
+    return `the disk of ${dirname(file)} is full: free some space and start again`
   if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED'))
     return `${file} is in use by another program: stop it and start again`
   return `${file} cannot be opened: ${errorMessage(error)}`

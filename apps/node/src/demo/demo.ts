@@ -70,7 +70,7 @@ async function prepareFolder(dataDir: string, keep: boolean): Promise<DemoKeys> 
   if (old === null && existsSync(dataDir) && (await readdir(dataDir)).length > 0)
     throw new HoldfastError(
       'conflict',
-      `${dataDir} holds something else than a demo, and a demo begins with an empty folder: name another one with --data.`,
+      `${dataDir} contains data that is not from a demo. Choose an empty folder with --data.`,
     )
   if (old !== null) {
     acquireLock(dataDir).release()
@@ -92,7 +92,7 @@ async function gather(
   const ca = await fetchUntrustedCa(url)
   // What people do by eye: the fingerprint on the console says whether this is the CA of this node.
   if (fingerprint(ca).colons !== node.caFingerprint)
-    throw new HoldfastError('internal', `${url} is answered by another program than this node.`)
+    throw new HoldfastError('internal', `The server at ${url} is not this node.`)
   // The name that the list of a person's sessions shows.
   const trust = { ca, userAgent: 'Holdfast demo' }
   const fetch = createNodeFetch(trust)

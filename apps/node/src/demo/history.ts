@@ -51,7 +51,7 @@ export class History {
 
   async apply(steps: readonly Step[]): Promise<void> {
     for (const step of [...steps].sort((a, b) => a.at - b.at)) {
-      if (!Number.isSafeInteger(step.at)) throw new Error(`A step of the demo is at ${step.at}, no whole ms.`)
+      if (!Number.isSafeInteger(step.at)) throw new Error(`The demo step time ${step.at} is not an integer.`)
       this.clock.at = step.at
       await step.apply(this)
     }
@@ -60,18 +60,18 @@ export class History {
   /** @throws Error when the demo's own data names somebody who is not there */
   person(name: string): PersonRecord {
     const person = this.core.directory.peopleByName.get(name)
-    if (person === undefined) throw new Error(`The demo knows no person ${name}.`)
+    if (person === undefined) throw new Error(`The demo has no person ${name}.`)
     return person
   }
 
   channel(name: string): ChannelRecord {
     for (const channel of this.core.directory.channels.values()) if (channel.name === name) return channel
-    throw new Error(`The demo knows no channel ${name}.`)
+    throw new Error(`The demo has no channel ${name}.`)
   }
 
   groupId(name: string): string {
     for (const group of this.core.directory.groups.values()) if (group.name === name) return group.id
-    throw new Error(`The demo knows no group ${name}.`)
+    throw new Error(`The demo has no group ${name}.`)
   }
 
   /** Who acts, from an address of the harbour's network that stays the same for each person. */

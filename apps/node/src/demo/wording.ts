@@ -82,7 +82,7 @@ export function spoken(conversation: Conversation, random: Random): Line[] {
     const known = filled.get(name)
     if (known !== undefined) return known
     const blank = blanks[name.replace(/\d$/, '')]
-    if (blank === undefined) throw new Error(`Nothing is known to fill in for {${name}}.`)
+    if (blank === undefined) throw new Error(`Unknown placeholder {${name}}.`)
     const taken = new Set(filled.values())
     let value = blank(random)
     for (let tries = 0; taken.has(value) && tries < 20; tries++) value = blank(random)

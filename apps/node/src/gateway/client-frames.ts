@@ -31,7 +31,7 @@ export class ClientFrames {
         | ((connection: Connection, frame: ClientFrame) => void)
         | undefined
       if (handler === undefined)
-        throw new HoldfastError('not-found', `This node does not take ${frame.t} frames; ask another one.`)
+        throw new HoldfastError('not-found', `This node does not accept ${frame.t} frames. Use another node.`)
       handler(connection, frame)
       return null
     } catch (error) {

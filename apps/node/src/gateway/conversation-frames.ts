@@ -79,7 +79,7 @@ export class ConversationFrames {
   /** Reads of one connection run one after the other, each when the client has taken what came before. */
   private read(connection: Connection, job: () => Promise<void>): void {
     if (connection.reads >= limits.inflightReads)
-      throw new HoldfastError('busy', `At most ${limits.inflightReads} pages may be asked for at once.`)
+      throw new HoldfastError('busy', `At most ${limits.inflightReads} page requests can be pending.`)
     connection.reads += 1
     const previous = connection.lastRead
     const run = async (): Promise<void> => {
@@ -127,7 +127,7 @@ export class ConversationFrames {
 }
 
 const tooManyWrites = () =>
-  new HoldfastError('busy', `At most ${limits.inflightSends} messages may wait for their acknowledgement.`)
+  new HoldfastError('busy', `At most ${limits.inflightSends} messages can be unacknowledged at a time.`)
 
 function ackText(id: string, channelId: string, { seq, duplicate }: Stored, at: number): string {
   return `{"t":"ack","id":${JSON.stringify(id)},"channel":"${channelId}","seq":${seq},"at":${at}${duplicate ? ',"duplicate":true' : ''}}`

@@ -22,7 +22,7 @@ export type Frames = {
 
 /** The frames of one WebSocket message, or why it is none: text, JSON, an object or a bounded array. */
 export function parseFrames(data: RawData, isBinary: boolean): unknown[] | HoldfastError {
-  if (isBinary) return new HoldfastError('bad-request', 'Frames are JSON text; this message was binary.')
+  if (isBinary) return new HoldfastError('bad-request', 'Frames must be JSON text, not binary.')
   let value: unknown
   try {
     value = JSON.parse(data.toString())
@@ -31,7 +31,7 @@ export function parseFrames(data: RawData, isBinary: boolean): unknown[] | Holdf
   }
   if (!Array.isArray(value)) return [value]
   if (value.length > limits.framesPerArray)
-    return new HoldfastError('bad-request', `An array holds at most ${limits.framesPerArray} frames.`)
+    return new HoldfastError('bad-request', `An array can contain at most ${limits.framesPerArray} frames.`)
   return value
 }
 
@@ -42,7 +42,7 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
     return {
       error: new HoldfastError(
         'bad-request',
-        'A frame is an object whose "t" is one of the protocol\'s types.',
+        'A frame must be an object whose "t" is a known frame type.',
       ),
       id: undefined,
       counts: true,
@@ -80,5 +80,5 @@ export function frameId(value: unknown): number | string | undefined {
 export function asRefusal(error: unknown): HoldfastError {
   return error instanceof HoldfastError
     ? error
-    : new HoldfastError('internal', 'The node could not do this; see its log.', { cause: error })
+    : new HoldfastError('internal', 'Internal error. See the node log.', { cause: error })
 }

@@ -139,7 +139,7 @@ export class Gateway implements Part {
     this.pace.stop()
     this.fanOut.stop()
     for (const connection of this.connections)
-      this.close(connection, closeCodes.shuttingDown, 'the node shuts down')
+      this.close(connection, closeCodes.shuttingDown, 'the node is stopping')
   }
 
   /** Disconnects all clients, so that they connect to another node, or to this one again later. */
@@ -162,7 +162,7 @@ export class Gateway implements Part {
       return
     }
     if (this.connections.size >= limits.connections) {
-      socket.close(closeCodes.tooMany, 'this node has all the connections it can serve')
+      socket.close(closeCodes.tooMany, 'this node has reached its connection limit')
       return
     }
     const connection = new Connection(socket, meta, { now: clock.monotonic(), nonce: randomToken(18) })
@@ -241,7 +241,7 @@ export class Gateway implements Part {
       if (isWhole) {
         connection.branch = branch
         connection.send({ t: 'branch', branch })
-      } else this.close(connection, closeCodes.shuttingDown, 'to check for lost messages')
+      } else this.close(connection, closeCodes.shuttingDown, 'the timeline changed')
   }
 
   /** Closes every connection that is not to go on as it is; at once, because a revocation must take effect within a second. */
@@ -469,7 +469,7 @@ export class Gateway implements Part {
     if (home !== null && !home.state.isLive && home.state.waiting !== this.toldWaiting) this.lineChanged()
     for (const connection of this.connections) {
       if (connection.personNo === 0 && now - connection.openedAt > limits.authTimeoutMs) {
-        this.close(connection, closeCodes.authTimeout, 'no auth frame in time')
+        this.close(connection, closeCodes.authTimeout, 'authentication timed out')
       } else if (now - connection.lastHeardAt > limits.silenceMs * 2) {
         connection.socket.terminate()
         this.drop(connection)
@@ -481,7 +481,7 @@ export class Gateway implements Part {
         connection.lagging = false
         connection.send({
           t: 'resync',
-          reason: 'This connection was too slow for what came; ask again for what is missing.',
+          reason: 'This connection was too slow and missed entries. Sync to fetch them.',
         })
         if (connection.watchesPresence) this.sendPresence(connection)
       }

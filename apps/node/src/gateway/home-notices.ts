@@ -12,14 +12,14 @@ import type { Connection } from './connection.ts'
 export function lineNotice(state: LineState): ServerFrame {
   const about = { code: 'home', home: homeLine(state) } as const
   return state.isLive
-    ? { t: 'notice', level: 'info', message: 'The line to home is back.', ...about }
+    ? { t: 'notice', level: 'info', message: 'The link to the core is restored.', ...about }
     : {
         t: 'notice',
         level: 'warning',
         ...about,
         message:
           state.refused ??
-          'This site is cut off from home. What you write waits here, and is sent when the line is back.',
+          'The link to the core is down. Your messages are queued at this site and sent when the link is restored.',
       }
 }
 

@@ -9,7 +9,7 @@ const quorumNotice = (reason: string | null): ServerFrame => ({
   t: 'notice',
   level: reason === null ? 'info' : 'alert',
   code: 'quorum',
-  message: reason ?? 'This node takes changes again.',
+  message: reason ?? 'This node accepts writes again.',
 })
 
 const unreadyFor = (reason: string | null) => ({ unready: reason === null ? null : { reason } })

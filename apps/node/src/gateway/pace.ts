@@ -115,7 +115,7 @@ function notice(retryAfterMs: number): ServerFrame {
   return {
     t: 'error',
     code: 'rate-limited',
-    message: `You send more than one person may; the node reads on in ${seconds} s, and nothing is lost.`,
+    message: `Rate limit exceeded. The node resumes reading in ${seconds} s; nothing is lost.`,
     retryAfterMs,
   }
 }

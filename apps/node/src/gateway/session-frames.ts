@@ -36,9 +36,9 @@ export class SessionFrames {
     const { gateway, sessions, directory, clock } = this.o
     try {
       if (connection.personNo !== 0)
-        throw new HoldfastError('conflict', 'This connection is authenticated already.')
+        throw new HoldfastError('conflict', 'This connection is already authenticated.')
       const { nonce } = connection
-      if (nonce === '') throw new HoldfastError('conflict', 'One auth frame at a time.')
+      if (nonce === '') throw new HoldfastError('conflict', 'Send only one auth frame at a time.')
       connection.nonce = ''
       connection.isFirstRelease = isFirstReleaseAgent(connection.meta.userAgent)
       const token = frame.token ?? connection.meta.cookieToken
@@ -58,7 +58,7 @@ export class SessionFrames {
       if (gateway.fanOut.ofPerson(person.no).size >= limits.connectionsPerPerson)
         throw new HoldfastError(
           'too-many',
-          `One person can have ${limits.connectionsPerPerson} connections at once.`,
+          `A user can have at most ${limits.connectionsPerPerson} connections at a time.`,
         )
       connection.personNo = person.no
       connection.personId = person.id

@@ -48,7 +48,7 @@ export function methodAllowed(
     'Allow',
     allowed.flatMap((each) => (each === 'GET' ? ['GET', 'HEAD'] : [each])).join(', '),
   )
-  answer(response, { status: 405, body: `${request.method} is not possible here.\n` })
+  answer(response, { status: 405, body: `Method ${request.method} is not allowed.\n` })
   return false
 }
 

@@ -23,7 +23,7 @@ import { type Called, findCaller, requestContext } from './trpc-context.ts'
 export const apiPrefix = '/api/v1/'
 
 const tooLarge = () =>
-  new HoldfastError('too-large', `A call may have ${limits.httpBodyBytes} bytes at most.`)
+  new HoldfastError('too-large', `The request body exceeds ${limits.httpBodyBytes} bytes.`)
 
 export async function handleApi(
   dependencies: HttpDependencies,
@@ -57,7 +57,7 @@ export async function handleApi(
       const text = textOf(body)
       const type = procedureKinds.get(name)
       if (type === undefined)
-        throw new HoldfastError('not-found', `There is no ${name}; see ${apiPrefix}openapi.json.`)
+        throw new HoldfastError('not-found', `Unknown procedure ${name}; see ${apiPrefix}openapi.json.`)
       try {
         const result = await callTRPCProcedure({
           router: appRouter,

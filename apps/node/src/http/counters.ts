@@ -22,17 +22,17 @@ export class HttpCounters {
   /** Prometheus text, exposition format 0.0.4. */
   render(now: { connections: number; refused: number; clientSockets: number; trpcSockets: number }): string {
     return [
-      '# HELP holdfast_http_connections Open TCP connections of the HTTPS port.',
+      '# HELP holdfast_http_connections Open TCP connections on the HTTPS port.',
       '# TYPE holdfast_http_connections gauge',
       `holdfast_http_connections ${now.connections}`,
       '# HELP holdfast_http_connections_refused_total Connections closed because there were too many.',
       '# TYPE holdfast_http_connections_refused_total counter',
       `holdfast_http_connections_refused_total ${now.refused}`,
-      '# HELP holdfast_websockets Open WebSockets by what they carry.',
+      '# HELP holdfast_websockets Open WebSockets by kind.',
       '# TYPE holdfast_websockets gauge',
       `holdfast_websockets{kind="client"} ${now.clientSockets}`,
       `holdfast_websockets{kind="trpc"} ${now.trpcSockets}`,
-      '# HELP holdfast_http_answers_total Answers to HTTP requests by class of status.',
+      '# HELP holdfast_http_answers_total HTTP responses by status class.',
       '# TYPE holdfast_http_answers_total counter',
       ...statusClasses.map(
         (name, at) => `holdfast_http_answers_total{status="${name}"} ${this.#answers[at]}`,

@@ -21,12 +21,12 @@ function explain(error: NodeJS.ErrnoException, host: string, port: number): stri
     case 'EADDRINUSE':
       return `Port ${port} is in use by another program: stop it or start with --port.`
     case 'EACCES':
-      return `Port ${port} needs a privilege that this user lacks: start with --port and a number of 1024 or above, or give the program CAP_NET_BIND_SERVICE.`
+      return `Port ${port} is a privileged port: set --port to 1024 or above, or give the program CAP_NET_BIND_SERVICE.`
     case 'EADDRNOTAVAIL':
-      return `This machine has no address ${host}: start with --host and one of its own addresses, or without --host for all.`
+      return `This machine has no address ${host}: set --host to one of its addresses, or omit --host to listen on all.`
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return `The name ${host} has no address: start with --host and an address of this machine.`
+      return `The name ${host} does not resolve: set --host to an address of this machine.`
     default:
       return `Listening on ${host} port ${port} failed: ${error.message}.`
   }
@@ -44,4 +44,4 @@ export class CertificateError extends Error {
 }
 
 export const notServed = (what: string) =>
-  new HoldfastError('not-found', `This node does not serve ${what}; ask another one.`)
+  new HoldfastError('not-found', `This node does not serve ${what}. Use another node.`)

@@ -185,7 +185,7 @@ export class FileTransfers {
     }
     if (method !== 'PATCH') return refuseMethod(response, 'DELETE, HEAD, PATCH')
     if (headers['content-type'] !== contentType)
-      return answer(response, { status: 415, body: `The content of an upload is ${contentType}.\n` })
+      return answer(response, { status: 415, body: `Content-Type must be ${contentType}.\n` })
     const from = numberOf(request, 'upload-offset')
     const body = await this.#bodyOf(running)
     if (body === null) return refuseChecksum(response)
@@ -197,7 +197,7 @@ export class FileTransfers {
 
   async #send({ request, response, caller }: Running, id: string): Promise<void> {
     if (!['GET', 'HEAD'].includes(request.method ?? '')) return refuseMethod(response, 'GET, HEAD')
-    if (!sharedIdPattern.test(id)) throw new HoldfastError('not-found', 'There is no such file.')
+    if (!sharedIdPattern.test(id)) throw new HoldfastError('not-found', 'File not found.')
     const find = () => this.#files.readable.find(id, caller)
     if (wantsSha256.test(String(request.headers['want-repr-digest']))) {
       const sum = await find().sha256()
@@ -250,7 +250,7 @@ export class FileTransfers {
 function write(response: ServerResponse, bytes: Uint8Array): Promise<void> {
   const free = freeing(response, bytes)
   return new Promise((resolve, reject) => {
-    const cut = () => reject(new Error('the client went away'))
+    const cut = () => reject(new Error('the client disconnected'))
     response.once('close', cut)
     response.write(bytes, (error) => {
       response.off('close', cut)
@@ -273,11 +273,11 @@ const isOtherVersion = ({ method, headers }: IncomingMessage) =>
 
 function refuseVersion(response: ServerResponse): void {
   response.setHeader('Tus-Version', version)
-  answer(response, { status: 412, body: `This node speaks tus ${version}.\n` })
+  answer(response, { status: 412, body: `This node requires tus ${version}.\n` })
 }
 
 const refuseChecksum = (response: ServerResponse) =>
-  answer(response, { status: checksumMismatch, body: 'The checksum does not fit.\n' })
+  answer(response, { status: checksumMismatch, body: 'The checksum does not match.\n' })
 
 function end(response: ServerResponse, status: number): void {
   response.statusCode = status
@@ -286,13 +286,13 @@ function end(response: ServerResponse, status: number): void {
 
 function refuseMethod(response: ServerResponse, methods: string): void {
   response.setHeader('Allow', methods)
-  answer(response, { status: 405, body: 'This is not possible here.\n' })
+  answer(response, { status: 405, body: 'Method not allowed.\n' })
 }
 
 function numberOf({ headers }: IncomingMessage, header: string): number {
   const text = headers[header]
   if (typeof text !== 'string' || !/^\d{1,15}$/.test(text))
-    throw new HoldfastError('bad-request', `The header ${header} has to be a number of bytes.`)
+    throw new HoldfastError('bad-request', `The ${header} header must be a number of bytes.`)
   return Number(text)
 }
 
@@ -311,7 +311,7 @@ function metadataOf(header: string | string[] | undefined): Map<string, string> 
 
 /** The body, not read yet. One that stops coming is cut, so that the upload can go on over another connection. */
 function patient(request: IncomingMessage): IncomingMessage {
-  const stall = setTimeout(() => request.destroy(new Error('nothing came')), httpBounds.uploadStallMs)
+  const stall = setTimeout(() => request.destroy(new Error('upload stalled')), httpBounds.uploadStallMs)
   const end = () => clearTimeout(stall)
   // Paused, or it would begin before somebody takes it.
   return request
@@ -324,7 +324,7 @@ function patient(request: IncomingMessage): IncomingMessage {
 /** The body, once all of it is here and its checksum fits; null: it does not. No other content is ever stored in its place. */
 async function checked(request: IncomingMessage): Promise<Readable | null> {
   const [algorithm = '', expected] = String(request.headers['upload-checksum']).split(' ')
-  if (!checksums.includes(algorithm)) throw new HoldfastError('bad-request', 'Checksums are sha1 or sha256.')
+  if (!checksums.includes(algorithm)) throw new HoldfastError('bad-request', 'Use a sha1 or sha256 checksum.')
   const hash = createHash(algorithm)
   const chunks: Uint8Array[] = []
   let bytes = 0
@@ -334,7 +334,7 @@ async function checked(request: IncomingMessage): Promise<Readable | null> {
     if (bytes > httpBounds.checkedBytes)
       throw new HoldfastError(
         'too-large',
-        `At most ${httpBounds.checkedBytes / 1024 ** 2} MB can have one checksum.`,
+        `One checksum can cover at most ${httpBounds.checkedBytes / 1024 ** 2} MB.`,
       )
     hash.update(chunk)
     chunks.push(chunk)

@@ -185,7 +185,7 @@ export class HomeRequests implements Onward {
     }
     asked.once('error', () => answerRaw(socket, 503, cutOff().message))
     asked.once('response', ({ statusCode = 502 }) =>
-      answerRaw(socket, statusCode, 'Home refused this connection.'),
+      answerRaw(socket, statusCode, 'The core refused this connection.'),
     )
     putThrough(asked, socket, head)
     asked.end()
@@ -243,7 +243,7 @@ const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefi
 
 /** Not `no-quorum`, which would say that nobody can write here. */
 const cutOff = () =>
-  new HoldfastError('busy', 'This site is cut off from home; this works again when the line is back.', {
+  new HoldfastError('busy', 'The link to the core is down. Try again when the link is restored.', {
     retryAfterMs: 5000,
   })
 

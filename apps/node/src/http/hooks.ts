@@ -38,7 +38,7 @@ export async function handleHook(
     response,
     onward,
     maxBytes,
-    tooLarge: () => new HoldfastError('too-large', `The body may have ${maxBytes} bytes at most.`),
+    tooLarge: () => new HoldfastError('too-large', `The request body exceeds ${maxBytes} bytes.`),
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
     refused: (caller, error) => refusals.log(request, caller, error),
     work: async (caller, bytes) => {
@@ -64,16 +64,16 @@ async function callerOf(
   if (request.headers[signatureHeader.toLowerCase()] !== undefined)
     throw new HoldfastError(
       'conflict',
-      'A webhook takes nothing from another one of Holdfast: two could post for ever.',
+      'Posts from a Holdfast outgoing webhook are refused, because they could cause a loop.',
     )
   if (token === null || token === '')
-    throw new HoldfastError('unauthenticated', 'The address ends with the token, or a header has it.')
+    throw new HoldfastError('unauthenticated', 'Send the token at the end of the URL or in a header.')
   const credentials = { token, viaCookie: false, proof: null, method: 'POST', path: hooksPrefix }
   const caller = await dependencies.authenticate(credentials, originOf(request))
   if (caller.can === undefined)
     throw new HoldfastError(
       'forbidden',
-      "Only a program's token counts here: holdfast webhook create CHANNEL",
+      "Webhooks require a program token. Create one with: holdfast webhook create CHANNEL",
     )
   const refusal = refusalOf('messages.post', caller)
   if (refusal === null) return caller

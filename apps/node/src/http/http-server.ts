@@ -242,7 +242,7 @@ export class HttpServer implements AsyncDisposable {
     try {
       if (request.httpVersion === '1.1' && request.headers.host === undefined) {
         response.setHeader('Connection', 'close')
-        throw new HoldfastError('bad-request', 'A request needs the header Host.')
+        throw new HoldfastError('bad-request', 'The Host header is missing.')
       }
       await this.#route(request, response, pathOf(request))
     } catch (error) {
@@ -251,7 +251,7 @@ export class HttpServer implements AsyncDisposable {
       if (request.readableAborted && (error as NodeJS.ErrnoException).code === 'ECONNRESET') return
       this.#dependencies.logger.error({ err: error, method: request.method }, 'a request failed')
       if (response.headersSent) response.destroy()
-      else answer(response, { status: 500, body: 'The node could not do this; see its log.\n' })
+      else answer(response, { status: 500, body: 'Internal error. See the node log.\n' })
     }
   }
 
@@ -263,9 +263,9 @@ export class HttpServer implements AsyncDisposable {
     const isHttp = isLate || code?.startsWith('HPE_')
     // Nobody reads an answer before TLS stands, and the connection would stay for it.
     if (!socket.writable || !isHttp) return void socket.destroy()
-    if (isLate) answerRaw(socket, 408, 'The request took too long.')
+    if (isLate) answerRaw(socket, 408, 'The request timed out.')
     else if (code === 'HPE_HEADER_OVERFLOW') answerRaw(socket, 431, 'The headers are too large.')
-    else answerRaw(socket, 400, 'This is no HTTP request.')
+    else answerRaw(socket, 400, 'Invalid HTTP request.')
   }
 
   async #route(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
@@ -288,7 +288,7 @@ export class HttpServer implements AsyncDisposable {
     if (onward) return handOnTransfer(this.#dependencies, onward, call)
     if (path === clientPath || path === trpcSocketPath) {
       response.setHeader('Upgrade', 'websocket')
-      answer(response, { status: 426, body: 'Connect here with a WebSocket.\n' })
+      answer(response, { status: 426, body: 'This endpoint requires a WebSocket.\n' })
       return
     }
     if (path.startsWith(filesPrefix)) return this.#transfers.handle(request, response, path)
@@ -344,5 +344,5 @@ function isCall({ method }: IncomingMessage, path: string): boolean {
  */
 function sayHttps(error: NodeJS.ErrnoException, socket: TLSSocket & { _parent?: Socket }): void {
   if (error.code !== 'ERR_SSL_HTTP_REQUEST' || !socket._parent?.writable) return
-  answerRaw(socket._parent, 400, 'This port speaks HTTPS: put https:// in front of the address.')
+  answerRaw(socket._parent, 400, 'This port uses HTTPS: put https:// in front of the address.')
 }

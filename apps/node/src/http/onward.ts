@@ -87,7 +87,7 @@ export async function handOnTransfer(
 async function openBodyOf(request: IncomingMessage): Promise<Buffer> {
   const maxBytes = shares.openBodyBytes.atOnce
   const tooLarge = () =>
-    new HoldfastError('too-large', `A call without a session may have ${maxBytes} bytes at most.`)
+    new HoldfastError('too-large', `An unauthenticated request is limited to ${maxBytes} bytes.`)
   if (Number(request.headers['content-length']) > maxBytes) throw tooLarge()
   return await readBody(request, { maxBytes, tooLarge })
 }

@@ -69,7 +69,7 @@ function asRefusal(error: unknown): HoldfastError {
 
 /** @throws HoldfastError `bad-request` */
 export function textOf(body: Buffer): string {
-  if (!isUtf8(body)) throw new HoldfastError('bad-request', 'The text has to be UTF-8.')
+  if (!isUtf8(body)) throw new HoldfastError('bad-request', 'The text must be UTF-8.')
   // Some systems mark the beginning of a text.
   return body.toString().replace(/^\ufeff/, '')
 }
@@ -82,5 +82,5 @@ export function fieldsOf(body: string): object {
   } catch {
     // Told below.
   }
-  throw new HoldfastError('bad-request', 'This is no JSON object; {"text": "…"} is one.')
+  throw new HoldfastError('bad-request', 'The body must be a JSON object, such as {"text": "…"}.')
 }

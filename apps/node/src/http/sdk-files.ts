@@ -24,7 +24,7 @@ export async function serveSdk(response: ServerResponse, path: string): Promise<
   const isName = /^[A-Za-z0-9][\w.-]*$/.test(name)
   const body = folder && isName ? await readFile(join(folder, name)).catch(() => null) : null
   if (body === null) {
-    const text = folder ? 'There is no such file; /sdk/ lists them.\n' : 'The SDK is not built here.\n'
+    const text = folder ? 'File not found. See /sdk/ for a list.\n' : 'The SDK has not been built.\n'
     return answer(response, { status: 404, body: text })
   }
   response.setHeader('Access-Control-Allow-Origin', '*')

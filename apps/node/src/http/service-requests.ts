@@ -90,7 +90,7 @@ export class ServiceRequests {
     if (socket.destroyed) return null
     const asked = this.#ask(socketPath, request)
     asked.once('error', () => answerRaw(socket, 503, away('messaging').message))
-    asked.once('response', ({ statusCode = 502 }) => answerRaw(socket, statusCode, 'It was refused.'))
+    asked.once('response', ({ statusCode = 502 }) => answerRaw(socket, statusCode, 'Connection refused.'))
     putThrough(asked, socket, head)
     asked.once('upgrade', (_, line, first) => countElsewhere(socket, line, first))
     asked.end()
@@ -114,14 +114,14 @@ export class ServiceRequests {
 }
 
 const away = (service: Service) =>
-  new HoldfastError('busy', `The process of this node with the service ${service} does not run now.`, {
+  new HoldfastError('busy', `This node's worker process for the ${service} service is not running.`, {
     retryAfterMs: 1000,
   })
 
 const mixed = () =>
   new HoldfastError(
     'bad-request',
-    'Different processes of this node answer the calls of this batch; send them one by one.',
+    'The calls in this batch are handled by different processes. Send them separately.',
   )
 
 /** The areas of the API that a request is about: one for each call. */

@@ -7,9 +7,9 @@ import { type Encoding, encodings, type UiFile, type UiFiles } from './ui-files.
 
 const notBuilt = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>Holdfast</title></head>
-<body><h1>This node runs, but its admin UI is not built</h1>
-<p>Run <code>npm start</code> in the repository: it builds the UI and starts the node again.</p>
-<p>The API, the terminal and every connected client work without it.</p></body></html>
+<body><h1>This node is running, but its admin UI has not been built</h1>
+<p>Run <code>npm start</code> in the repository: it builds the UI and starts the node.</p>
+<p>The API, the terminal and connected clients work without the admin UI.</p></body></html>
 `
 
 /** Answers with a file of the admin UI; `path` is the request's path, still percent-encoded. */
@@ -21,7 +21,7 @@ export async function serveUi(
 ): Promise<void> {
   if (!methodAllowed(request, response, ['GET'])) return
   if (files === null) {
-    const body = path === '/' ? notBuilt : 'There is nothing here.\n'
+    const body = path === '/' ? notBuilt : 'Not found.\n'
     const type = path === '/' ? 'text/html; charset=utf-8' : undefined
     answer(response, { status: path === '/' ? 503 : 404, body, ...(type && { type }) })
     return
@@ -30,7 +30,7 @@ export async function serveUi(
   if (file) return sendFile(file, request, response, 200)
   const page = (request.headers.accept ?? '').includes('text/html') ? files.get('/404.html') : undefined
   if (page) return sendFile(page, request, response, 404)
-  answer(response, { status: 404, body: 'There is nothing here.\n' })
+  answer(response, { status: 404, body: 'Not found.\n' })
 }
 
 async function sendFile(
@@ -72,7 +72,7 @@ async function sendFromDisk(
     response.setHeader('Cache-Control', 'no-store')
     answer(response, {
       status: 404,
-      body: 'This file is gone: the admin UI was rebuilt. Restart the node.\n',
+      body: 'This file no longer exists: the admin UI was rebuilt. Restart the node.\n',
     })
     return
   }

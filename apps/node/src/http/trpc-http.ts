@@ -155,7 +155,7 @@ function faultOf(dependencies: HttpDependencies, request: IncomingMessage): Erro
   const closed = dependencies.closed()
   if (closed !== null) return keptOut(closed)
   if (isForeign(dependencies, request))
-    return new HoldfastError('forbidden', 'This call comes from a page of another site and is refused.')
+    return new HoldfastError('forbidden', 'Cross-origin requests are not allowed.')
   if (request.method === 'GET' || request.method === 'HEAD') return null
   const type = (request.headers['content-type'] ?? '').split(';', 1)[0]!.trim().toLowerCase()
   return type === 'application/json'
@@ -169,6 +169,6 @@ function bodyBound(caller: Caller | null, isSetUp: boolean): number {
 }
 
 function tooLarge(maxBytes: number): HoldfastError {
-  const whose = maxBytes < limits.httpBodyBytes ? 'A call without a session' : 'A call'
-  return new HoldfastError('too-large', `${whose} may have ${maxBytes} bytes at most.`)
+  const whose = maxBytes < limits.httpBodyBytes ? 'An unauthenticated request' : 'A request'
+  return new HoldfastError('too-large', `${whose} is limited to ${maxBytes} bytes.`)
 }

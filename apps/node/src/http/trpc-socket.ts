@@ -111,7 +111,7 @@ export class TrpcSockets {
   /** Closes every socket; the browsers come back and are told what holds then. */
   closeAll(): void {
     for (const { socket } of this.#watchers)
-      socket.close(closeCodes.shuttingDown, 'the node serves nobody now')
+      socket.close(closeCodes.shuttingDown, 'the node is unavailable')
   }
 
   /** Looks at every session again; closes those that ended or whose person has another role now. */
@@ -186,5 +186,5 @@ function forgetEnded(message: unknown, watcher: Watcher): void {
 }
 
 function onlyOverHttp(): never {
-  throw new HoldfastError('bad-request', 'Make this call over HTTP.')
+  throw new HoldfastError('bad-request', 'Send this call over HTTP.')
 }

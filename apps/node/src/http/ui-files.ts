@@ -65,7 +65,7 @@ const cacheWithCheck = 'no-cache'
 export async function loadUiFiles(folder: string): Promise<UiFiles> {
   const found = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((e) => e.isFile())
   if (found.length > httpBounds.uiFiles) {
-    throw new Error(`${folder} holds ${found.length} files: that is not a build of the admin UI.`)
+    throw new Error(`${folder} contains ${found.length} files, too many for a build of the admin UI.`)
   }
   const paths = found.map((entry) => join(entry.parentPath, entry.name)).toSorted()
   const present = new Set(paths)

@@ -97,11 +97,11 @@ export class Upgrades {
       const accept: Accept = (line) => acceptEdge(line, originOf(request), request.socket)
       this.#edges.handleUpgrade(request, socket, head, safely(accept))
     } else if (path !== clientPath && path !== trpcSocketPath) {
-      answerRaw(socket, 404, 'There is no WebSocket here.')
+      answerRaw(socket, 404, 'No WebSocket endpoint at this path.')
     } else if (
       path === clientPath ? isForeign(this.#dependencies, request) : provenance(request) === 'foreign'
     ) {
-      answerRaw(socket, 403, 'This connection comes from a page of another site and is refused.')
+      answerRaw(socket, 403, 'Connections from this origin are not allowed.')
     } else if (path === clientPath && others?.hasMessages) {
       void others.upgrade(request, socket, head).then((away) => {
         if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
@@ -137,7 +137,7 @@ export class Upgrades {
         signedIn: countForPerson.bind(null, request.socket),
       })
     } catch (error) {
-      this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be taken')
+      this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be accepted')
       socket.close(internalErrorCode)
     }
   }
@@ -166,8 +166,8 @@ export class Upgrades {
         answerRaw(socket, errorStatus[error.code], error.message)
         return
       }
-      this.#dependencies.logger.error({ err: error }, 'an upgrade failed')
-      answerRaw(socket, 500, 'The node could not do this; see its log.')
+      this.#dependencies.logger.error({ err: error }, 'a WebSocket upgrade failed')
+      answerRaw(socket, 500, 'Internal error. See the node log.')
     }
   }
 

@@ -32,7 +32,7 @@ export function ownAddress(given: string | null | undefined, configured: string 
   if (address === undefined)
     throw new HoldfastError(
       'bad-request',
-      'This machine has no address on a network; give the address where the other nodes reach it.',
+      'This machine has no network address. Specify the address at which other nodes can reach it.',
     )
   return address
 }

@@ -113,8 +113,8 @@ export class DiskGuard {
     if (level === 'ok') return 'The disk has free space again; messages are accepted.'
     const refused = 'messages are refused; reading and signing in still work'
     if (isShortOfFiles(this.space)) {
-      const room = `room for ${this.space.files?.free} more files (inodes)`
-      const remedy = `Remove files that are not needed from the disk of ${this.dataDir}, however small.`
+      const room = `space for ${this.space.files?.free} more files (inodes)`
+      const remedy = `Remove unneeded files of any size from the disk of ${this.dataDir}.`
       return level === 'low'
         ? `The disk has ${room}. ${remedy}`
         : `The disk has ${room}: ${refused}. ${remedy}`
@@ -130,7 +130,7 @@ export class DiskGuard {
     try {
       for (const listener of this.listeners) await listener(level, message)
     } catch (error) {
-      this.logger.warn({ err: error }, 'a part of the node was not told about the free space')
+      this.logger.warn({ err: error }, 'a component could not be notified of the free disk space')
     }
     if (level === 'full' && this.isFull()) await this.dropBallast()
   }

@@ -26,7 +26,7 @@ export async function appendPart(
   if (there !== offset)
     throw new HoldfastError(
       'conflict',
-      `${there} bytes of the ${what} are here: continue from there, or from 0.`,
+      `The node has ${there} bytes of the ${what}: resume at that offset, or restart at 0.`,
     )
   try {
     await mkdir(dirname(path), { recursive: true, mode: ownerOnlyFolder })
@@ -37,7 +37,7 @@ export async function appendPart(
     if ((error as NodeJS.ErrnoException).code === 'ENOSPC')
       throw new HoldfastError(
         'disk-full',
-        `The disk has no space for the ${what}: free some, or use a stick.`,
+        `The disk has no space for the ${what}: free some space, or use a USB stick.`,
       )
     throw error
   }

@@ -70,7 +70,7 @@ export class ServiceManager implements AsyncDisposable {
       })
     } catch (error) {
       // A service that works must not stop because its manager was not told.
-      this.#logger.warn({ err: error }, `systemd could not be told (${assignments[0]})`)
+      this.#logger.warn({ err: error }, `systemd could not be notified (${assignments[0]})`)
     }
   }
 }

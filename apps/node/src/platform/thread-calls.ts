@@ -139,7 +139,7 @@ export class ThreadCalls<Q extends CallTable> {
 
   /** What waited is refused; the next question starts the thread again. */
   private died(error: Error): void {
-    this.options.logger.error({ err: error }, `the thread ${this.options.name} died`)
+    this.options.logger.error({ err: error }, `the ${this.options.name} thread crashed`)
     this.worker = null
     this.stopResting()
     for (const { reject } of this.waiting.values()) reject(noAnswer())
@@ -148,7 +148,7 @@ export class ThreadCalls<Q extends CallTable> {
 }
 
 const tooBusy = () => new HoldfastError('busy', 'The node is overloaded; try again in a moment.')
-const noAnswer = () => new HoldfastError('internal', 'The node could not look this up; see its log.')
+const noAnswer = () => new HoldfastError('internal', 'The query failed. See the node log.')
 
 const diskFull = () =>
   new HoldfastError('disk-full', 'The disk of this node is full; nothing was stored. Tell an administrator.')
@@ -169,7 +169,7 @@ export interface AnsweringOptions<Q extends CallTable> {
 /** The answering side, in the thread. */
 export function answerCalls<Q extends CallTable>({ answers, onTold, close }: AnsweringOptions<Q>): void {
   const port = parentPort
-  if (port === null) throw new Error('answerCalls runs in a worker thread')
+  if (port === null) throw new Error('answerCalls must run in a worker thread')
   const answer = async (id: number, name: string, question: unknown): Promise<FromThread> => {
     try {
       return { t: 'answer', id, answer: await (answers[name] as (q: unknown) => unknown)(question) }

@@ -16,19 +16,19 @@ export interface Door {
 }
 
 const problems: Record<string, string> = {
-  ECONNREFUSED: 'refused: nothing listens there, or a firewall rejects it',
-  EHOSTUNREACH: 'there is no route to it, or its machine is off',
-  ENETUNREACH: 'there is no route to it',
-  ENOTFOUND: 'its name is not known here',
-  EAI_AGAIN: 'its name is not known here: no DNS server answers',
-  ECONNRESET: 'cut by something in between',
-  CERT_HAS_EXPIRED: 'its certificate is over: compare the clocks of both machines',
+  ECONNREFUSED: 'connection refused: nothing is listening on the port, or a firewall rejects the connection',
+  EHOSTUNREACH: 'host unreachable: there is no route, or the machine is off',
+  ENETUNREACH: 'network unreachable: there is no route',
+  ENOTFOUND: 'its host name does not resolve',
+  EAI_AGAIN: 'its host name does not resolve: no DNS server responds',
+  ECONNRESET: 'connection reset, possibly by a firewall or proxy',
+  CERT_HAS_EXPIRED: 'its certificate has expired: compare the clocks of both machines',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet: compare the clocks of both machines',
 }
 /** Codes of OpenSSL for a certificate that is sound, and of somebody else. */
 const isForeign = /^(SELF_SIGNED|DEPTH_ZERO|UNABLE_TO_|CERT_)/
 const foreign =
-  'the certificate there is not of this facility: another machine has this address, or something in between opens the connections'
+  'its certificate is not from this facility: another machine has this address, or a proxy intercepts TLS'
 
 /** Tries a port by a TLS handshake. @returns why it cannot be used, in words, or how long it took */
 export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
@@ -56,8 +56,8 @@ export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
       const within = `within ${patienceMs / 1000} s`
       end(
         isConnected
-          ? `something answers there, and says nothing ${within}`
-          : `no answer ${within}: a firewall may drop it, or its machine is off`,
+          ? `connected, but no TLS handshake ${within}`
+          : `no response ${within}: a firewall may be dropping packets, or the machine is off`,
       )
     }, patienceMs)
     socket.once('connect', () => {
@@ -65,13 +65,13 @@ export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
     })
     socket.once('secureConnect', () => {
       const shown = socket.getPeerCertificate().subject?.CN
-      end(name === undefined || shown === name ? null : 'another node of the facility answers there')
+      end(name === undefined || shown === name ? null : 'a different node of this facility responds at this address')
     })
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) => {
       const known = problems[code]
       if (known !== undefined) end(known)
       else if (isForeign.test(code)) end(foreign)
-      else if (isConnected) end('something else than a node answers there')
+      else if (isConnected) end('the server at this address is not a Holdfast node')
       else end(message.slice(0, 200))
     })
   })

@@ -17,7 +17,7 @@ export class Turns {
   async take(key: string): Promise<Disposable> {
     const queue = this.#queues.get(key) ?? { length: 0, last: Promise.resolve() }
     if (queue.length > this.#maxWaiting)
-      throw new HoldfastError('busy', 'Too many of the same wait here; try again in a few seconds.')
+      throw new HoldfastError('busy', 'Too many similar requests are pending; try again in a few seconds.')
     const { promise, resolve } = Promise.withResolvers<void>()
     const before = queue.last
     queue.length += 1

@@ -19,7 +19,7 @@ function read(text: string): SemVer | null {
 /** @throws TypeError */
 function demand(text: string): SemVer {
   const version = read(text)
-  if (version === null) throw new TypeError(`${text} is no version`)
+  if (version === null) throw new TypeError(`${text} is not a valid version`)
   return version
 }
 

@@ -360,14 +360,14 @@ export function isHostname(name: string): boolean {
 
 function asciiHostname(name: string): string {
   if (!isHostname(name))
-    throw new RangeError(`'${name}' is not a hostname: a certificate needs one such as node1.local`)
+    throw new RangeError(`'${name}' is not a valid host name: a certificate needs one such as node1.local`)
   return plainHostname(name)
 }
 
 function plainAddress(address: string): string {
   if (isIP(address) === 0 || address.includes('%')) {
     throw new RangeError(
-      `'${address}' is not an IP address without zone: a certificate needs one such as 10.0.0.5`,
+      `'${address}' is not an IP address without a zone ID: a certificate needs one such as 10.0.0.5`,
     )
   }
   return address
@@ -388,7 +388,7 @@ function publicKeyPem(jwk: PublicJwk): string {
       .export({ type: 'spki', format: 'pem' })
       .toString()
   } catch (error) {
-    throw new RangeError('the public key is not a point of P-256: make a new key on the device', {
+    throw new RangeError('the public key is not a valid P-256 key: create a new key on the device', {
       cause: error,
     })
   }

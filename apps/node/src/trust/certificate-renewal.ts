@@ -73,7 +73,7 @@ export class CertificateRenewal {
       this.tellForeignNames()
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error)
-      alerts.raise('warning', 'certificate', "The node's certificate could not be renewed; the log says why.")
+      alerts.raise('warning', 'certificate', "The node's certificate could not be renewed. See the node log.")
       if (problem === this.problem) return
       this.problem = problem
       logger.error({ err: error }, 'the certificate could not be renewed')
@@ -88,7 +88,7 @@ export class CertificateRenewal {
       alerts.raise(
         'warning',
         'foreign-names',
-        `The facility's CA does not permit ${names.join(', ')} (publicNames, clusterAddress): clients that use such a name get a warning. Use the facility's domain or private addresses, or make a CA that permits it: holdfast ca replace.`,
+        `The facility's CA does not permit ${names.join(', ')} (publicNames, clusterAddress): clients that use such a name get a warning. Use the facility's domain or private addresses, or create a CA that permits it: holdfast ca replace.`,
       )
   }
 }

@@ -65,7 +65,7 @@ const headerSchema = z.object({
   alg: z.literal('ES256'),
   jwk: z
     .looseObject({ kty: z.literal('EC'), crv: z.literal('P-256'), x: coordinate, y: coordinate })
-    .refine((jwk) => !('d' in jwk), 'holds a private key'),
+    .refine((jwk) => !('d' in jwk), 'contains a private key'),
 })
 const claimsSchema = z.object({
   jti: z.string().min(1).max(dpopLimits.jtiCharacters),
@@ -111,7 +111,7 @@ export class DpopVerifier {
     checkToken(claims, expected)
     const thumbprint = await calculateJwkThumbprint({ ...publicJwk }, 'sha256')
     const device = expected.nonce === undefined ? this.#deviceOf(thumbprint) : null
-    if (device !== null && !this.#replays.admit(device, claims.jti)) throw invalid('it was used before')
+    if (device !== null && !this.#replays.admit(device, claims.jti)) throw invalid('it has already been used')
     return { thumbprint, publicJwk, at: claims.iat * 1000 }
   }
 
@@ -142,10 +142,10 @@ export class DpopVerifier {
     if (!isFresh && maxAgeMs !== Number.POSITIVE_INFINITY) {
       const seconds = Math.abs(Math.round(aheadMs / 1000))
       const side = aheadMs > 0 ? 'ahead of' : 'behind'
-      throw invalid(`its clock is ${seconds} seconds ${side} the node's: set the clock of the device`)
+      throw invalid(`its clock is ${seconds} seconds ${side} the node's: set the device's clock`)
     }
     if (expected.nonce !== undefined && !secretsEqual(claims.nonce ?? '', expected.nonce)) {
-      throw invalid('it does not carry the nonce that the node gave')
+      throw invalid('it does not contain the nonce issued by the node')
     }
   }
 }
@@ -185,5 +185,5 @@ function describe(error: z.ZodError): string {
 }
 
 function invalid(why: string, cause?: unknown): HoldfastError {
-  return new HoldfastError('proof-invalid', `the proof of the device's key is refused: ${why}`, { cause })
+  return new HoldfastError('proof-invalid', `the device key proof was rejected: ${why}`, { cause })
 }

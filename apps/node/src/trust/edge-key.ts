@@ -47,5 +47,5 @@ const missing = (file: string) =>
   new TrustFileError(
     'missing',
     file,
-    `${file} is missing: let this edge node join again with an empty folder`,
+    `${file} is missing: join this edge node again, with an empty data folder`,
   )

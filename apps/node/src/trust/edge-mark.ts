@@ -5,4 +5,4 @@ export const edgeUnit = 'edge node'
 
 /** For `checkServerIdentity`: any node at home will do, by whatever name or address it is reached, but no edge node that poses as one. */
 export const refuseEdge = (_host: string, { subject }: PeerCertificate): Error | undefined =>
-  subject.OU === edgeUnit ? new Error('an edge node answers there, not a node at home') : undefined
+  subject.OU === edgeUnit ? new Error('the address belongs to an edge node, not a core node') : undefined

@@ -83,7 +83,7 @@ export async function keepAuthority(dataFolder: string, authority: KeyedCertific
   const isPresent = isSame(readAuthority(paths.authority), authority.certificate)
   const file = isPresent ? paths.authority : paths.next
   if (!matches(file, authority))
-    throw new TrustFileError('mismatch', file, 'the key is not that of the authority')
+    throw new TrustFileError('mismatch', file, 'the key does not belong to the CA')
   await writePair(file, authority)
 }
 
@@ -102,7 +102,7 @@ export function issuerOf({ certificate, key }: FacilityAuthority): KeyedCertific
 }
 
 const doesNotVote = () =>
-  new HoldfastError('busy', 'This node does not vote yet and cannot issue certificates.', {
+  new HoldfastError('busy', 'This node is not a voter yet and cannot issue certificates.', {
     retryAfterMs: 1000,
   })
 
@@ -137,7 +137,7 @@ export async function createTrust(
   await ensurePrivateFolder(paths.folder)
   if (readPrivateText(paths.authority) !== null) {
     const fix = 'use another folder, or move this file away if nothing trusts it any more'
-    throw new TrustFileError('exists', paths.authority, `${paths.authority} is there already: ${fix}`)
+    throw new TrustFileError('exists', paths.authority, `${paths.authority} already exists: ${fix}`)
   }
   const permitted = permittedWith(request.publicNames)
   const authority = await createAuthority({ ...request, permitted })
@@ -381,28 +381,28 @@ function loadIssued(file: string, authority: FacilityAuthority): KeyedCertificat
   throw new TrustFileError(
     'not-issued-here',
     file,
-    `${file} was not issued by the authority in ${join(dirname(file), 'ca.pem')}: restore both from one backup`,
+    `${file} was not issued by the CA in ${join(dirname(file), 'ca.pem')}: restore both from the same backup`,
   )
 }
 
 export function readPair(file: string): KeyedCertificate {
   const text = readPrivateText(file)
   if (text === null) {
-    const fix = "restore it from a backup, or make a new node with 'holdfast init'"
+    const fix = "restore it from a backup, or create a new node with 'holdfast init'"
     throw new TrustFileError('missing', file, `${file} is missing: ${fix}`)
   }
   const certificate = certificatePattern.exec(text)?.[0]
   const key = keyPattern.exec(text)?.[0]
   if (certificate === undefined || key === undefined) {
     const part = certificate === undefined ? 'certificate' : 'private key'
-    throw new TrustFileError('malformed', file, `${file} holds no ${part}: restore it from a backup`)
+    throw new TrustFileError('malformed', file, `${file} contains no ${part}: restore it from a backup`)
   }
   const pair = { certificate: `${certificate}\n`, key: `${key}\n` }
   if (!matches(file, pair)) {
     throw new TrustFileError(
       'mismatch',
       file,
-      `${file} holds a certificate and the key of another one: restore it from a backup`,
+      `${file} contains a key that does not match its certificate: restore it from a backup`,
     )
   }
   return pair
@@ -424,7 +424,7 @@ export function checkDates(file: string, pair: Pick<KeyedCertificate, 'certifica
     throw new TrustFileError(
       'not-yet-valid',
       file,
-      `${file} is valid from ${day(from)} and the clock says ${day(nowMs)}: set the clock of this machine`,
+      `${file} is not valid until ${day(from)}, and the system time is ${day(nowMs)}: set this machine's clock`,
     )
   }
   if (nowMs > until) {
@@ -432,7 +432,7 @@ export function checkDates(file: string, pair: Pick<KeyedCertificate, 'certifica
     throw new TrustFileError(
       'expired',
       file,
-      `the certificate of ${subject} in ${file} ended on ${day(until)} and the clock says ${day(nowMs)}: set the clock, or renew the certificate`,
+      `the certificate of ${subject} in ${file} expired on ${day(until)}, and the system time is ${day(nowMs)}: set the clock, or renew the certificate`,
     )
   }
 }

@@ -132,7 +132,7 @@ export async function prepareNextAuthority(
   { certificate, key }: InterconnectAuthority,
   request: { facility: string; nowMs: number },
 ): Promise<InterconnectAuthority> {
-  if (key === null) throw new Error('A node that does not vote cannot replace the authority.')
+  if (key === null) throw new Error('Only a voter can replace the CA.')
   const made = await createAuthority(nodesAuthority(request))
   const next = {
     ...made,
@@ -180,18 +180,18 @@ async function issueOwn(
 
 function issuerOf(file: string, { certificate, key }: InterconnectAuthority): KeyedCertificate {
   if (key !== null) return { certificate, key }
-  throw new TrustFileError('malformed', file, `${file} holds no private key: let this node join again`)
+  throw new TrustFileError('malformed', file, `${file} contains no private key: join this node again`)
 }
 
 /** The authority comes first in its file; what else is there is told apart by its key. */
 function readAuthority(file: string): InterconnectAuthority {
   const text = readPrivateText(file)
   if (text === null)
-    throw new TrustFileError('missing', file, `${file} is missing: let this node join its cluster again`)
+    throw new TrustFileError('missing', file, `${file} is missing: join this node to its cluster again`)
   const all = text.match(new RegExp(certificatePattern, 'g'))?.map((each) => `${each}\n`) ?? []
   const [certificate] = all
   if (certificate === undefined)
-    throw new TrustFileError('malformed', file, `${file} holds no certificate: let this node join again`)
+    throw new TrustFileError('malformed', file, `${file} contains no certificate: join this node again`)
   // Checks, too, that the key is that of the certificate.
   const key = keyPattern.test(text) ? readPair(file).key : null
   const id = keyHash(certificate)

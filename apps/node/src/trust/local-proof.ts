@@ -12,7 +12,7 @@ import { readPrivateText, writePrivately } from './private-files.ts'
 import { secretsEqual } from './tokens.ts'
 
 export const notRoot = () =>
-  new HoldfastError('forbidden', 'Only a program on this machine may do that, as root.')
+  new HoldfastError('forbidden', "This action must be run as root on the node's machine.")
 
 const proofBytes = 32
 const proofFile = (dataDir: string) => join(dataDir, 'local-proof')

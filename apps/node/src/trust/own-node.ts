@@ -26,7 +26,7 @@ export function askOwnNode(ca: string, options: RequestOptions, body?: string): 
   call.once('socket', (socket) => {
     socket.once('secureConnect', () => {
       if (isOwn(socket as TLSSocket, ca)) call.end(body)
-      else call.destroy(new Error('what answers there is not this node'))
+      else call.destroy(new Error('the responding server is not this node'))
     })
   })
   return call

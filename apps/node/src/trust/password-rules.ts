@@ -13,7 +13,7 @@ export function checkPassword(password: string, rules: PasswordRules): void {
   if (isCommonPassword(lower, ...commonCore(lower)))
     throw new HoldfastError(
       'weak-password',
-      'This password is on lists of leaked ones, which are tried first: choose another.',
+      'This password is on lists of leaked passwords, which attackers try first: choose another.',
     )
 }
 

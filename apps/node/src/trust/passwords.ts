@@ -108,7 +108,7 @@ export class Passwords {
     if (!hasRoom)
       throw new HoldfastError(
         'busy',
-        'too many people are signing in at this moment: try again in a few seconds',
+        'too many sign-ins are in progress: try again in a few seconds',
       )
     return new Promise((resolve) => waiting.push(who, resolve))
   }

@@ -48,7 +48,7 @@ export function readPrivateText(file: string): string | null {
       throw new TrustFileError(
         'open-to-others',
         file,
-        `${file} holds a secret and is open to other users (mode ${shown}): run 'chmod 600 ${file}'`,
+        `${file} contains a secret and is accessible to other users (mode ${shown}): run 'chmod 600 ${file}'`,
       )
     }
     return readFileSync(descriptor, 'utf8')
@@ -60,14 +60,14 @@ export function readPrivateText(file: string): string | null {
 }
 
 function unreadable(file: string, error: unknown): TrustFileError {
-  const fix = 'give it to the user that runs Holdfast'
+  const fix = 'change its owner to the user that runs Holdfast'
   return new TrustFileError('unreadable', file, `${file} cannot be read (${reason(error)}): ${fix}`, {
     cause: error,
   })
 }
 
 function unwritable(file: string, error: unknown): TrustFileError {
-  const fix = 'check that its folder exists, belongs to the user that runs Holdfast, and has room'
+  const fix = 'check that its folder exists, belongs to the user that runs Holdfast, and has free space'
   return new TrustFileError('unwritable', file, `${file} cannot be written (${reason(error)}): ${fix}`, {
     cause: error,
   })

@@ -50,7 +50,7 @@ export class ReplayGuard {
     if (own.has(digest) || this.#previous.byOwner.get(owner)?.has(digest)) return false
     const { perOwner, inAll, few, keepMs } = this.#bounds
     if (own.size >= perOwner || (own.size >= few && this.#current.size >= inAll))
-      throw new HoldfastError('rate-limited', 'This device shows more proofs than can be remembered.', {
+      throw new HoldfastError('rate-limited', 'This device has sent too many DPoP proofs.', {
         retryAfterMs: keepMs - (this.#clock.monotonic() - this.#startedAt),
       })
     if (own.size === 0) this.#current.byOwner.set(owner, own)

@@ -52,14 +52,14 @@ export class SetupCode {
    */
   check(typed: string, remote: string): void {
     const code = this.#code
-    if (code === null) throw new HoldfastError('already-set-up', 'This node is set up already: sign in.')
+    if (code === null) throw new HoldfastError('already-set-up', 'This node is already set up: sign in.')
     const key = addressKey(remote)
     this.#take(key)
     const digits = normaliseCode(typed, codeCharacters)
     if (digits === null || !secretsEqual(groupCode(digits), code)) {
       throw new HoldfastError(
         'wrong-code',
-        'The set-up code is wrong: read it again from the console of the node.',
+        'The set-up code is wrong: check it on the node console.',
       )
     }
     this.#forgive(key)
@@ -71,7 +71,7 @@ export class SetupCode {
    */
   attempt(remote: string): { code: string; forgive: () => void } {
     const code = this.#code
-    if (code === null) throw new HoldfastError('already-set-up', 'This node is set up already: sign in.')
+    if (code === null) throw new HoldfastError('already-set-up', 'This node is already set up: sign in.')
     const key = addressKey(remote)
     this.#take(key)
     return { code, forgive: () => this.#forgive(key) }

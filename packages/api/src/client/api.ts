@@ -67,7 +67,7 @@ export function createApi(options: ApiOptions): Api {
     const verb = path.at(-1)
     if (verb === 'query') return client.query(procedure, input)
     if (verb === 'mutate') return client.mutation(procedure, input)
-    return Promise.reject(new Error(`There is no "${verb}" here; procedures have query and mutate.`))
+    return Promise.reject(new Error(`Unknown method "${verb}"; procedures have query and mutate.`))
   }
   const once = async (path: string[], input: unknown): Promise<unknown> => {
     try {
@@ -141,7 +141,7 @@ export function toHoldfastError(error: unknown, origin: string): Error {
     if (error.cause instanceof HoldfastError || error.cause instanceof UnreachableError) return error.cause
   }
   const message = error instanceof Error ? error.message : String(error)
-  return new UnreachableError(`${origin} did not answer as a Holdfast node does: ${message}`, {
+  return new UnreachableError(`${origin} did not return a valid Holdfast response: ${message}`, {
     cause: error,
   })
 }

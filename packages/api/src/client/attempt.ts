@@ -70,12 +70,12 @@ export class Attempt {
     try {
       socket = openSocket(clientUrl(url))
     } catch (cause) {
-      this.#fail(new UnreachableError(`${url} cannot be dialled: ${messageOf(cause)}`, { cause }))
+      this.#fail(new UnreachableError(`Cannot connect to ${url}: ${messageOf(cause)}`, { cause }))
       return
     }
     this.#socket = socket
     this.#timer = setTimeout(
-      () => this.#fail(new UnreachableError(`${url} did not answer in ${Math.round(timeoutMs / 1000)} s.`)),
+      () => this.#fail(new UnreachableError(`${url} did not respond within ${Math.round(timeoutMs / 1000)} s.`)),
       timeoutMs,
     )
     socket.onopen = () => {
@@ -126,7 +126,7 @@ export class Attempt {
         })
         return
       } else if (frame.t !== 'pong' && frame.t !== 'notice')
-        this.#fail(new UnreachableError(`${this.#o.url} sent "${frame.t}" where "${this.#expects}" was due.`))
+        this.#fail(new UnreachableError(`${this.#o.url} sent "${frame.t}" instead of "${this.#expects}".`))
     }
   }
 
@@ -139,7 +139,7 @@ export class Attempt {
     this.#expects = 'ready'
     this.#hello = hello
     if (hello.protocol !== protocolVersion) {
-      const message = `The node speaks version ${hello.protocol} of the protocol, this program version ${protocolVersion}. Update the older one.`
+      const message = `The node uses protocol version ${hello.protocol}, but this client uses ${protocolVersion}. Update the older one.`
       this.#fail(new ConnectionStoppedError('bad-request', message))
       return
     }
@@ -192,7 +192,7 @@ function whyClosed(url: string, code: number): string {
   const page = globalThis.location?.origin
   return page === undefined || page === nodeOrigin(url)
     ? `close code ${code}`
-    : `there is no node, or it does not let in pages of ${page} (setting allowedOrigins)`
+    : `the node is down or does not allow the origin ${page} (setting allowedOrigins)`
 }
 
 /** Closes a socket, and cuts it where that can be done: a closing handshake with a dead node would keep it for long. */

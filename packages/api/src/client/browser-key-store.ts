@@ -41,7 +41,7 @@ async function withKeys<T>(
 
 function failure(cause: unknown): Error {
   return new Error(
-    'This browser does not keep the device key: its storage for this site is closed or full. Private windows often are.',
+    'This browser cannot store the device key: site storage is blocked or full. This is common in private windows.',
     { cause },
   )
 }

@@ -478,7 +478,7 @@ export class Client {
       (id) =>
         new ConnectionStoppedError(
           error.code,
-          `Message ${id} was not acknowledged. ${error.message} Send it again with the same id to be sure.`,
+          `Message ${id} was not acknowledged. ${error.message} It is safe to resend it with the same ID.`,
           { cause: error },
         ),
     )

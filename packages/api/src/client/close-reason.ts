@@ -24,7 +24,7 @@ export function closeReason(
   if (code === closeCodes.tooLarge || code === closeCodes.badFrame)
     return new ConnectionStoppedError(
       code === closeCodes.tooLarge ? 'too-large' : 'bad-request',
-      said ?? `The node refused what this program sent (${reason || code}).`,
+      said ?? `The node rejected data from this client (${reason || code}).`,
     )
   return new UnreachableError(said ?? `${url} closed the connection (${reason || code}).`)
 }

@@ -220,7 +220,7 @@ export class Connection {
       this.#owner.onStopped(
         error instanceof ConnectionStoppedError
           ? error
-          : new ConnectionStoppedError('internal', error?.message ?? 'The connection was ended.', {
+          : new ConnectionStoppedError('internal', error?.message ?? 'The connection was closed.', {
               cause: error,
             }),
       )
@@ -256,10 +256,10 @@ export class Connection {
       ask: () => this.#writer.push({ t: 'ping' }),
       onOwed: () => {
         if (this.#owner.isStalled(this.#timing.stallMs))
-          this.quorumLost(new HoldfastError('no-quorum', `${link.url} has stored nothing for a while.`))
+          this.quorumLost(new HoldfastError('no-quorum', `${link.url} has stopped acknowledging writes.`))
       },
       onSilent: (ms) =>
-        this.#ended(new UnreachableError(`${link.url} has been silent for ${(ms / 1000).toFixed(1)} s.`)),
+        this.#ended(new UnreachableError(`${link.url} has not responded for ${(ms / 1000).toFixed(1)} s.`)),
     })
     // A browser's session is a cookie of one node, and its page may talk to no other.
     if (link.ready.nodes && this.#options.token !== undefined) this.nodes.learn(link.ready.nodes)

@@ -11,7 +11,7 @@ export interface EntrySource {
   stopped(): ConnectionStoppedError | null
 }
 
-const closedMessage = 'The connection was closed by this program.'
+const closedMessage = 'The connection was closed by this client.'
 
 /** The end that the application itself has asked for. */
 export function closedByProgram(): ConnectionStoppedError {

@@ -13,7 +13,7 @@ export class MissingEntryError extends Error {
   readonly channel: string
   readonly seq: number
   constructor({ channel, seq, head }: { channel: string; seq: number; head: number }) {
-    super(`The node names ${head} as the newest entry of ${channel} but does not send entry ${seq}.`)
+    super(`The node reports ${head} as the newest entry of ${channel} but does not send entry ${seq}.`)
     this.name = 'MissingEntryError'
     this.channel = channel
     this.seq = seq

@@ -80,7 +80,7 @@ async function oneByOne(
       if (!isUncertain(error)) continue
       if (repeatable) continue
       throw new UnreachableError(
-        `It is not known whether this was done: ${messageOf(error)} Check before you do it again.`,
+        `The outcome of this request is unknown: ${messageOf(error)} Check it before you retry.`,
         { cause: error },
       )
     }
@@ -164,7 +164,7 @@ function isUncertain(error: unknown): boolean {
 function summary(error: unknown, tried: number): unknown {
   if (tried < 2 || !(error instanceof UnreachableError) || error.cause instanceof UnreachableError)
     return error
-  return new UnreachableError(`None of ${tried} nodes answered; the last: ${error.message}`, {
+  return new UnreachableError(`None of ${tried} nodes responded. Last error: ${error.message}`, {
     cause: error.cause,
     mayHaveArrived: error.mayHaveArrived,
   })

@@ -50,7 +50,7 @@ function isKnownFrame(value: unknown): value is ServerFrame {
   }
   if (frame.t === 'ack' && (typeof frame.id !== 'string' || !isSeq(frame.seq)))
     throw broken('an ack without id or sequence')
-  if (frame.t === 'ready' && !Array.isArray(frame.channels)) throw broken('a ready without channels')
+  if (frame.t === 'ready' && !Array.isArray(frame.channels)) throw broken('a ready frame without channels')
   return true
 }
 
@@ -58,7 +58,7 @@ function checkEntry(entry: Entry, channel?: string): void {
   if (!isSeq(entry.seq) || typeof entry.channel !== 'string' || typeof entry.body !== 'string')
     throw broken('an entry without channel, sequence or body')
   if (channel !== undefined && entry.channel !== channel)
-    throw broken('a page with an entry of another channel')
+    throw broken('a page with an entry from another channel')
 }
 
 function isSeq(value: unknown): value is number {

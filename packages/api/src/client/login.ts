@@ -180,7 +180,7 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
   if (token === undefined)
     throw new HoldfastError(
       'internal',
-      `${urls.best} gave no token. Is a proxy between this machine and the node?`,
+      `${urls.best} returned no token. Is there a proxy between this machine and the node?`,
     )
   return { token, session }
 }

@@ -73,7 +73,7 @@ export async function* download(options: DownloadOptions): AsyncGenerator<Buffer
       if (place.start !== at) {
         // An answer that nobody reads would keep its connection, and with it the process, until it counts as stalled.
         answer.destroy()
-        throw new RangeError(`The file has ${place.size} bytes, and not ${at} or more.`)
+        throw new RangeError(`The file has ${place.size} bytes; cannot resume at offset ${at}.`)
       }
       size = place.size
       if (answer.statusCode === rangeRefused) return void answer.resume()
@@ -129,7 +129,7 @@ async function ask(node: string, at: number, options: Question): Promise<Incomin
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     const timeout = wantsDigest ? digestMs : stallMs
     const request = httpsRequest(url, { method, ca, headers, minVersion: 'TLSv1.3', timeout }, resolve)
-    request.on('timeout', () => request.destroy(new Error(`nothing came in ${timeout / 1000} s`)))
+    request.on('timeout', () => request.destroy(new Error(`no data received for ${timeout / 1000} s`)))
     request.on('error', (cause) =>
       reject(new UnreachableError(`${node} cannot be reached: ${cause.message}`, { cause })),
     )
@@ -141,5 +141,5 @@ async function ask(node: string, at: number, options: Question): Promise<Incomin
   const code = answer.headers['holdfast-error']
   throw isErrorCode(code)
     ? new HoldfastError(code, text.trim())
-    : new UnreachableError(`${node} answered ${answer.statusCode} for a file`)
+    : new UnreachableError(`${node} returned HTTP ${answer.statusCode} for a file`)
 }

@@ -27,7 +27,7 @@ export async function loadKeyFile(path: string): Promise<DeviceKey | null> {
   try {
     return await deviceKeyOf(await importPrivateJwk(JSON.parse(text)))
   } catch (cause) {
-    throw new Error(`${path} does not hold a device key. Move it away and sign in again to make a new one.`, {
+    throw new Error(`${path} does not contain a device key. Move it away and sign in again to create one.`, {
       cause,
     })
   }

@@ -36,7 +36,7 @@ export class NodeList {
     this.#backoff = options.backoff ?? defaultBackoff
     this.#discover = options.discover
     for (const url of new Set(urls.map(nodeOrigin))) this.#add(url, true)
-    if (this.#nodes.length === 0) throw new UnreachableError('No address of a node was given.')
+    if (this.#nodes.length === 0) throw new UnreachableError('No node address was given.')
   }
 
   /** The list that is given, or a new one of these addresses. */

@@ -115,7 +115,7 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
           answer.on('data', (chunk: Buffer) => {
             bytes += chunk.length
             if (bytes > maxAnswerBytes)
-              request.destroy(new Error(`its answer is over ${maxAnswerBytes} bytes`))
+              request.destroy(new Error(`its response exceeds ${maxAnswerBytes} bytes`))
             else chunks.push(chunk)
           })
           answer.on('error', fail)
@@ -133,7 +133,7 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
         isConnected = true
         tellCertificate(trust, socket)
       })
-      request.on('timeout', () => request.destroy(new Error(`no answer in ${requestTimeoutMs / 1000} s`)))
+      request.on('timeout', () => request.destroy(new Error(`no response within ${requestTimeoutMs / 1000} s`)))
       request.on('error', fail)
       request.end(body)
     })
@@ -160,7 +160,7 @@ function onceConnected(
       return
     }
     const timer = setTimeout(
-      () => request.destroy(new Error(`no connection in ${connectMs / 1000} s`)),
+      () => request.destroy(new Error(`no connection within ${connectMs / 1000} s`)),
       connectMs,
     )
     socket.once('secureConnect', () => {
@@ -174,7 +174,7 @@ function onceConnected(
 const otherCa = "; the CA to trust is at the node's /ca.pem"
 const hints: Record<string, string> = {
   ERR_TLS_CERT_ALTNAME_INVALID:
-    '; use a name that is in it, or start the node with this one in --public-names',
+    '; use a name listed in the certificate, or add this name to the node with --public-names',
   SELF_SIGNED_CERT_IN_CHAIN: otherCa,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: otherCa,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: otherCa,
@@ -208,20 +208,20 @@ export function fetchUntrustedCa(
         answer.setEncoding('utf8')
         answer.on('data', (chunk: string) => {
           text += chunk
-          if (text.length > maxAnswerBytes) request.destroy(new Error('its CA is too large'))
+          if (text.length > maxAnswerBytes) request.destroy(new Error('its CA certificate is too large'))
         })
         answer.on('error', (error) => fail(error.message, error))
         answer.on('end', () => {
           try {
             resolve(new X509Certificate(text).toString())
           } catch (error) {
-            fail(`/ca.pem was answered with ${answer.statusCode} and no certificate`, error)
+            fail(`/ca.pem returned HTTP ${answer.statusCode} and no certificate`, error)
           }
         })
       },
     )
     onceConnected(request, connectMs ?? connectLimitMs(hasNext), () => {})
-    request.on('timeout', () => request.destroy(new Error(`no answer in ${requestTimeoutMs / 1000} s`)))
+    request.on('timeout', () => request.destroy(new Error(`no response within ${requestTimeoutMs / 1000} s`)))
     request.on('error', (error) => fail(error.message, error))
     request.end()
   })

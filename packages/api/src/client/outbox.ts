@@ -105,7 +105,7 @@ export class Outbox {
     if (!signal) return settled
     const onAbort = (): void => {
       const { code = 'conflict', message = '' } = this.#pending.get(frame.id)?.lastRefusal ?? {}
-      const text = `Message ${frame.id} was cancelled before it was acknowledged, and may still be stored. Sent again with this id, it is not stored twice. ${message}`
+      const text = `Message ${frame.id} was cancelled before it was acknowledged, and may still be stored. Resending it with this ID creates no duplicate. ${message}`
       this.cancel(frame.id, new HoldfastError(code, text.trimEnd()))
     }
     signal.addEventListener('abort', onAbort, { once: true })
@@ -120,13 +120,13 @@ export class Outbox {
       if (JSON.stringify(known.frame) === JSON.stringify(frame)) return known.settled
       throw new HoldfastError(
         'conflict',
-        `Another message with the id ${frame.id} is being sent. Use an id of its own for each message.`,
+        `Another message with the ID ${frame.id} is being sent. Use a unique ID for each message.`,
       )
     }
     if (!this.hasRoom)
       throw new HoldfastError(
         'busy',
-        `${this.#pending.size} messages wait to be acknowledged and the outbox is full. Wait for drained() before sending.`,
+        `The outbox is full (${this.#pending.size} unacknowledged messages). Wait for drained() before sending.`,
       )
     const { promise, resolve, reject } = deferred<Acknowledgement>()
     const bytes = clientBounds.entryOverheadBytes + ('body' in frame ? frame.body.length * 2 : 0)
@@ -230,7 +230,7 @@ export class Outbox {
     for (const { frame } of [...this.#pending.values()]) {
       const named = frame.t === 'send' ? frame.reply : frame.seq
       if (named === undefined || named <= (shared.get(frame.channel) ?? 0)) continue
-      const text = `Entry ${named}, which message ${frame.id} is about, was lost when the node was set back to an earlier state.`
+      const text = `Entry ${named}, which message ${frame.id} refers to, was lost when the node was rolled back.`
       this.cancel(frame.id, new HoldfastError('not-found', text))
     }
   }

@@ -32,7 +32,7 @@ export function messageFrame(
 /** Why the protocol cannot carry this frame; null when it can. */
 export function faultOf(frame: Submission): string | null {
   if (!isClientId(frame.id))
-    return `"${frame.id}" cannot be a message's id: it takes 1 to ${limits.clientIdLength} visible ASCII characters.`
+    return `"${frame.id}" is not a valid message ID: use 1 to ${limits.clientIdLength} visible ASCII characters.`
   const why = 'body' in frame ? bodyFault(frame.body) : null
   return why === null ? null : `This text cannot be sent: ${why}.`
 }

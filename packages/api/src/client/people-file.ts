@@ -211,7 +211,7 @@ function readPeople(rows: readonly Row[], format: RowFormat, file: PeopleFile): 
     const earlier = 'person' in read ? lines.get(read.person.name) : undefined
     if (!('person' in read)) file.refused.push(read)
     else if (earlier !== undefined)
-      file.refused.push({ line, why: `name: ${read.person.name} is in line ${earlier} already` })
+      file.refused.push({ line, why: `name: ${read.person.name} is already in line ${earlier}` })
     else {
       lines.set(read.person.name, line)
       file.people.push(read)

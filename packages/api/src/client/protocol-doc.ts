@@ -12,58 +12,58 @@ const meanings: {
   [T in ClientFrameType]: Record<Exclude<keyof (typeof clientFrames)[T]['shape'], 't'>, string>
 } = {
   auth: {
-    token: 'Session token; absent in a browser, whose cookie speaks.',
-    proof: 'Proof of the device key over the nonce of `hello`; demanded of sessions bound to a device.',
-    client: 'Name and version of the program.',
-    branch: 'The branch of the places that the client has, as `ready` named it; see Branches.',
-    ordered: 'Nothing that the client writes overtakes what was refused for now: [order](#order).',
+    token: 'Session token; omitted in a browser, which sends its cookie.',
+    proof: 'DPoP proof of the device key over the nonce from `hello`; required for sessions bound to a device.',
+    client: 'Client name and version.',
+    branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
+    ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
   },
   sync: {
-    id: 'Comes back in the `synced` or `error`.',
-    since: 'The newest sequence the client has, by channel id; 0 for none.',
-    lost: 'The first and the last entry that the client gave up on another branch, by channel id.',
+    id: 'Echoed in the `synced` or `error`.',
+    since: 'The newest sequence the client has, by channel ID; 0 for none.',
+    lost: 'First and last entry that the client discarded from another timeline, by channel ID.',
   },
   send: {
-    channel: 'Channel id.',
-    id: 'The message’s own id, made by the client.',
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the message.',
     body: 'The text.',
     priority: '`normal` when absent.',
-    reply: 'Sequence of the entry this answers.',
-    files: 'Ids of up to 20 uploaded files; see Files.',
+    reply: 'Sequence of the entry replied to.',
+    files: 'IDs of up to 20 uploaded files; see [files](#files).',
   },
   edit: {
-    channel: 'Channel id.',
-    id: 'The change’s own id, made by the client.',
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the change.',
     seq: 'Sequence of the text entry to change.',
     body: 'The new text.',
   },
   delete: {
-    channel: 'Channel id.',
-    id: 'The change’s own id, made by the client.',
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the change.',
     seq: 'Sequence of the text entry to delete.',
   },
   sign: {
-    id: 'Of the entry that waits.',
+    id: 'ID of the queued entry.',
     proof: 'A DPoP proof with the entry’s digest as its nonce.',
   },
   mark: {
-    channel: 'Channel id.',
-    delivered: 'Everything up to this sequence has arrived at the device.',
-    read: 'Everything up to this sequence has been read; it was then delivered too.',
+    channel: 'Channel ID.',
+    delivered: 'All entries up to this sequence were delivered to the device.',
+    read: 'All entries up to this sequence were read; implies `delivered`.',
   },
   history: {
-    id: 'Comes back in the `page` or `error`.',
-    channel: 'Channel id.',
+    id: 'Echoed in the `page` or `error`.',
+    channel: 'Channel ID.',
     before: 'The newest entries with a sequence below this.',
     after: 'The oldest entries with a sequence above this.',
-    limit: 'Entries at most; 50 when absent.',
+    limit: 'Maximum number of entries; 50 when absent.',
     unreadUrgent:
-      'Only urgent messages of other people that are unread and not deleted, among the newest 50,000 entries. Nodes before 0.3.0 ignore it.',
+      'Only urgent messages from other people that are unread and not deleted, among the newest 50,000 entries. Nodes before 0.3.0 ignore it.',
   },
-  presence: { state: 'Whether the person is at this device.' },
-  watch: { presence: 'Begins or ends the `presence` frames.' },
-  typing: { channel: 'Channel id.' },
-  ping: { id: 'Comes back in the `pong`.' },
+  presence: { state: 'Whether the user is active on this device.' },
+  watch: { presence: 'Starts or stops `presence` frames.' },
+  typing: { channel: 'Channel ID.' },
+  ping: { id: 'Echoed in the `pong`.' },
 }
 
 interface JsonSchema {
@@ -94,7 +94,7 @@ function typeText(schema: JsonSchema): string {
       : `integer, ${minimum} to ${maximum}`
   }
   if (schema.type === 'object' && typeof schema.additionalProperties === 'object')
-    return `object of ids to ${typeText(schema.additionalProperties)}`
+    return `map of IDs to ${typeText(schema.additionalProperties)}`
   if (schema.prefixItems) return `[${schema.prefixItems.map(({ type }) => type).join(', ')}]`
   if (schema.type !== 'string') return schema.type ?? 'any'
   if (schema.pattern === idPattern) return 'id'
@@ -114,7 +114,7 @@ function clientFrameTable(type: ClientFrameType): string {
       const must = schema.required?.includes(name) ? 'yes' : 'no'
       return `| \`${name}\` | ${typeText(field)} | ${must} | ${described[name] ?? ''} |`
     })
-  return ['| field | type | must | meaning |', '|---|---|---|---|', ...rows].join('\n')
+  return ['| Field | Type | Required | Meaning |', '|---|---|---|---|', ...rows].join('\n')
 }
 
 function limitTable(): string {
@@ -127,25 +127,25 @@ function limitTable(): string {
     [`${limits.bodyBytes} bytes`, 'a message’s text in UTF-8'],
     [
       `${limits.inflightSends}`,
-      'sends, edits and deletes of one connection without an answer; one more is refused with `busy`',
+      'unacknowledged sends, edits and deletes per connection; further ones are refused with `busy`',
     ],
     [`${limits.syncChannels}`, 'channels in one `sync`; send several for more'],
     [
       `${limits.inflightReads}`,
-      '`sync` and `history` frames without an answer; one more is refused with `busy`',
+      'unanswered `sync` and `history` frames; further ones are refused with `busy`',
     ],
     [`${limits.pageEntries}`, 'entries in one page'],
-    [`${limits.pageBytes} bytes`, 'entries of a page after which it ends early, with `more`'],
+    [`${limits.pageBytes} bytes`, 'size of a page’s entries after which it ends early, with `more`'],
     [
       `${limits.connectionQueueBytes} bytes`,
-      'bytes waiting in a connection before the node leaves entries out',
+      'bytes queued on a connection before the node skips entries',
     ],
     [`${limits.authTimeoutMs / 1000} s`, 'time from connecting to `auth`'],
-    [`${limits.silenceMs / 1000} s`, 'silence after which the node pings; after as much again it hangs up'],
-    [`${limits.connections}`, 'connections of one node'],
-    [`${limits.connectionsPerPerson}`, 'connections of one person'],
+    [`${limits.silenceMs / 1000} s`, 'idle time before the node pings; it disconnects after twice this time'],
+    [`${limits.connections}`, 'connections per node'],
+    [`${limits.connectionsPerPerson}`, 'connections per person'],
   ]
-  return ['| bound | of what |', '|---|---|', ...rows.map(([bound, what]) => `| ${bound} | ${what} |`)].join(
+  return ['| Limit | Applies to |', '|---|---|', ...rows.map(([bound, what]) => `| ${bound} | ${what} |`)].join(
     '\n',
   )
 }
@@ -174,13 +174,13 @@ export function renderProtocolDoc(document: string): string {
     /<!-- (?!end)([^>]+) -->\n[\s\S]*?<!-- end -->/g,
     (_, name: string) => {
       const part = parts.get(name)
-      if (part === undefined) throw new Error(`The document asks for "${name}", which is not made here.`)
+      if (part === undefined) throw new Error(`The document refers to the unknown section "${name}".`)
       used.add(name)
       return `<!-- ${name} -->\n${part}\n<!-- end -->`
     },
   )
   const missing = [...parts.keys()].filter((name) => !used.has(name))
-  if (missing.length > 0) throw new Error(`The document lacks the parts ${missing.join(', ')}.`)
+  if (missing.length > 0) throw new Error(`The document lacks the sections ${missing.join(', ')}.`)
   return rendered
 }
 

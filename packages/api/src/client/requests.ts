@@ -40,7 +40,7 @@ export class Requests {
     if (this.#waiting.size >= clientBounds.requests)
       throw new HoldfastError(
         'busy',
-        `${this.#waiting.size} history requests are not answered yet. Wait for one before asking for more.`,
+        `${this.#waiting.size} history requests are pending. Wait for one to finish before sending more.`,
       )
     return new Promise((resolve, reject) => this.#waiting.set(frame.id, { frame, resolve, reject }))
   }

@@ -190,7 +190,7 @@ function uploadTo(
   }
   const silence = new Silence(isThere, () => {
     void running.abort()
-    reject(new UnreachableError(`${node} does not answer.`))
+    reject(new UnreachableError(`${node} is not responding.`))
   })
   const end = () => {
     // A paused one is kept only where the caller can find it again.
@@ -256,7 +256,7 @@ function uploadTo(
       if (refusal instanceof ProxyLimitError) void running.abort()
       reject(
         refusal ??
-          new UnreachableError(`${node} could not take the file: ${error.message}`, { cause: error }),
+          new UnreachableError(`The upload to ${node} failed: ${error.message}`, { cause: error }),
       )
     },
   })
@@ -286,6 +286,6 @@ function refusalIn(response: HttpResponse): HoldfastError | null {
   // An answer to HEAD has no words.
   return new HoldfastError(
     code,
-    response.getBody()?.trim() || 'The node does not go on with this upload now.',
+    response.getBody()?.trim() || 'The node cannot continue this upload now.',
   )
 }

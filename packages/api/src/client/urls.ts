@@ -16,7 +16,7 @@ export function nodeOrigin(address: string): string {
   if (linkLocal.test(address))
     throw new HoldfastError(
       'bad-request',
-      `"${address}" is a link-local address, which no web address can name. Use the node's name or another address.`,
+      `"${address}" is a link-local address, which cannot be used in a URL. Use the node's name or another address.`,
     )
   const url = URL.canParse(address) ? new URL(address) : null
   const schemes: Record<string, string> = {
@@ -29,7 +29,7 @@ export function nodeOrigin(address: string): string {
   if (!url || !scheme || url.host === '')
     throw new HoldfastError(
       'bad-request',
-      `"${address}" is not the address of a node. Write it as https://NAME-OR-ADDRESS:7443.`,
+      `"${address}" is not a valid node address. Use the form https://NAME-OR-ADDRESS:7443.`,
     )
   return `${scheme}//${url.host}`
 }

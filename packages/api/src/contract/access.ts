@@ -19,13 +19,13 @@ export const proofMs = 5 * 60_000
 export const mustChangePassword = () =>
   new HoldfastError(
     'must-change-password',
-    'Your password was set by somebody else; choose your own first, in the browser or with holdfast login --new-password-file FILE.',
+    'Your password was set by someone else. Choose your own first, in the browser or with holdfast login --new-password-file FILE.',
   )
 
 export const deviceRequired = () =>
   new HoldfastError(
     'device-required',
-    'This facility lets only approved devices take part; enrol this device.',
+    'This facility allows only approved devices. Enrol this device.',
   )
 
 /** Why the call is refused; null: it is not. `input` is as it came: what it means for the check is checked again after. */
@@ -39,13 +39,13 @@ export function refusalOf(
       ? new HoldfastError('unauthenticated', 'Sign in first.')
       : new HoldfastError(
           'forbidden',
-          `Your role (${caller.role}) may not do this (${action}). Ask somebody with one of these roles: ${roles.filter((role) => allowed(action, role)).join(', ')}.`,
+          `Your role (${caller.role}) does not permit this action (${action}). Ask someone with one of these roles: ${roles.filter((role) => allowed(action, role)).join(', ')}.`,
         )
   if (caller === null || allowed(action, null)) return null
   if (caller.can?.every((ability) => !programActions[ability].has(action)))
     return new HoldfastError(
       'forbidden',
-      `This token may not do this (${action}); it was made to ${caller.can.join(' and ')}.`,
+      `This token does not permit this action (${action}). It is limited to: ${caller.can.join(' and ')}.`,
     )
   if (caller.mustChange && !beforePasswordChange.has(action)) return mustChangePassword()
   if (caller.deviceMissing && !beforeDevice.has(action)) return deviceRequired()
@@ -67,5 +67,5 @@ export const goesOnDespite = (action: string, { code }: HoldfastError): boolean 
 export const proofNeeded = () =>
   new HoldfastError(
     'proof-needed',
-    'This needs re-authentication: you last gave your password or second factor over 5 minutes ago. Sign in again and repeat it within 5 minutes. Scripts can use a grant instead (holdfast grant create).',
+    'This action requires re-authentication: you last entered your password or second factor over 5 minutes ago. Sign in again and repeat the action within 5 minutes. Scripts can use a grant instead (holdfast grant create).',
   )

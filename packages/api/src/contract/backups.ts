@@ -7,7 +7,7 @@ export const backupScheduleSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('daily'),
     /** Local time of the node. */
-    at: z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'write a time such as 02:30'),
+    at: z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'must be a time such as 02:30'),
   }),
   z.object({ kind: z.literal('hours'), every: z.int().min(1).max(168) }),
 ])
@@ -17,7 +17,7 @@ export type BackupSchedule = z.output<typeof backupScheduleSchema>
 export const recipientSchema = z
   .string()
   .trim()
-  .regex(/^age1[02-9ac-hj-np-z]{58}$/, 'is no public recovery key: it begins with age1 and has 62 characters')
+  .regex(/^age1[02-9ac-hj-np-z]{58}$/, 'must be a public backup key: 62 characters, starting with age1')
 
 export const backupKeep = { least: 1, usual: 7, most: 365 } as const
 
@@ -52,7 +52,7 @@ export const backupFileInput = z.object({
   file: z
     .string()
     .max(255)
-    .regex(/^[^./\\\0][^/\\\0]*\.hfbackup$/, 'is no name of a backup'),
+    .regex(/^[^./\\\0][^/\\\0]*\.hfbackup$/, 'is not a backup file name'),
 })
 export type BackupFileInput = z.output<typeof backupFileInput>
 
@@ -82,7 +82,7 @@ export interface BackupSettings {
 
 /** What a person has to know before restoring a backup that is not signed. */
 export const unsignedBackupText =
-  'Its recovery key is from version 0.1, or somebody who could write to its folder or stick forged it.'
+  'Either its backup key is from version 0.1, or someone with write access to its folder or USB stick forged it.'
 
 /** Files of messages that a backup has. */
 export interface BackupContent {

@@ -10,7 +10,7 @@ export const addressSchema = z
   .trim()
   .min(1)
   .max(253)
-  .regex(/^[\dA-Za-z](?:[\dA-Za-z.:-]*[\dA-Za-z])?$/, 'write a host name or an IP address, without a port')
+  .regex(/^[\dA-Za-z](?:[\dA-Za-z.:-]*[\dA-Za-z])?$/, 'must be a host name or an IP address, without a port')
 
 const portSchema = z.int().min(1).max(65_535)
 

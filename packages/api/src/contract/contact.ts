@@ -8,12 +8,12 @@ export function missingContact({ state, self, contact }: ClusterMember): string 
   if (state === 'joining')
     return contact.raft || contact.link
       ? null
-      : 'was given a place in the cluster, and is not reached: start it, or remove it if it is gone for good'
+      : 'was added to the cluster but is unreachable: start it, or remove it if it is permanently lost'
   if (!contact.raft)
     return self
-      ? 'its etcd waits for a majority or does not run, so it takes no changes: see its alerts and its log'
-      : 'answers, but its etcd takes no part in Raft, so it takes no changes: see its alerts and its log, and that the others reach its Raft port (7446)'
+      ? 'its etcd is waiting for a quorum or is not running, so the node is read-only: check its alerts and log'
+      : 'responds, but is read-only because its etcd is not participating in Raft: check its alerts and log, and that the other nodes can reach its Raft port (7446)'
   if (!contact.link)
-    return 'takes part in Raft, but the link to it is closed: see that the nodes reach its peer port (7444)'
+    return 'participates in Raft, but its peer link is down: check that the other nodes can reach its peer port (7444)'
   return null
 }

@@ -13,30 +13,30 @@ const interfaceNameSchema = z
   .string()
   .regex(
     /^[^\s/]{1,15}$/,
-    'an interface name has 1 to 15 characters, without space or slash, as "ip link" shows it',
+    'must be an interface name as shown by "ip link": 1 to 15 characters, without spaces or slashes',
   )
 
 const staticPeerSchema = z
   .string()
   .max(260)
   .refine((text) => parseHostPort(text) !== undefined, {
-    error: 'write host:port, for example 10.1.2.3:7443, node-2.example:7443 or [fd00::3]:7443',
+    error: 'must be host:port, for example 10.1.2.3:7443, node-2.example:7443 or [fd00::3]:7443',
   })
 
 export const discoverySettingsSchema = z.object({
   enabled: z
     .boolean()
-    .describe('Announce this node and listen for others. Off: no packet is sent, no port is opened.'),
+    .describe('Announce this node and discover others. When off, the node sends no discovery packets and opens no discovery ports.'),
   interfaces: z
     .union([z.literal('lan'), z.array(interfaceNameSchema).max(maxInterfaces)])
-    .describe('`lan` picks the interfaces of the local network; a list of names picks exactly those.'),
+    .describe('`lan` selects the local network interfaces; a list of names selects exactly those interfaces.'),
   mdns: z.boolean().describe('Announce `_holdfast._tcp` by mDNS/DNS-SD on 5353/udp.'),
   beacon: z.boolean().describe('Send and answer signed beacons on 7447/udp.'),
   staticPeers: z
     .array(staticPeerSchema)
     .max(maxStaticPeers)
     .describe(
-      'Nodes behind a router, as host:port of their HTTPS service; beacons also go to them directly.',
+      'Nodes behind a router, as host:port of their HTTPS service; beacons are also sent to them directly.',
     ),
 })
 export type DiscoverySettings = z.infer<typeof discoverySettingsSchema>

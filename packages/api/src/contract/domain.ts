@@ -29,13 +29,13 @@ const labelPattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 function domainFault(domain: string): string | null {
   // Browsers keep passkeys for a name below one that is everybody's (publicsuffix.org).
   if (domain === privateSuffix || domain === 'home.arpa')
-    return `put a name of your own before it: kaldvik.${domain}`
+    return `add your own name in front, such as kaldvik.${domain}`
   const labels = domain.split('.')
   const isName = labels.length > 1 && labels.every((label) => labelPattern.test(label))
-  if (!isName || domain.length > domainCharacters) return 'write a domain such as kaldvik.internal'
-  if (/^\d+$/.test(labels.at(-1) ?? '')) return 'an address is no domain'
+  if (!isName || domain.length > domainCharacters) return 'must be a domain such as kaldvik.internal'
+  if (/^\d+$/.test(labels.at(-1) ?? '')) return 'must be a domain, not an IP address'
   if (labels.at(-1) === 'local' || labels.at(-1) === 'localhost')
-    return 'names in .local and .localhost are not looked up in DNS: take .internal'
+    return 'names in .local and .localhost are not resolved by DNS: use .internal'
   return null
 }
 
@@ -60,7 +60,7 @@ const isSmall = (network: string) => Number(network.split('/')[1]) >= (network.i
 export const publicNamesSchema = z
   .array(
     z.union([z.ipv4(), z.ipv6(), z.union([z.cidrv4(), z.cidrv6()]).refine(isSmall), domainSchema], {
-      error: 'write host names, addresses, or networks such as 192.0.2.0/24',
+      error: 'must be host names, IP addresses, or networks such as 192.0.2.0/24',
     }),
   )
   .max(maxPublicNames)

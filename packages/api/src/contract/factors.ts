@@ -25,7 +25,7 @@ export const factorRules = z
   .refine((rules) => Object.keys(rules).length <= limits.listRows, 'has too many groups')
   .refine(
     (rules) => Object.keys(rules).every((of) => roleSchema.or(idSchema).safeParse(of).success),
-    'names something that is neither a role nor the id of a group',
+    'has a key that is neither a role nor a group ID',
   )
 
 /** What the person still has to add, and until when the account works without it. */
@@ -38,14 +38,14 @@ export interface FactorDue {
 export const factorRequired = () =>
   new HoldfastError(
     'factor-required',
-    'Your time to add a second factor has ended; add one first, in the browser or with holdfast factor add (version 0.2 or later).',
+    'The grace period for adding a second factor has ended. Add one first, in the browser or with holdfast factor add (version 0.2 or later).',
   )
 
 /** Digits as an app shows them, with or without a gap. */
 const codeSchema = z
   .string()
   .transform((typed) => typed.replaceAll(/\s/g, ''))
-  .pipe(z.string().regex(/^\d{6}$/, 'has six digits'))
+  .pipe(z.string().regex(/^\d{6}$/, 'must have 6 digits'))
 
 /** What can be typed; a recovery code stands for any factor that is lost. */
 export const typedFactor = z.discriminatedUnion('kind', [
@@ -74,7 +74,7 @@ export const passkeyLoginInput = z.object({
 export type PasskeyLogin = z.infer<typeof passkeyLoginInput>
 
 /** 160 bits, as RFC 4226 recommends, in base 32 without padding. */
-export const codeSecretSchema = z.string().regex(/^[A-Z2-7]{32}$/, 'is not 32 characters of base 32')
+export const codeSecretSchema = z.string().regex(/^[A-Z2-7]{32}$/, 'must be 32 Base32 characters')
 
 export const addCodeInput = z.object({
   name: displayNameSchema,

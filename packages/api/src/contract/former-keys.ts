@@ -9,8 +9,8 @@ export function formerKeysText({
   voters,
 }: Partial<Pick<ClusterView, 'acceptFormerKeys'>> & Pick<ClusterView, 'voters'>): string | null {
   if (acceptFormerKeys.length === 0) return null
-  const who = `Keys that removed nodes have still open the Raft port of ${acceptFormerKeys.join(', ')}.`
+  const who = `The keys of removed nodes are still accepted on the Raft port of ${acceptFormerKeys.join(', ')}.`
   return spareVoters(voters) === 0
-    ? `${who} Their etcd has to restart, which would stop writing for seconds: add a node, or run holdfast cluster renew-keys.`
-    : `${who} They are being replaced, one node after the other.`
+    ? `${who} Replacing the keys restarts etcd, which would pause writes for a few seconds: add a node, or run holdfast cluster renew-keys.`
+    : `${who} The keys are being replaced, one node at a time.`
 }

@@ -41,7 +41,7 @@ export function issueText(issue: core.$ZodRawIssue): string | undefined {
     case 'invalid_union':
     case 'invalid_key':
     case 'invalid_element':
-      return 'has none of the allowed forms'
+      return 'does not match any allowed format'
     default:
       return undefined
   }

@@ -38,17 +38,17 @@ export const lineSchema = (max: number) =>
     .max(max)
     .regex(
       /^[^\p{Cc}\p{Zl}\p{Zp}\p{Cs}\p{Bidi_Control}\ufffd]*$/u,
-      'control characters, marks of direction and characters that could not be read (�) are not allowed; remove them (some, such as U+200F, are invisible) or type the text again',
+      'control characters, text direction marks and unreadable characters (�) are not allowed; remove them (some, such as U+200F, are invisible) or type the text again',
     )
 
 export const displayNameSchema = lineSchema(limits.displayNameLength).min(1)
 export const passwordSchema = z.string().min(1).max(limits.passwordLength)
-export const idSchema = z.string().regex(/^[a-z]{1,3}_[0-9a-z]{20}$/, 'is not an id')
+export const idSchema = z.string().regex(/^[a-z]{1,3}_[0-9a-z]{20}$/, 'is not a valid ID')
 export const clientIdSchema = z
   .string()
   .min(1)
   .max(limits.clientIdLength)
-  .regex(/^[\x21-\x7e]+$/, 'use ASCII letters, digits and signs without spaces')
+  .regex(/^[\x21-\x7e]+$/, 'use ASCII letters, digits and punctuation, without spaces')
 export const roleSchema = z.enum(roles)
 export const seqSchema = z.int().min(0).max(0xffff_ffff)
 export const channelKinds = ['direct', 'group', 'open', 'announcement'] as const

@@ -50,16 +50,16 @@ export function passwordFault(password: string, rules: PasswordRules): string | 
   const text = password.normalize('NFKC')
   const characters = [...text].length
   if (characters < rules.minLength)
-    return `The password has ${characters} characters and needs ${rules.minLength}: make it longer.`
+    return `The password has ${characters} characters; the minimum is ${rules.minLength}.`
   if (text.length > limits.passwordLength)
-    return `The password is over ${limits.passwordLength} characters: make it shorter.`
+    return `The password is too long; the maximum is ${limits.passwordLength} characters.`
   const lower = text.toLowerCase()
   if (rules.notEqualTo.some((name) => sameStem(lower, name)))
-    return 'The password is your name or that of the facility: choose another, such as four random words.'
+    return 'The password is your name or the facility name: choose another, such as 4 random words.'
   if (commonStems.has(passwordStem(lower)) || commonStems.has(unleet(passwordStem(lower))))
-    return 'This password is too common: choose another, such as four random words.'
+    return 'This password is too common: choose another, such as 4 random words.'
   if (new Set(lower).size < minDistinctCharacters || isSequence(lower))
-    return 'The password is a simple pattern: choose another, such as four random words.'
+    return 'The password is a simple pattern: choose another, such as 4 random words.'
   return null
 }
 

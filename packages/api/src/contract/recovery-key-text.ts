@@ -5,7 +5,7 @@ export function recoveryKeyText(
   createdAt: number,
 ): string {
   return [
-    `# Recovery key of ${facility.replaceAll(/\s+/g, ' ')}, made ${new Date(createdAt).toISOString()}`,
+    `# Backup key of ${facility.replaceAll(/\s+/g, ' ')}, created ${new Date(createdAt).toISOString()}`,
     '# Anyone who has this key and a backup can read everything. Do not keep it on a node.',
     `# public key: ${key.recipient}`,
     key.secret,

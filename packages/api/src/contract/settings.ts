@@ -22,7 +22,7 @@ const pageOrigins = z
       .join(' '),
   )
   .refine((text) => text.split(' ').every((each) => ['', 'null'].includes(each) || URL.canParse(each)), {
-    error: 'must be origins of pages, such as https://wall.kaldvik.internal',
+    error: 'must be web origins, such as https://wall.kaldvik.internal',
   })
 
 export const settingsUpdate = z.object({

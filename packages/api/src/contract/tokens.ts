@@ -25,7 +25,7 @@ export const maxPushCaBytes = 32 * 1024
 export const pushCaSchema = z
   .string()
   .max(maxPushCaBytes)
-  .refine((pem) => !pem.includes('PRIVATE KEY'), 'contains a private key; give only the certificate')
+  .refine((pem) => !pem.includes('PRIVATE KEY'), 'contains a private key; provide only the certificate')
   .refine((pem) => pem.includes('-----BEGIN CERTIFICATE-----'), 'must be a certificate in PEM format')
 
 export const tokenCreate = z.object({
@@ -41,7 +41,7 @@ export const tokenCreate = z.object({
   lifeMs,
   /** Address to which the nodes send each new message of the channels; for a program that may only read. */
   pushTo: z
-    .url({ protocol: /^https?$/, error: 'must be an address such as https://pager.internal/alarms' })
+    .url({ protocol: /^https?$/, error: 'must be a URL such as https://pager.internal/alarms' })
     .optional(),
   /** PEM certificates to trust for `pushTo`, in addition to the default CAs. */
   pushCa: pushCaSchema.optional(),

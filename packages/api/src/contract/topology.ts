@@ -36,13 +36,13 @@ export const needs: readonly Need[] = [
     from: 'client',
     to: 'relay',
     port: 'https',
-    why: 'browsers, apps and programs that cannot reach the others',
+    why: 'browsers, apps and programs that cannot reach other nodes',
   },
-  { from: 'edge', to: 'member', port: 'https', why: 'it follows one of them, and goes on at another' },
-  { from: 'relay', to: 'member', port: 'https', why: 'it hands on connections to one of them' },
-  { from: 'member', to: 'member', port: 'https', why: 'a new node joins by any of the others' },
-  { from: 'member', to: 'member', port: 'peer', why: 'copies of the state, presence, changes to the leader' },
-  { from: 'member', to: 'member', port: 'raft', why: 'the log that they share' },
+  { from: 'edge', to: 'member', port: 'https', why: 'replication from one core node, with failover to the others' },
+  { from: 'relay', to: 'member', port: 'https', why: 'client connections forwarded to a core node' },
+  { from: 'member', to: 'member', port: 'https', why: 'joining the cluster through any existing node' },
+  { from: 'member', to: 'member', port: 'peer', why: 'snapshots, presence, and writes forwarded to the leader' },
+  { from: 'member', to: 'member', port: 'raft', why: 'log replication' },
 ]
 
 /** `online`: it is heard · `unreachable`: a member that is not · `cut`: an edge node whose line is cut. */
@@ -136,11 +136,11 @@ const drawingSchema = z.object({
   /** Middles of nodes, by their ids, as shares of the drawing's width and height; the others are placed by themselves. */
   places: z
     .record(z.string().max(64), z.tuple([share, share]))
-    .refine((places) => Object.keys(places).length <= maxPlaces, { error: 'there are too many places' }),
+    .refine((places) => Object.keys(places).length <= maxPlaces, { error: 'has too many positions' }),
   /** What people call the networks: `10.2.0.0/24` → `Pier, VLAN 20`. */
   networks: z
     .record(z.string().max(64), lineSchema(networkNameLength).min(1))
-    .refine((names) => Object.keys(names).length <= maxPlaces, { error: 'there are too many networks' }),
+    .refine((names) => Object.keys(names).length <= maxPlaces, { error: 'has too many networks' }),
 })
 export type Drawing = z.output<typeof drawingSchema>
 

@@ -26,8 +26,8 @@ export interface ResultSchemas {
   schemas: Record<string, object>
 }
 
-const description = `Each procedure takes its input as JSON and answers \`{"result": …}\` or a refusal. Times are milliseconds since 1970. A later
-version may answer with more fields and other values than are named here: read what you need, and leave the rest.`
+const description = `Each procedure takes JSON input and returns \`{"result": …}\` or an error. Times are milliseconds since the Unix epoch. Later
+versions may return additional fields and values; ignore those that you do not recognise.`
 
 /** @param version of the node */
 export function openApi(version: string, { results, schemas }: ResultSchemas): object {
@@ -38,16 +38,16 @@ export function openApi(version: string, { results, schemas }: ResultSchemas): o
     const operation = {
       operationId: path,
       tags: [path.split('.')[0]],
-      description: who === 'session' ? 'For everybody who is signed in.' : `For ${[who].flat().join(', ')}.`,
+      description: who === 'session' ? 'For any signed-in user.' : `For ${[who].flat().join(', ')}.`,
       ...(input && {
         requestBody: { required: !input.safeParse(undefined).success, ...json(schemaOf(input)) },
       }),
       responses: {
         200: {
-          description: 'Done.',
+          description: 'Success.',
           ...json({ type: 'object', required: ['result'], properties: { result: results[path] } }),
         },
-        default: { description: 'Refused.', ...json({ $ref: '#/components/schemas/Refusal' }) },
+        default: { description: 'Error.', ...json({ $ref: '#/components/schemas/Refusal' }) },
       },
     }
     return [[`/${path}`, { post: operation }]]

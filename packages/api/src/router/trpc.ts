@@ -63,7 +63,7 @@ export function toHoldfastError(error: TRPCError, httpStatus: number): HoldfastE
   if (faults.length > 0) return new HoldfastError(code, faults.join('; ').slice(0, 500))
   return new HoldfastError(
     code,
-    code === 'internal' ? 'The node could not do this; see its log.' : error.message,
+    code === 'internal' ? 'Internal error. See the node log.' : error.message,
   )
 }
 
@@ -93,7 +93,7 @@ const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
   }
   const [area = ''] = path.split('.')
   if (!(area in ctx.services))
-    throw toTrpcError(new HoldfastError('not-found', `This node does not serve ${area}; ask another one.`))
+    throw toTrpcError(new HoldfastError('not-found', `This node does not serve ${area}. Use another node.`))
   // A client can hold its input back for as long as a request may take, and send it after a revocation.
   const demandCaller = () => {
     const lapse = ctx.lapse()

@@ -51,7 +51,7 @@ export function credentialsOf(
       if (mustChange)
         throw new ConnectionStoppedError(
           'must-change-password',
-          `Somebody else has set the password of ${user.name}: choose another one in a browser first.`,
+          `Someone else set the password of ${user.name}: change it in a browser first.`,
         )
       session = opened
       return session

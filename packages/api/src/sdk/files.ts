@@ -149,7 +149,7 @@ async function ask(
   if (answer.status === 413 && !isErrorCode(code)) throw new ProxyLimitError()
   throw new HoldfastError(
     isErrorCode(code) ? code : 'internal',
-    text || `The node answered ${answer.status}.`,
+    text || `The node returned HTTP ${answer.status}.`,
   )
 }
 

@@ -138,7 +138,7 @@ class Client:
         """Waits, and says what for when that has changed."""
         if str(error) != self._told:
             self._told = str(error)
-            log.warning("No node can help now: %s", error)
+            log.warning("No node is available: %s", error)
         time.sleep(PAUSES[min(rounds, len(PAUSES) - 1)])
         return rounds + 1
 
@@ -169,7 +169,7 @@ class Client:
             offset = int(self._transfer(node, "HEAD", places[node], {})["Upload-Offset"])
         except Refused:
             del places[node]
-            raise ConnectionError(f"{node} does not know the upload any more") from None
+            raise ConnectionError(f"{node} no longer has the upload") from None
         while True:
             file.seek(offset)
             headers = {"Upload-Offset": offset, "Content-Type": "application/offset+octet-stream"}
@@ -300,7 +300,7 @@ def _base64(text):
 
 def _strange(answer):
     """Something before the node has answered, such as a proxy whose nodes restart: this passes."""
-    return ConnectionError(f"{answer.url} does not answer as a Holdfast node does: {answer}")
+    return ConnectionError(f"{answer.url} did not return a valid Holdfast response: {answer}")
 
 
 def _name(channel):
@@ -326,7 +326,7 @@ class _Socket:
             head, self.buffer = self.buffer.split(b"\r\n\r\n", 1)
             accept = base64.b64encode(hashlib.sha1(f"{key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11".encode()).digest())
             if b" 101 " not in head[:13] or accept not in head:
-                raise ConnectionError(f"{node} does not let clients in: {head.splitlines()[0].decode()}")
+                raise ConnectionError(f"{node} refused the WebSocket connection: {head.splitlines()[0].decode()}")
         except BaseException:
             plain.close()
             raise
@@ -371,7 +371,7 @@ class _Socket:
                 size = int.from_bytes(self._read(2 if size == 126 else 8), "big")
             data = self._read(size)
             if kind == 8:
-                raise ConnectionError("the node has closed the connection")
+                raise ConnectionError("the node closed the connection")
             if kind == 9:
                 self._write(10, data)
             elif kind < 3:
@@ -382,7 +382,7 @@ class _Socket:
     def _more(self):
         data = self.socket.recv(65536)
         if not data:
-            raise ConnectionError("the node is gone")
+            raise ConnectionError("the connection to the node was lost")
         self.buffer += data
 
     def _read(self, size):

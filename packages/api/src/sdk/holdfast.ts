@@ -290,7 +290,7 @@ class ProgramClient implements Holdfast {
     const found = this.#client.channels.get(reference) ?? findNamed(all, reference.replace(/^#/, ''), nameOf)
     if (found) return found
     const names = all.map(nameOf).join(', ') || 'none'
-    throw new HoldfastError('not-found', `This program is in no channel "${reference}"; it is in: ${names}.`)
+    throw new HoldfastError('not-found', `This program is not in channel "${reference}". Its channels: ${names}.`)
   }
 
   async #messageOf(entry: Entry): Promise<Message> {

@@ -31,7 +31,7 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   if (body.kind === 'text') {
     const text = body.text || (inQuery.text ?? '')
     if (Buffer.byteLength(text) > limits.bodyBytes)
-      throw new HoldfastError('too-large', `A message may have ${limits.bodyBytes} bytes of text at most.`)
+      throw new HoldfastError('too-large', `The message text exceeds ${limits.bodyBytes} bytes.`)
     return { post: validated({ ...optionsOf(inQuery), channel, text }), isTruncated: false }
   }
   const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value

@@ -35,7 +35,7 @@ export function layOut(table: Table, header: Row): Layout {
     if (isSecondHeader(row))
       return layout.problems.push({
         line,
-        why: `this is a second header, with other columns than line ${header.line}; import each list from a file of its own`,
+        why: `this is a second header, with different columns from line ${header.line}; import each list from a separate file`,
       })
     const surplus = table.separator === undefined ? undefined : surplusCells(row, header)
     if (surplus !== undefined) return layout.problems.push({ line, why: surplus })

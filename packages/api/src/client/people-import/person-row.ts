@@ -48,7 +48,7 @@ export function personOf(row: Row, format: RowFormat): PersonRow | RowReport {
   if (shown.includes('?') && isDirectoryExport(kinds))
     return {
       line,
-      why: 'displayName: the export has replaced letters by "?"; repeat it with Export-Csv -Encoding UTF8',
+      why: 'displayName: the export has replaced letters with "?"; repeat it with Export-Csv -Encoding UTF8',
     }
   const given = cellOf(row, columns.password)
   const password = given || generatePassword()
@@ -78,7 +78,7 @@ export function encodedSamples(people: readonly PersonRow[]): string[] {
   const isEncoded = (text = '') => /\P{ASCII}/u.test(text)
   return people.flatMap(({ person: { name, displayName, password } }) => {
     const sample = [displayName, name].find(isEncoded)
-    return sample ?? (isEncoded(password) ? `${name} (with special letters in the password)` : [])
+    return sample ?? (isEncoded(password) ? `${name} (with special characters in the password)` : [])
   })
 }
 

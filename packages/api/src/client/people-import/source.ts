@@ -13,7 +13,7 @@ const advice = 'Save the list as .xlsx or "CSV UTF-8".'
 export function checkFileSize(bytes: number): void {
   if (bytes > limits.importFileBytes)
     throw new UnreadableFileError(
-      `The file is larger than ${sizeText(limits.importFileBytes)}, the limit of an import. Remove unused columns, or split the list.`,
+      `The file is larger than ${sizeText(limits.importFileBytes)}, the import limit. Remove unused columns, or split the list.`,
     )
 }
 
