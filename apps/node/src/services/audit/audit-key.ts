@@ -24,12 +24,12 @@ export function auditKeyFault(file: string, published: Buffer): string | null {
   try {
     const text = readPrivateText(file)
     if (text === null)
-      return `the key by which this node signs checkpoints is gone (${file}): the node makes another when it starts, and records that in the audit log`
+      return `this node's checkpoint signing key is missing (${file}): the node creates a new key at its next start and records that in the audit log`
     if (publicKeyOf(file, readKey(file, text)).equals(published)) return null
-    return `the key by which this node signs checkpoints is not the one that it published (${file}): somebody replaced it`
+    return `this node's checkpoint signing key does not match its published key (${file}): the key was replaced`
   } catch (error) {
     if (!(error instanceof TrustFileError)) throw error
-    return `the key by which this node signs checkpoints cannot be read: ${error.message}`
+    return `this node's checkpoint signing key cannot be read: ${error.message}`
   }
 }
 
@@ -60,6 +60,6 @@ function readKey(file: string, text: string): KeyObject {
 
 function damaged(file: string, cause?: unknown): TrustFileError {
   const fix =
-    'put it back from a backup, or move it aside: the node makes another and records that in the audit log'
-  return new TrustFileError('malformed', file, `${file} holds no Ed25519 key: ${fix}`, { cause })
+    'restore it from a backup, or move it away so that the node creates a new key and records that in the audit log'
+  return new TrustFileError('malformed', file, `${file} contains no Ed25519 key: ${fix}`, { cause })
 }

@@ -85,7 +85,7 @@ export class AuditLog implements Part {
       alerts.raise(
         'warning',
         'audit-restored',
-        `The audit files lacked ${lacked.events} events from number ${lacked.fromSeq} on and were written again from the database. Find out who removed them.`,
+        `${lacked.events} events were missing from the audit files, starting at event ${lacked.fromSeq}, and were restored from the database. Find out who removed them.`,
       )
     proposer
       .propose('audit.used', systemActor, { action: 'audit.restored', detail: lacked })

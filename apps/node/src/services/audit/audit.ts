@@ -92,7 +92,7 @@ export class AuditService {
       this.alerts.raise(
         'alert',
         'checkpoint-differs',
-        `The audit log is not the one that was signed at event ${differsFrom}: a snapshot, a folder or a backup was put back, and what was sent since is gone; or somebody rewrote the log. Find out which.`,
+        `The audit log does not match the checkpoint signed at event ${differsFrom}. Either a snapshot, data folder or backup was restored and later messages are lost, or someone rewrote the log. Investigate the cause.`,
       )
     return verdict
   }

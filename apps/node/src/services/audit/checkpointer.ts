@@ -158,7 +158,7 @@ export class Checkpointer {
       if (!(await this.#publishKey()))
         throw new HoldfastError(
           'conflict',
-          'This node has no key for checkpoints in its facility yet; see its alerts.',
+          'This node has not published a checkpoint signing key yet. Check its alerts.',
         )
       try {
         await this.#make()
@@ -216,7 +216,7 @@ export class Checkpointer {
   #failed(error: unknown): void {
     if (this.#stopped) return
     if (!this.#failing)
-      this.#options.logger.warn({ err: error }, 'audit: checkpoints wait; what failed is tried again')
+      this.#options.logger.warn({ err: error }, 'audit: checkpointing failed; retrying')
     this.#failing = true
     this.#retry ??= setTimeout(() => {
       this.#retry = null
@@ -247,7 +247,7 @@ export class Checkpointer {
       alerts.raise(
         'alert',
         'audit-key',
-        `Somebody replaced the key by which this node (${row.name}) signs checkpoints of the audit log. Find the event audit.key-published and who made it, then restart the node: it publishes its own key again.`,
+        `Someone replaced the audit checkpoint signing key of this node (${row.name}). Find the audit.key-published event and check its actor, then restart the node to publish its own key again.`,
       )
       return false
     }
@@ -314,7 +314,7 @@ export class Checkpointer {
     const { node, logger, state } = this.#options
     const root = own.toString('base64')
     if (state.disputes().some((each) => each.node === node)) return
-    logger.error({ size, root }, 'audit: the events of this node are not those of the checkpoint')
+    logger.error({ size, root }, "audit: this node's events do not match the checkpoint")
     await this.#proposeOnce(() => this.#propose('audit.disputed', systemActor, { size, node, root }))
   }
 
@@ -327,7 +327,7 @@ export class Checkpointer {
       await propose()
     } catch (error) {
       if (!isRefusal(error)) throw error
-      this.#options.logger.warn({ err: error }, 'audit: the signature or dispute of this node was refused')
+      this.#options.logger.warn({ err: error }, "audit: this node's signature or dispute was rejected")
     }
   }
 
@@ -373,7 +373,7 @@ export class Checkpointer {
       const limit = Math.min(wanted, pageLeaves, recentLeaves - this.#recent.length)
       if (limit <= 0) return
       const leaves = await readLeaves(next, limit)
-      if (leaves.length === 0) throw new Error(`the database lacks the audit event ${next}`)
+      if (leaves.length === 0) throw new Error(`audit event ${next} is missing from the database`)
       // Commits that came meanwhile may have brought the same events.
       const known = this.#tree.size + this.#recent.length + 1 - next
       for (const leaf of leaves.slice(known)) this.#recent.push(leaf)
@@ -393,13 +393,13 @@ export class Checkpointer {
     alerts.raise(
       'alert',
       'audit-disputed',
-      `The audit history of a node differs from the checkpoint that another one signed. Nodes that disagree: ${told}. Run 'holdfast audit verify' on every node, keep the data folder of the one that does not verify as evidence, and restore that node from another.`,
+      `A node's audit log differs from a checkpoint signed by another node. Nodes that disagree: ${told}. Run 'holdfast audit verify' on every node. Keep the data folder of the node that fails as evidence, and restore that node from another.`,
     )
   }
 }
 
 const rewrittenText = (size: number) =>
-  `The audit history of this node differs from the one that was signed at ${size} events: somebody changed it. It signs no more checkpoints. Keep the data folder as evidence, run 'holdfast audit verify', and restore the node from another node or a backup.`
+  `This node's audit log differs from the checkpoint signed at ${size} events: someone modified it. The node has stopped signing checkpoints. Keep the data folder as evidence, run 'holdfast audit verify', and restore the node from another node or a backup.`
 
 /** A refusal by the state machine is final; problems of the log are temporary. */
 function isRefusal(error: unknown): boolean {

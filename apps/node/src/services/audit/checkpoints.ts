@@ -50,8 +50,8 @@ export class AuditCheckpoints {
       this.#checkpointer = new Checkpointer({ ...this.#options, signer, readLeaves })
       this.#checkpointer.start()
     } catch (error) {
-      logger.error({ err: error }, 'audit: this node signs no checkpoints')
-      alerts.raise('warning', 'audit-key', `This node signs no checkpoints: ${(error as Error).message}.`)
+      logger.error({ err: error }, 'audit: this node cannot sign checkpoints')
+      alerts.raise('warning', 'audit-key', `This node cannot sign checkpoints: ${(error as Error).message}.`)
     }
   }
 
@@ -118,7 +118,7 @@ export class AuditCheckpoints {
 
   async #take(): Promise<StoredCheckpoint> {
     if (this.#checkpointer === null)
-      throw new HoldfastError('conflict', 'This node signs no checkpoints; its alerts say why.')
+      throw new HoldfastError('conflict', 'This node cannot sign checkpoints. Check its alerts.')
     return this.#checkpointer.take()
   }
 
@@ -126,7 +126,7 @@ export class AuditCheckpoints {
     if (from > to)
       throw new HoldfastError(
         'bad-request',
-        `The newest checkpoint covers ${to} events, which is less than ${from}.`,
+        `The latest checkpoint covers ${to} events, fewer than the requested ${from}.`,
       )
     return this.#roots(consistencyRanges(from, to))
   }

@@ -39,11 +39,11 @@ export interface ProvedEvent {
 
 /** @throws SyntaxError when the text is no proof of this format */
 export function parseProof(text: string): AuditProof {
-  if (text.length > maxProofBytes) throw new SyntaxError('it is larger than any proof')
+  if (text.length > maxProofBytes) throw new SyntaxError('it exceeds the maximum size of an inclusion proof')
   const parsed = proofSchema.safeParse(JSON.parse(text))
   if (!parsed.success) {
     const [issue] = parsed.error.issues
-    throw new SyntaxError(`it is not a proof of an audit event: ${issue?.path.join('.')} ${issue?.message}`)
+    throw new SyntaxError(`it is not an audit inclusion proof: ${issue?.path.join('.')} ${issue?.message}`)
   }
   return parsed.data
 }
@@ -61,15 +61,15 @@ export function checkProof(proof: AuditProof, keys: readonly string[]): ProvedEv
     const { size, root, origin } = checkpoint
     const leaf = leafHash(proof.event)
     if (!verifyInclusion({ index: proof.seq - 1, size, leaf, proof: path, root }))
-      return `The event ${proof.seq} is not in the tree of ${size} events that was signed: event, path or root was changed.`
+      return `Event ${proof.seq} is not in the signed tree of ${size} events: the event, path or root was modified.`
     const signatures = signaturesOf(checkpoint, new Set(keys))
-    if (signatures === null) return 'A signature under the checkpoint does not verify: it was changed.'
-    if (signatures.length === 0) return 'The checkpoint is signed by none of the keys.'
+    if (signatures === null) return 'A checkpoint signature is invalid: the checkpoint was modified.'
+    if (signatures.length === 0) return 'The checkpoint is not signed by any of the given keys.'
     const names = signatures.map(({ key }) => parseKey(key)?.name ?? '')
     const sha256 = createHash('sha256').update(proof.event).digest('hex')
     return { event, size, origin, sha256, signedBy: [...new Set(names)] }
   } catch (error) {
-    if (error instanceof SyntaxError) return `It cannot be read: ${error.message}.`
+    if (error instanceof SyntaxError) return `The proof cannot be read: ${error.message}.`
     throw error
   }
 }

@@ -38,7 +38,7 @@ export class SecurityEvents {
         detail: { tried: refused, why, ...(leftOut > 0 && { leftOut }) },
       })
       .catch((error: Error) =>
-        this.logger.warn({ err: error }, 'a refused access could not be written to the audit log'),
+        this.logger.warn({ err: error }, 'an access denial could not be written to the audit log'),
       )
   }
 }

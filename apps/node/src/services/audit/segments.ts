@@ -194,7 +194,7 @@ export class AuditSegments {
     this.#lacking.events += events
     if (this.#behind) return
     if (this.#lacking.events > 0) {
-      this.#options.logger.warn(this.#lacking, 'audit: wrote events that the files lacked at start')
+      this.#options.logger.warn(this.#lacking, 'audit: restored events that were missing from the files at start')
       this.#options.onRestored?.(this.#lacking)
     }
     this.#lacking = null
@@ -238,14 +238,14 @@ export class AuditSegments {
     if (tornBytes > 0) {
       this.#options.logger.warn(
         { tornBytes, seq: this.#tail.position.seq },
-        'audit: cut off an incomplete line that a crash had left; its event is written again from the database',
+        'audit: removed an incomplete line left by a crash; its event is rewritten from the database',
       )
     }
     if (!(await this.#caughtUp())) {
       this.#settle('ahead')
       this.#options.logger.warn(
         { seq: this.#tail.position.seq },
-        'audit: the database lacks events that the files have',
+        'audit: the files contain events that are missing from the database',
       )
     }
   }
@@ -260,7 +260,7 @@ export class AuditSegments {
     const [row] = await this.#options.readRows(seq, 1)
     if (row?.seq !== seq) return false
     if (hash.equals(row.hash)) return true
-    throw new AuditDamageError(`event ${seq} in the files is not event ${seq} in the database`)
+    throw new AuditDamageError(`event ${seq} differs between the files and the database`)
   }
 
   /** Rows that do not continue the chain must not reach the files. */
@@ -268,10 +268,10 @@ export class AuditSegments {
     let { seq, hash } = this.#tail.position
     for (const row of rows) {
       const expected = nextHash(hash, row.event)
-      if (row.seq !== seq + 1) throw new AuditDamageError(`the database lacks event ${seq + 1}`)
+      if (row.seq !== seq + 1) throw new AuditDamageError(`event ${seq + 1} is missing from the database`)
       if (!expected.equals(row.hash)) {
         throw new AuditDamageError(
-          `event ${row.seq} in the database does not continue the chain: it was changed`,
+          `event ${row.seq} in the database breaks the hash chain: it was modified`,
         )
       }
       seq = row.seq
@@ -303,7 +303,7 @@ export class AuditSegments {
       this.#retryMs = Math.min(this.#retryMs * 2, segmentLimits.retryMaxMs)
     }
     if (this.#state === 'following' || this.#state === 'ahead') {
-      this.#options.logger.error({ err: error }, 'audit: events cannot be written to the files; trying again')
+      this.#options.logger.error({ err: error }, 'audit: events cannot be written to the files; retrying')
     }
     this.#settle('retrying', message)
   }
@@ -312,7 +312,7 @@ export class AuditSegments {
     this.#queue = []
     this.#options.logger.error(
       { err: error },
-      'audit: the files are left as they are until a person has looked',
+      'audit: writing to the files is stopped until an administrator has checked them',
     )
     this.#settle('damaged', error.message)
   }
@@ -320,7 +320,7 @@ export class AuditSegments {
   #settle(state: SegmentsState, why = ''): void {
     if (this.#state === 'closed') return
     if (state === 'following') {
-      if (this.#state !== 'following') this.#options.logger.info('audit: events reach the files again')
+      if (this.#state !== 'following') this.#options.logger.info('audit: writing to the files has resumed')
       this.#retryMs = this.#options.retryMinMs ?? segmentLimits.retryMinMs
     }
     const changed = state !== this.#state
@@ -360,21 +360,21 @@ function alertOf(
       return {
         level: 'alert',
         code: 'audit-not-written',
-        message: `Audit events wait in the database and cannot be written to ${folder}: ${why}. Free some space or repair the folder; writing then continues by itself.`,
+        message: `Audit events are queued in the database and cannot be written to ${folder}: ${why}. Free disk space or repair the folder; writing then resumes automatically.`,
         since,
       }
     case 'ahead':
       return {
         level: 'warning',
         code: 'audit-ahead',
-        message: `The audit files in ${folder} have events up to ${seq}, and the database does not. If an older database was put in place, stop the node, move the folder aside as evidence, and start again.`,
+        message: `The audit files in ${folder} contain events up to ${seq}, but the database does not. If an older database was restored, stop the node, move the folder away and keep it as evidence, then start the node.`,
         since,
       }
     case 'damaged':
       return {
         level: 'alert',
         code: 'audit-damaged',
-        message: `The audit files in ${folder} do not match the database: ${why}. Nothing is written to them. Run 'holdfast audit verify', stop the node, move the folder aside as evidence, and start again: it is rebuilt from the database.`,
+        message: `The audit files in ${folder} do not match the database: ${why}. Writing to them has stopped. Run 'holdfast audit verify', stop the node, move the folder away and keep it as evidence, then start the node to rebuild the files from the database.`,
         since,
       }
     default:

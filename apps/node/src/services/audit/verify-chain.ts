@@ -44,20 +44,20 @@ export class FileChain {
   header(name: string, line: RawLine): boolean {
     this.#name = name
     const named = parseSegmentName(name)
-    if (named === null) this.fault(line, 'the file name is not that of a segment')
-    const header = line.kind === 'whole' ? parseHeader(line.bytes) : 'is cut off'
+    if (named === null) this.fault(line, 'the file name is not a valid segment name')
+    const header = line.kind === 'whole' ? parseHeader(line.bytes) : 'is truncated'
     if (typeof header === 'string') {
       this.fault(line, `the header ${header}`)
       return true
     }
     const { firstSeq, previous } = header
     if (named !== null && firstSeq !== named) {
-      this.fault(line, `the header says that event ${firstSeq} is the first, the file name ${named}`)
+      this.fault(line, `the first event is ${firstSeq} in the header but ${named} in the file name`)
     }
     if (firstSeq <= this.seq) {
       this.fault(
         line,
-        `the segment begins at event ${firstSeq}, which stands in a segment before: it is a copy`,
+        `the segment starts at event ${firstSeq}, which is already in an earlier segment: it is a duplicate`,
       )
       return false
     }
@@ -66,7 +66,7 @@ export class FileChain {
     } else if (!previous.equals(this.hash) && !this.#adrift) {
       this.fault(
         line,
-        `the segment does not continue the one before: the hash before event ${firstSeq} differs`,
+        `the segment does not continue the previous segment: the hash before event ${firstSeq} differs`,
       )
     }
     this.seq = firstSeq - 1
@@ -83,7 +83,7 @@ export class FileChain {
   event(line: RawLine): number | null {
     const { bytes } = line
     if (line.kind === 'cut') {
-      this.fault(line, 'the line is cut off; the node writes it again when it starts')
+      this.fault(line, 'the line is truncated; the node rewrites it at its next start')
       return null
     }
     const seq = line.kind === 'long' ? null : readSeq(bytes)
@@ -93,7 +93,7 @@ export class FileChain {
       return null
     }
     if (seq <= this.seq) {
-      this.fault(line, `event ${seq} stands after event ${this.seq}: it was moved or inserted`)
+      this.fault(line, `event ${seq} follows event ${this.seq}: it was moved or inserted`)
       return null
     }
     const written = bytes.toString('latin1', 0, 2 * hashBytes)

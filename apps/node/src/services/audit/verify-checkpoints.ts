@@ -111,13 +111,13 @@ export class CheckpointCheck {
   finish(): void {
     const { first, more } = this.#disagreeing
     if (first !== '') {
-      const others = more === 0 ? '' : `, and so with ${more} later checkpoints`
+      const others = more === 0 ? '' : `; ${more} later ${more === 1 ? 'checkpoint also differs' : 'checkpoints also differ'}`
       this.#faults.add(`${this.#name}: ${first}${others}`)
     }
     // Missing events have been reported already.
     if (this.#next !== null && !this.#adrift) {
       this.#faults.add(
-        `${this.#name}: the checkpoint of ${this.#next.size} events covers more than the log has, which ends at event ${this.#tree.size}`,
+        `${this.#name}: the checkpoint of ${this.#next.size} events extends beyond the log, which ends at event ${this.#tree.size}`,
       )
     }
     // Not reported if events are missing from the log.
@@ -139,31 +139,31 @@ export class CheckpointCheck {
     const signatures = signaturesOf(against, this.#keys)
     const title = `the given checkpoint of ${against.size} events`
     if (this.#origin !== null && against.origin !== this.#origin) {
-      this.#faults.add(`${title} is of another facility (${against.origin}); this one is ${this.#origin}`)
+      this.#faults.add(`${title} belongs to another facility (${against.origin}); this facility is ${this.#origin}`)
       return
     }
     if (signatures === null) {
       this.#faults.add(
-        `${title} has a signature that does not verify: it was changed, or is not of this facility`,
+        `${title} has an invalid signature: it was changed, or belongs to another facility`,
       )
       return
     }
     this.#againstSigners = this.#names(signatures.map(({ key }) => key))
-    if (signatures.length === 0) this.#faults.add(`${title} is signed by no key that this log knows`)
+    if (signatures.length === 0) this.#faults.add(`${title} is not signed by any key published in this log`)
     const by = this.#againstSigners.length > 0 ? `, signed by ${this.#againstSigners.join(', ')}` : ''
     const reason =
       this.#setBack === null
-        ? '. Putting back a snapshot or a copy of the data folder does that too; messages since then are gone as well'
-        : `. The state was set back (event ${this.#setBack.seq}, ${this.#setBack.action}): checkpoints that were signed shortly before that cannot match`
+        ? '. Restoring a snapshot or a copy of the data folder has the same effect; in that case later messages are lost too'
+        : `. The state was rolled back (event ${this.#setBack.seq}, ${this.#setBack.action}): checkpoints signed shortly before the rollback cannot match`
     this.#differs = signatures.length > 0 && this.#againstRoot?.equals(against.root) !== true
     if (this.#againstRoot === null) {
-      const end = this.#adrift ? 'lacks events' : `ends at event ${this.#tree.size}`
+      const end = this.#adrift ? 'is missing events' : `ends at event ${this.#tree.size}`
       this.#faults.add(
-        `${title}${by}: this log ${end} before it: events were removed, or are not here yet${reason}`,
+        `${title}${by}: this log ${end} before the checkpoint: events were removed, or have not been replicated yet${reason}`,
       )
     } else if (!this.#againstRoot.equals(against.root)) {
       this.#faults.add(
-        `${title}${by}: the first ${against.size} events of this log are not those that were signed${reason}`,
+        `${title}${by}: the first ${against.size} events of this log do not match the signed events${reason}`,
       )
     }
   }
@@ -192,13 +192,13 @@ export class CheckpointCheck {
     const isWhole =
       signed.size === stored.size && signed.root.equals(stored.root) && signed.origin === this.#origin
     if (!isWhole || signatures === null || signatures.length === 0) {
-      this.#faults.add(`${this.#name}: ${title} was changed: its signatures do not verify`)
+      this.#faults.add(`${this.#name}: ${title} was changed: its signatures are invalid`)
     } else if (this.#tree.root().equals(signed.root)) {
       this.#agreeing += 1
     } else if (this.#disagreeing.first === '') {
       const names = this.#names(signatures.map(({ key }) => key)).join(', ')
       const at = new Date(stored.at).toISOString()
-      this.#disagreeing.first = `the first ${stored.size} events are not those of the checkpoint that ${names} signed at ${at}`
+      this.#disagreeing.first = `the first ${stored.size} events do not match the checkpoint that ${names} signed at ${at}`
     } else this.#disagreeing.more += 1
   }
 

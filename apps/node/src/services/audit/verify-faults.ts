@@ -18,7 +18,7 @@ export class Faults {
   list(): string[] {
     return this.#more === 0
       ? this.#texts
-      : [...this.#texts, `and ${this.#more} more places that do not verify`]
+      : [...this.#texts, `and ${this.#more} more verification ${this.#more === 1 ? 'failure' : 'failures'}`]
   }
 }
 

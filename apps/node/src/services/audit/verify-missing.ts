@@ -43,7 +43,7 @@ export class MissingCheckpoints {
     this.#first = null
     this.#late = 0
     if (!isMissed) return null
-    return `the oldest checkpoint is of ${size} events, although a node had its key for signing them from event ${seq} on (${time(at)}): older ones were removed`
+    return `the oldest checkpoint covers ${size} events, but a node has had a signing key since event ${seq} (${time(at)}): older checkpoints were removed`
   }
 
   /** @returns what is missing at the end of the log */
@@ -51,7 +51,7 @@ export class MissingCheckpoints {
     if (this.#first === null || this.#late < lateEvents) return null
     const which = eventRange(this.#first.seq, this.#last.seq)
     const when = `${time(this.#first.at)} to ${time(this.#last.at)}`
-    return `no checkpoint covers ${which} (${when}), where one was due every ${checkpointLimits.newsMs / 60_000} minutes: checkpoints were removed, or the node could sign none, which its alerts would say`
+    return `no checkpoint covers ${which} (${when}), although one is due every ${checkpointLimits.newsMs / 60_000} minutes: checkpoints were removed, or the node could not sign them (check its alerts)`
   }
 }
 

@@ -67,11 +67,11 @@ export class DatabaseChain implements Disposable {
   /** Compares an event of the files with its row; rows before it are events that the files lack. */
   compare(seq: number, hash: Buffer, place: () => string): void {
     if (seq > this.headSeq) {
-      this.#faults.add(`${place()}: the database knows no event ${seq}, its newest is ${this.headSeq}`)
+      this.#faults.add(`${place()}: event ${seq} is not in the database, which ends at event ${this.headSeq}`)
       return
     }
     const skipped = this.#skipTo(seq)
-    if (skipped) this.#faults.add(`${place()}: the database has ${skipped} before, the files do not`)
+    if (skipped) this.#faults.add(`${place()}: the files skip ${skipped}, which the database contains`)
     const row = this.#peek()
     // A row that is missing is told when the next one does not continue the chain.
     if (row?.[0] === seq && !this.#take(row).equals(hash)) {
@@ -86,13 +86,13 @@ export class DatabaseChain implements Disposable {
   finish(allowedSeq: number): void {
     const missing = this.#skipTo(Math.min(this.headSeq, allowedSeq) + 1)
     if (missing) {
-      this.#faults.add(`at the end of the files: the database has ${missing}, the files were cut or removed`)
+      this.#faults.add(`at the end of the files: the database also contains ${missing}; the files were truncated or removed`)
     }
     for (let row = this.#peek(); row; row = this.#peek()) this.#take(row)
     if (this.#seq !== this.headSeq) {
-      this.#faults.add(`${this.#name}: event ${this.headSeq} should be the newest, but it is ${this.#seq}`)
+      this.#faults.add(`${this.#name}: the latest event is ${this.#seq}, expected ${this.headSeq}`)
     } else if (!this.#hash.equals(this.#headHash)) {
-      this.#faults.add(`${this.#name}: the hash of the newest event is not the one that was applied`)
+      this.#faults.add(`${this.#name}: the hash of the latest event does not match the applied hash`)
     }
     this.checkpoints.finish()
   }

@@ -52,7 +52,7 @@ export async function verifyAudit(options: VerifyOptions): Promise<AuditVerdict>
     rows?.finish(options.settledSeq ?? rows.headSeq)
   } catch (error) {
     // A disk or a database that cannot be read to its end proves nothing.
-    faults.add(`the check ended early: ${(error as Error).message}`)
+    faults.add(`verification ended early: ${(error as Error).message}`)
   }
   return {
     ok: !faults.any,
@@ -86,7 +86,7 @@ async function segmentsOf(folder: string, faults: Faults): Promise<string[]> {
   try {
     return await listSegments(folder)
   } catch (error) {
-    faults.add(`the folder of the audit files cannot be read: ${(error as Error).message}`)
+    faults.add(`the audit folder cannot be read: ${(error as Error).message}`)
     return []
   }
 }

@@ -144,7 +144,7 @@ const seconds = (ms: number): string => `${Math.max(1, Math.ceil(ms / 1000))} s`
 const lockedOut = (ms: number) =>
   new HoldfastError(
     'locked-out',
-    `Too many wrong passwords; wait ${seconds(ms)}, sign in where you have before, or ask an administrator to unlock the account.`,
+    `Too many wrong passwords. Wait ${seconds(ms)}, sign in from a place where you have signed in before, or ask an administrator to unlock the account.`,
     { retryAfterMs: ms },
   )
 const rateLimited = (ms: number) =>

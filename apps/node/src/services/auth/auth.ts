@@ -280,7 +280,7 @@ export class AuthService implements AuthApi {
 
   async endSession({ id }: { id: string }, caller: Caller): Promise<void> {
     if (this.o.directory.sessions.get(id)?.personId !== caller.personId)
-      throw new HoldfastError('not-found', 'You have no such session.')
+      throw new HoldfastError('not-found', 'This session was not found.')
     await this.o.proposer.propose('session.end', callerActor(caller), { id, reason: 'ended by its owner' })
   }
 
@@ -340,7 +340,7 @@ export class AuthService implements AuthApi {
     } catch (error) {
       // The attempt counts all the same.
       if (!isWithoutMajority(error)) throw error
-      logger.warn({ name: known, remote }, 'a wrong attempt to sign in, which cannot be audited now')
+      logger.warn({ name: known, remote }, 'a failed sign-in could not be audited: no quorum')
     }
   }
 
@@ -434,7 +434,7 @@ export class AuthService implements AuthApi {
         { id: person.id, passwordHash, mustChange: person.mustChange, keepSession: sessionId },
       )
     } catch (error) {
-      this.o.logger.warn({ err: error, person: person.id }, 'a password could not be hashed again')
+      this.o.logger.warn({ err: error, person: person.id }, 'a password could not be rehashed')
     }
   }
 }
@@ -469,22 +469,22 @@ const actorOf = (person: PersonRecord, origin: Origin): Actor => ({
 const notKnownHere = () =>
   new HoldfastError(
     'no-quorum',
-    'This site is cut off from home, and does not know this name with this password. Members can sign in who did so here before; staff and everybody else when the line is back.',
+    'The link to the core is down, and this site cannot verify this name and password. Members who have signed in here before can still sign in. Staff and all other users must wait until the link is restored.',
   )
-const wrongRecovery = 'Name or recovery code is wrong, or the code was used before.'
+const wrongRecovery = 'The name or recovery code is wrong, or the code was already used.'
 const wrongFactor = {
-  passkey: () => 'This passkey belongs to somebody else.',
-  ticket: () => 'The passkey was shown too long ago, or by somebody else; show it again.',
+  passkey: () => 'This passkey belongs to another user.',
+  ticket: () => 'The passkey confirmation has expired or belongs to another user. Use your passkey again.',
   code: (now: number) =>
-    `The code is wrong, or was used before. Compare the app's clock with the node's time, ${time(now)}, or wait for the next code.`,
-  'recovery-code': () => 'The recovery code is wrong, or was used before.',
+    `The code is wrong or was already used. Compare your authenticator app's clock with the node's time, ${time(now)}, or wait for the next code.`,
+  'recovery-code': () => 'The recovery code is wrong or was already used.',
 }
 const factorNeeded = (isPasskey: boolean) =>
   isPasskey
     ? new HoldfastError(
         'passkey-needed',
-        'Show your passkey as well. A client of version 0.1 cannot do that and must be updated.',
+        'Your passkey is also required. Version 0.1 clients do not support passkeys and must be updated.',
       )
     : new HoldfastError('code-needed', codeNeeded)
-const notYourKey = 'This key belongs to none of your devices; sign in without it and enrol the device.'
+const notYourKey = 'This key does not belong to any of your devices. Sign in without it and enrol the device.'
 const wrong = (message: string) => new HoldfastError('wrong-credentials', message)

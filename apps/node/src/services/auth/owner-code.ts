@@ -21,10 +21,10 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
   if (owner === undefined)
     throw new HoldfastError(
       'not-found',
-      `${name === undefined ? 'There are several owners' : `${name} is no active owner`}: name one of ${owners.map((each) => each.name).join(', ')}.`,
+      `${name === undefined ? 'There are several owners' : `${name} is not an active owner`}. Specify one of: ${owners.map((each) => each.name).join(', ')}.`,
     )
   const [code] = newRecoveryCodes(1)
-  if (code === undefined) throw new HoldfastError('internal', 'No code was made.')
+  if (code === undefined) throw new HoldfastError('internal', 'The recovery code could not be created.')
   const { nodeName } = folder.identity
   await proposer.propose('audit.used', systemActor, {
     action: 'auth.owner-code-made',
@@ -34,11 +34,11 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
     personId: owner.id,
     codeHashes: [code.hash],
   })
-  const message = `On the machine of ${nodeName}, somebody made a new recovery code for the owner ${owner.name}.`
+  const message = `Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${owner.name}.`
   alerts.raise(
     'warning',
     'owner-code',
-    `${message} If you do not know who, look at who can reach that machine.`,
+    `${message} If this is unexpected, check who can access that machine.`,
   )
   logger.warn({ owner: owner.name }, message)
   return { owner: owner.name, code: code.code }

@@ -170,7 +170,7 @@ export class SessionGuard {
     const person = this.directory.people.get(device.personId)
     // Somebody who was suspended or got another password since has to show again who they are.
     if (person?.status !== 'active' || person.updatedAt > at)
-      throw new HoldfastError('session-ended', 'This account has changed since; sign in again.')
+      throw new HoldfastError('session-ended', 'This account has changed; sign in again.')
     return device
   }
 
@@ -261,8 +261,8 @@ export class SessionGuard {
         throw new HoldfastError(
           'no-quorum',
           this.home
-            ? 'The line of this site to the facility is cut, so it cannot check your session; sign in here again.'
-            : 'This node cannot reach the others, so it cannot check your session; try another node.',
+            ? 'The link to the core is down, so this site cannot verify your session. Sign in here again.'
+            : 'This node cannot reach the other nodes to verify your session. Try another node.',
           { retryAfterMs: 1000 },
         )
     }
@@ -297,7 +297,7 @@ export class SessionGuard {
     if (device === undefined || device.personId !== session.personId)
       throw new HoldfastError(
         'proof-invalid',
-        'This key belongs to none of your devices; enrol this device first.',
+        'This key does not belong to any of your devices. Enrol this device first.',
       )
     if (device.status === 'revoked')
       throw new HoldfastError('device-revoked', `The device ${device.name} was revoked.`)
@@ -326,14 +326,14 @@ export class SessionGuard {
     if (proof === null)
       throw new HoldfastError(
         'proof-invalid',
-        "This session is bound to a device: each request needs that device's proof (DPoP).",
+        'This session is bound to a device. Each request needs a DPoP proof from that device.',
       )
     const { thumbprint } = await this.dpop.verify(proof, expected)
     const device = this.directory.devices.get(deviceId)
     if (device === undefined || device.thumbprint !== thumbprint)
       throw new HoldfastError(
         'proof-invalid',
-        'The proof was made with another key than this device enrolled.',
+        "The DPoP proof was not signed with this device's enrolled key.",
       )
     if (device.status !== 'approved')
       throw new HoldfastError('device-revoked', `The device ${device.name} is ${device.status}.`)
@@ -348,7 +348,7 @@ export class SessionGuard {
     if (allowed.has(known) && allowed.has(told)) return
     const why = `This token is not good from ${remote}.`
     this.security.refused({ id, name, remote }, 'token', why)
-    throw new HoldfastError('forbidden', why)
+    throw new HoldfastError('forbidden', `This token is not allowed from ${remote}.`)
   }
 
   private caller(session: SessionRecord, remote: string, deviceId: string | null): Caller {
@@ -383,12 +383,12 @@ export class SessionGuard {
 }
 
 const unknownToken = () =>
-  new HoldfastError('session-ended', 'This token is not good: it was revoked, has ended, or is not whole.')
+  new HoldfastError('session-ended', 'This token is invalid: it is revoked, expired or incomplete.')
 
 function unknownSession(restoredAt: number | null): HoldfastError {
   const restored =
     restoredAt === null
       ? ''
-      : ` The restore of a backup on ${new Date(restoredAt).toISOString().slice(0, 10)} ended all sessions of before.`
+      : ` A backup was restored on ${new Date(restoredAt).toISOString().slice(0, 10)}, which ended all earlier sessions.`
   return new HoldfastError('session-ended', `This session has ended; sign in again.${restored}`)
 }

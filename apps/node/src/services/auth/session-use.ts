@@ -68,7 +68,7 @@ export class SessionUse implements Part {
     this.#told.add(id)
     this.#propose(
       this.#o.proposer.propose('session.used', systemActor, { ids: [id] }),
-      'a token was used for the first time',
+      'first use of a token',
     )
   }
 
@@ -81,7 +81,7 @@ export class SessionUse implements Part {
     const actor = { id: session.personId, name: person?.name ?? '', remote: session.remote }
     this.#propose(
       this.#o.proposer.propose('session.shown', actor, { id: session.id, device: deviceId }),
-      'a session was shown on a device',
+      'use of a session on a device',
     )
   }
 
@@ -104,12 +104,12 @@ export class SessionUse implements Part {
     for (let i = 0; i < ids.length; i += maxSessions)
       await this.#propose(
         proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) }),
-        'sessions were in use',
+        'session activity',
       )
   }
 
   /** Without a majority, or while a node is older, it is written down the next time. */
   async #propose(proposed: Promise<unknown>, what: string): Promise<void> {
-    await proposed.catch((error: Error) => this.#o.logger.debug({ err: error }, `not written down: ${what}`))
+    await proposed.catch((error: Error) => this.#o.logger.debug({ err: error }, `could not record ${what}`))
   }
 }

@@ -76,7 +76,7 @@ export class SetupService {
   reserve(): Disposable {
     if (this.setUp) throw alreadySetUp()
     if (this.reserved)
-      throw new HoldfastError('already-set-up', 'This node is being set up already: wait until that is done.')
+      throw new HoldfastError('already-set-up', 'This node is already being set up. Wait until set-up has finished.')
     this.reserved = true
     return {
       [Symbol.dispose]: () => {
@@ -150,9 +150,9 @@ export class SetupService {
     await this.o.onSetUp?.()
     const owner = directory.people.get(ownerId)
     if (owner === undefined)
-      throw new HoldfastError('internal', 'The owner was stored but cannot be read; see the log.')
+      throw new HoldfastError('internal', "The owner was created but cannot be read. Check the node's log.")
     return { owner, recoveryCodes: codes.map((code) => code.code) }
   }
 }
 
-const alreadySetUp = () => new HoldfastError('already-set-up', 'This node is set up already; sign in.')
+const alreadySetUp = () => new HoldfastError('already-set-up', 'This node is already set up; sign in.')

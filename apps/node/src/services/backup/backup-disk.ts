@@ -30,7 +30,7 @@ export class BackupDisk {
     const isKnown = this.#values.read(key)?.value === this.#backups
     if (this.#diskOf(this.#backups) === this.#diskOf(this.#data))
       return isKnown
-        ? `The newest backup is on the same disk as the data, because the disk of ${this.#backups} is not mounted. Mount it, and make a backup again. If the disk is gone for good, set backupDir to another folder.`
+        ? `The latest backup is on the same disk as the data, because the disk for ${this.#backups} is not mounted. Mount it and create a new backup. If the disk was permanently removed, set backupDir to another folder.`
         : null
     if (!isKnown) this.#values.note(key, this.#backups)
     return null

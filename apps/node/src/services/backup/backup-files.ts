@@ -187,7 +187,7 @@ async function filesBehind(
 ): Promise<Map<string, Place>> {
   const unsound = new BackupError(
     'unsound',
-    `${basename(path)} cannot be used: the list of its files is wrong.`,
+    `${basename(path)} cannot be used: its file list is invalid.`,
   )
   if (index.end - index.start > backupBounds.indexBytes) throw unsound
   const chunks: Buffer[] = []
@@ -246,7 +246,7 @@ export async function* readParts(
         got += (chunk as Buffer).length
         yield chunk as Buffer
       }
-      if (got < to - from) throw new Error(`${part.path} is shorter than it was`)
+      if (got < to - from) throw new Error(`${part.path} was truncated`)
     }
   }
 }

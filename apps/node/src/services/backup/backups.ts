@@ -104,7 +104,7 @@ export class Backups implements BackupsApi {
   start(): void {
     const { logger } = this.o
     sweepTemporary(this.folder, this.o.folder.identity.nodeId).catch((error: Error) =>
-      logger.warn({ err: error }, 'the folder of backups could not be swept'),
+      logger.warn({ err: error }, 'the backup folder could not be cleaned up'),
     )
     this.timer = setInterval(() => this.tick(), tickMs)
     this.tick()
@@ -186,7 +186,7 @@ export class Backups implements BackupsApi {
     } catch {
       throw new HoldfastError(
         'bad-request',
-        'The public recovery key is mistyped: its checksum does not match.',
+        'The public backup key is mistyped: its checksum does not match.',
       )
     }
     const [{ proposer }, actor] = [this.o, callerActor(caller)]
@@ -203,7 +203,7 @@ export class Backups implements BackupsApi {
   /** @throws HoldfastError `conflict` when one is being made, or without a recovery key */
   private begin(actor: Actor, scheduled: boolean): BackupProgress {
     if (this.running !== null)
-      throw new HoldfastError('conflict', 'A backup is being made already; wait until it is done.')
+      throw new HoldfastError('conflict', 'A backup is already in progress. Wait until it has finished.')
     if (this.abort.signal.aborted) throw new HoldfastError('shutting-down', 'This node is shutting down.')
     const { recipient } = this.settings()
     if (recipient === null) throw noKey()
@@ -256,11 +256,11 @@ export class Backups implements BackupsApi {
         alerts.raise(
           'warning',
           alertCode,
-          `The newest backup has no files of messages: the disk of ${this.folder} has no room for them. Keep fewer backups, or set backupDir to another disk.`,
+          `The latest backup omits attached files: the disk for ${this.folder} does not have enough space. Keep fewer backups, or set backupDir to another disk.`,
         )
       const { missing } = this.disk
       if (missing !== null) alerts.raise('alert', alertCode, missing)
-      logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'made a backup')
+      logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'backup created')
       await this.note(created, by)
       await this.sticks.ask(created.file)
     } catch (error) {
@@ -276,7 +276,7 @@ export class Backups implements BackupsApi {
     const { nodeId: node, nodeName } = folder.identity
     const fields = { node, nodeName, file, bytes, index, sha256, caughtUp, scheduled }
     await proposer.propose('backup.made', actor, fields).catch((error: Error) => {
-      logger.warn({ err: error, file }, 'a backup was made and could not be recorded')
+      logger.warn({ err: error, file }, 'a backup was created but could not be recorded')
     })
   }
 
@@ -287,12 +287,12 @@ export class Backups implements BackupsApi {
     const { alerts, clock, logger, proposer, folder } = this.o
     const message = error.message
     this.failure = { at: clock.now(), message }
-    alerts.raise('alert', alertCode, `No backup could be made: ${message}`)
-    logger.error({ err: error }, 'no backup could be made')
+    alerts.raise('alert', alertCode, `The backup failed: ${message}`)
+    logger.error({ err: error }, 'backup failed')
     const { nodeId: node } = folder.identity
     await proposer
       .propose('backup.failed', actor, { node, reason: message, scheduled })
-      .catch((why: Error) => logger.warn({ err: why }, 'the failure of a backup was not recorded'))
+      .catch((why: Error) => logger.warn({ err: why }, 'a backup failure could not be recorded'))
   }
 
   private tick(): void {
@@ -302,7 +302,7 @@ export class Backups implements BackupsApi {
     try {
       this.begin(systemActor, true)
     } catch (error) {
-      this.o.logger.warn({ err: error }, 'a scheduled backup could not begin')
+      this.o.logger.warn({ err: error }, 'a scheduled backup could not start')
     }
   }
 
@@ -340,7 +340,7 @@ export class Backups implements BackupsApi {
 const noKey = () =>
   new HoldfastError(
     'conflict',
-    'The facility has no recovery key, and backups are encrypted for it. Make one: holdfast backup key create',
+    'The facility has no backup key to encrypt backups with. Create one: holdfast backup key create',
   )
 
 export const backupsPart = (backups: Backups): Part => ({

@@ -127,7 +127,7 @@ async function checkRoom({ folder, clusterFile, space = diskSpace }: CreateReque
   if (freeBytes >= needed) return
   throw new HoldfastError(
     'disk-full',
-    `The backup may need ${sizeText(needed)}, and ${folder} has ${sizeText(freeBytes)} free: remove old backups, keep fewer, or set backupDir to another disk.`,
+    `The backup may need ${sizeText(needed)}, but ${folder} has only ${sizeText(freeBytes)} free. Delete old backups, keep fewer, or set backupDir to another disk.`,
   )
 }
 
@@ -141,13 +141,13 @@ export function writeInThread(
       name: 'holdfast-backup',
     })
     let result: WrittenBackup | null = null
-    let failure: Error = new Error('the thread that writes it ended')
+    let failure: Error = new Error('the backup thread exited unexpectedly')
     const end = (why: string) => {
       failure = new Error(why)
       void worker.terminate()
     }
-    const abort = () => end('it was called off')
-    const timer = setTimeout(() => end(`it took over ${writeMs / 3600_000} hours`), writeMs)
+    const abort = () => end('the backup was cancelled')
+    const timer = setTimeout(() => end(`the backup timed out after ${writeMs / 3600_000} hours`), writeMs)
     signal.addEventListener('abort', abort)
     if (signal.aborted) abort()
     worker.on('message', (message: FromBackupThread) => {
@@ -176,19 +176,19 @@ function asRefusal(error: unknown, folder: string): HoldfastError {
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return new HoldfastError(
       'disk-full',
-      `The disk of ${folder} has no room for the backup (df -h and df -i show which): remove old backups, keep fewer, or set backupDir to another disk.`,
+      `The disk for ${folder} is out of space or inodes (check df -h and df -i). Delete old backups, keep fewer, or set backupDir to another disk.`,
       { cause: error },
     )
   if (code === 'EROFS')
     return new HoldfastError(
       'conflict',
-      `The node may not write to ${folder} (${code}): a hardened unit or a container needs access to it, as docs/operating/backup.md says; or its disk fails, and the kernel has made it read-only (dmesg).`,
+      `The node cannot write to ${folder} (${code}). Give the hardened unit or container write access to it (see docs/operating/backup.md), or check dmesg: the kernel may have remounted a failing disk read-only.`,
       { cause: error },
     )
   if (code !== undefined && notAllowed.has(code))
     return new HoldfastError(
       'conflict',
-      `The node may not write to ${folder} (${code}): give the folder to the user that runs it, as docs/operating/backup.md says.`,
+      `The node cannot write to ${folder} (${code}). Make the user that runs the node the owner of the folder (see docs/operating/backup.md).`,
       { cause: error },
     )
   return new HoldfastError('internal', `The backup could not be written to ${folder}: ${message}.`, {

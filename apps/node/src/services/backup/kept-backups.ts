@@ -66,7 +66,7 @@ export class KeptBackups {
     await proposer
       .propose('backup.copied', actor, copy)
       .catch((error: Error) =>
-        logger.warn({ err: error, file: copy.file }, 'the copy of a backup was not recorded'),
+        logger.warn({ err: error, file: copy.file }, 'a backup copy could not be recorded'),
       )
   }
 

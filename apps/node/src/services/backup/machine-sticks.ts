@@ -63,7 +63,7 @@ export class MachineSticks {
     try {
       const stick = (await findSticks(this.#run)).find(({ label }) => label === backupStickLabel)
       if (stick === undefined)
-        throw new StickError(`No stick with the label ${backupStickLabel} is plugged in: plug it in.`)
+        throw new StickError(`No USB stick labelled ${backupStickLabel} was found. Plug it in.`)
       const { file, sha256, about, withoutFiles } = await this.copyNewest(stick, made)
       const { createdAt, index } = about
       return {
@@ -91,7 +91,7 @@ export class MachineSticks {
     const own = (await wholeBackups(this.#backups)).toSorted((a, b) => laterFirst(a.about, b.about))
     const newest = own.find(({ file }) => file === made) ?? own[0]
     if (newest === undefined)
-      throw new StickError('This node has no backup yet: make one in the browser, under Settings, Backups.')
+      throw new StickError('This node has no backup yet. Create one in the browser under Settings > Backups.')
     const from = this.#backups
     const withoutFiles = await onStick({ run: this.#run, device, access: 'rw' }, (to) =>
       copyToStick(newest, { from, to }),
@@ -141,14 +141,14 @@ export class MachineSticks {
   ): Promise<void> {
     const code = await this.code()
     if (!(await findSticks(this.#run)).some((stick) => stick.device === device) || /^\.|\//.test(file))
-      throw new StickError('The stick is not there any more: plug it in again.')
+      throw new StickError('The USB stick was removed. Plug it in again.')
     await onStick({ run: this.#run, device, access: 'ro' }, async (folder) => {
       await using source = await open(join(folder, file), 'r')
       const { size } = await source.stat()
       const chunk = Buffer.alloc(uploadChunkBytes)
       for (let offset = 0; offset < size; ) {
         const { bytesRead } = await source.read(chunk, 0, chunk.length, offset)
-        if (bytesRead === 0) throw new StickError('The stick could not be read to the end of the backup.')
+        if (bytesRead === 0) throw new StickError('The backup could not be read completely from the USB stick.')
         const data = chunk.subarray(0, bytesRead).toString('base64')
         await this.#node.mutate('restore.upload', { code, size, offset, data }, uploadPatienceMs)
         offset += bytesRead
@@ -163,7 +163,7 @@ export class MachineSticks {
       return (await readFile(join(this.#paths.node, 'setup-code'), 'utf8')).trim()
     } catch {
       throw new StickError(
-        'This node is set up: a backup is restored on a new one, or after a factory reset.',
+        'This node is already set up. Restore the backup on a new node, or after a factory reset.',
       )
     }
   }

@@ -77,7 +77,7 @@ export function refuseNewer(name: string, made: string): void {
   if (isVersion(made) && compareVersions(made, version) > 0)
     throw new BackupError(
       'newer',
-      `${name} was made by version ${made.slice(0, 40)}, and this is ${version}: install that version or a later one, then restore.`,
+      `${name} was created by version ${made.slice(0, 40)}, but this node runs ${version}. Install that version or a later one, then restore.`,
     )
 }
 
@@ -98,9 +98,9 @@ export function parseJson(text: string): unknown {
 function notABackup(path: string, head: string): BackupError {
   const other = /^holdfast-backup (\d+)\n/.exec(head)?.[1]
   return other === undefined || magic.includes(` ${other}\n`)
-    ? new BackupError('not-a-backup', `${basename(path)} is not a backup of Holdfast.`)
+    ? new BackupError('not-a-backup', `${basename(path)} is not a Holdfast backup.`)
     : new BackupError(
         'newer',
-        `${basename(path)} is a backup of format ${other}, which this program (${version}) does not know: use a later one.`,
+        `${basename(path)} uses backup format ${other}, which version ${version} does not support. Use a later version.`,
       )
 }

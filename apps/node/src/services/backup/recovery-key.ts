@@ -29,7 +29,7 @@ export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
   const found = recoveryKeysIn(text)
   if (found.length !== 1)
     throw new RestoreRefusedError(
-      `The key file holds ${found.length === 0 ? 'no recovery key' : 'several keys'}: it has to hold one key, which begins with AGE-SECRET-KEY-1.`,
+      `The key file contains ${found.length === 0 ? 'no backup key' : 'several keys'}. It must contain exactly 1 key, starting with AGE-SECRET-KEY-1.`,
     )
   const [secret = ''] = found
   try {
@@ -37,7 +37,7 @@ export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
     return await keyOf(secret)
   } catch (error) {
     throw new RestoreRefusedError(
-      'The recovery key is mistyped: its checksum does not match. Compare it with the paper, letter by letter.',
+      'The backup key is mistyped: its checksum does not match. Compare each character with your paper copy.',
       { cause: error },
     )
   }

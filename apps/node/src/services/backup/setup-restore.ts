@@ -90,12 +90,12 @@ export class SetupRestore implements Part, RestoreApi {
   /** Takes a part; 0 begins a new upload. @throws HoldfastError `disk-full`, `conflict`, `busy` */
   async upload({ code, size, offset, data }: RestoreUpload, origin: Origin): Promise<{ bytes: number }> {
     this.#allow(code, origin)
-    if (this.#writing) throw new HoldfastError('busy', 'Another part is being written; send one at a time.')
+    if (this.#writing) throw new HoldfastError('busy', 'Another part is being uploaded. Send one part at a time.')
     this.#writing = true
     try {
       const bytes = Buffer.from(data, 'base64')
       if (offset + bytes.length > size)
-        throw new HoldfastError('bad-request', 'The upload is longer than it was said to be.')
+        throw new HoldfastError('bad-request', 'The upload exceeds its declared size.')
       if (offset === 0) {
         rmSync(this.#upload, { force: true })
         await this.#checkRoom(size)
@@ -120,7 +120,7 @@ export class SetupRestore implements Part, RestoreApi {
     this.#allow(code, origin)
     const { paths } = this.#o
     const id = randomToken(6)
-    this.#progress = { step: 'copying the backup from the stick', failure: null, isDone: false }
+    this.#progress = { step: 'copying the backup from the USB stick', failure: null, isDone: false }
     await requestStick(paths, { do: 'take', id, device, file })
     const answered = () => stickAnswer(paths, 'take')?.id === id
     void this.#wait(answered, takePatienceMs)
@@ -163,10 +163,10 @@ export class SetupRestore implements Part, RestoreApi {
     if (key.recipient !== head.about.recipient)
       throw new HoldfastError(
         'wrong-key',
-        `This is another recovery key: the backup was made for the one whose public half is ${head.about.recipient}.`,
+        `Wrong backup key: this backup was encrypted for the public key ${head.about.recipient}.`,
       )
     const reserved = this.#o.setup.reserve()
-    this.#progress = { step: 'beginning', failure: null, isDone: false }
+    this.#progress = { step: 'starting', failure: null, isDone: false }
     this.#work = this.#restore(key, allowUnsigned)
       .catch((error: unknown) => {
         if (this.#abort.signal.aborted) return
@@ -218,13 +218,13 @@ export class SetupRestore implements Part, RestoreApi {
       if (answered()) return
       await sleep(pollMs)
     }
-    throw new HoldfastError('busy', 'The machine did not read the stick in time: plug it in again.')
+    throw new HoldfastError('busy', 'Reading the USB stick timed out. Plug it in again.')
   }
 
   #allow(code: string, origin: Origin): void {
     this.#o.setup.checkCode({ code }, origin)
     if (this.#work !== null || this.#progress.isDone)
-      throw new HoldfastError('conflict', 'A backup is being restored on this node already.')
+      throw new HoldfastError('conflict', 'A restore is already in progress on this node.')
   }
 
   async #checkRoom(size: number): Promise<void> {
@@ -233,12 +233,12 @@ export class SetupRestore implements Part, RestoreApi {
     if (freeBytes >= needed) return
     throw new HoldfastError(
       'disk-full',
-      `Restoring this backup takes about ${sizeText(needed)}, and the disk of this node has ${sizeText(freeBytes)} free: use a larger disk.`,
+      `Restoring this backup needs about ${sizeText(needed)}, but this node's disk has only ${sizeText(freeBytes)} free. Use a larger disk.`,
     )
   }
 
   async #head(): Promise<BackupHead> {
-    if (bytesOf(this.#upload) === 0) throw new HoldfastError('not-found', 'No backup was uploaded yet.')
+    if (bytesOf(this.#upload) === 0) throw new HoldfastError('not-found', 'No backup has been uploaded yet.')
     return await readHead(this.#upload).catch((error: unknown) => {
       throw this.#refusal(error)
     })

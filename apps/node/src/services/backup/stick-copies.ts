@@ -39,7 +39,7 @@ export class StickCopies {
     const { paths, isOn, logger } = this.#o
     if (this.label === null || !isOn()) return
     await requestStick(paths, { do: 'copy', id: randomToken(6), file }).catch((error: Error) =>
-      logger.error({ err: error }, 'the copy of a backup to a stick could not be asked for'),
+      logger.error({ err: error }, 'copying a backup to the USB stick could not be requested'),
     )
   }
 
@@ -52,18 +52,18 @@ export class StickCopies {
     if (answer === null || answer.at === this.#seen) return
     this.#seen = answer.at
     if (answer.copied !== null) {
-      logger.info({ file: answer.copied.file }, 'a backup is on the stick')
+      logger.info({ file: answer.copied.file }, 'backup copied to the USB stick')
       if (answer.withoutFiles === null) alerts.clear(alertCode)
       else
         alerts.raise(
           'warning',
           alertCode,
-          `The newest backup is on the USB stick without the files of messages: ${answer.withoutFiles}`,
+          `The latest backup was copied to the USB stick without attached files: ${answer.withoutFiles}`,
         )
       copied({ ...answer.copied, to: 'stick' })
     } else if (isOn()) {
-      logger.warn({ reason: answer.problem }, 'the backup was not copied to the stick')
-      alerts.raise('alert', alertCode, `The newest backup is not on the USB stick: ${answer.problem}`)
+      logger.warn({ reason: answer.problem }, 'the backup was not copied to the USB stick')
+      alerts.raise('alert', alertCode, `The latest backup was not copied to the USB stick: ${answer.problem}`)
     }
   }
 }

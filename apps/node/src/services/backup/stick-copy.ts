@@ -111,7 +111,7 @@ export async function checkCopy(
   if ((await hashOf(files)) !== (await hashOf([copied])))
     throw new BackupError(
       'altered',
-      `The files of messages in ${backup.file} on the stick are not those of the node: use another stick.`,
+      `The attached files in ${backup.file} on the USB stick differ from those on the node. Use another stick.`,
     )
 }
 
@@ -132,7 +132,7 @@ function makeRoom(bytes: number, to: string, own: readonly FoundBackup[]): void 
   if (statfsSync(to).type === fatType && bytes > fatFileBytes) throw new StickError(reasons.EFBIG)
   if (free() + old.reduce((sum, each) => sum + each.bytes, 0) < needed)
     throw new StickError(
-      `The stick is full: the backup has ${sizeText(bytes)}, and ${sizeText(free())} are free. Remove other files, or use a larger stick.`,
+      `The USB stick is full: the backup needs ${sizeText(bytes)}, but only ${sizeText(free())} is free. Delete other files, or use a larger stick.`,
     )
   while (free() < needed) {
     const oldest = old.pop()
@@ -142,16 +142,16 @@ function makeRoom(bytes: number, to: string, own: readonly FoundBackup[]): void 
 }
 
 const reasons = {
-  EFBIG: 'The stick is formatted with FAT32, which holds no file of 4 GB or more: format it with exFAT.',
-  EROFS: 'The stick cannot be written: open its lock, or use another one.',
-  ENOSPC: 'The stick became full while the backup was written: use a larger one.',
-  EIO: 'The stick reports errors: use another one.',
+  EFBIG: 'The USB stick uses FAT32, which cannot store files of 4 GB or more. Format it with exFAT.',
+  EROFS: 'The USB stick is read-only. Turn off its write protection, or use another stick.',
+  ENOSPC: 'The USB stick ran out of space while the backup was being written. Use a larger stick.',
+  EIO: 'The USB stick reports I/O errors. Use another stick.',
 }
 
 function asStickError(error: unknown): StickError {
   const { code, message } = error as NodeJS.ErrnoException
   const known = (reasons as Record<string, string>)[code ?? '']
-  return new StickError(known ?? `The stick could not be written: ${message}.`, {
+  return new StickError(known ?? `Writing to the USB stick failed: ${message}.`, {
     cause: error,
   })
 }

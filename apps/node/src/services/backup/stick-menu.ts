@@ -26,7 +26,7 @@ export function backupMenu(paths: AppliancePaths): ConsoleAction {
     title: 'Backups',
     run: async (dialogue) => {
       const choice = await dialogue.ask(
-        'Backups: [1] copy the newest to a USB stick   [2] restore one from a USB stick   Enter: back',
+        'Backups: [1] copy the latest to a USB stick   [2] restore from a USB stick   Enter: back',
       )
       if (choice === '1') await copy(sticks, dialogue)
       if (choice === '2') await restore(sticks, node, dialogue)
@@ -40,10 +40,10 @@ async function copy(sticks: MachineSticks, { ask, tell, write }: Dialogue): Prom
   if (found.length === 0)
     return await tell('No USB stick is plugged in, or it has no FAT or exFAT file system.')
   if (stick === null) return
-  write('Copying the newest backup, and reading it back. This takes some minutes.')
+  write('Copying and verifying the latest backup. This takes a few minutes.')
   const { file, withoutFiles } = await sticks.copyNewest(stick)
-  const lack = withoutFiles === null ? '' : ` The files of messages are not: ${withoutFiles}`
-  await tell(`${file} is on the stick, and undamaged. You can remove the stick.${lack}`)
+  const lack = withoutFiles === null ? '' : ` Attached files were omitted: ${withoutFiles}`
+  await tell(`${file} was copied and verified. You can remove the USB stick.${lack}`)
 }
 
 async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogue): Promise<void> {
@@ -57,8 +57,8 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
   const typed = await askKey(
     ask,
     onStick === null
-      ? 'Recovery key (AGE-SECRET-KEY-1…), or Enter to go back'
-      : 'Recovery key, or Enter for the one on the stick',
+      ? 'Backup key (AGE-SECRET-KEY-1…), or Enter to go back'
+      : 'Backup key, or Enter to use the key on the USB stick',
   )
   const key = typed || onStick
   if (!key) return
@@ -76,11 +76,11 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
     const now = await progressOf(node, code)
     if (now === 'set-up') break
     if (now?.step === null && !now.isDone)
-      return await tell(`The backup was not restored: ${now.failure ?? 'the node restarted meanwhile'}`)
-    if (now?.step && now.step !== said) write(`Now: ${now.step}`)
+      return await tell(`The backup was not restored: ${now.failure ?? 'the node restarted during the restore'}`)
+    if (now?.step && now.step !== said) write(`Current step: ${now.step}`)
     said = now?.step ?? said
   }
-  await tell('The backup is restored. Open the address in a browser and sign in.')
+  await tell("The backup was restored. Open the node's address in a browser and sign in.")
 }
 
 /** On paper a key may take several lines: asks until it is whole, or until Enter alone. */
@@ -91,7 +91,7 @@ async function askKey(ask: Dialogue['ask'], question: string): Promise<string> {
     lines.push(line)
     const missing = recoveryKeyCharacters - lines.join('').replaceAll(/\s/g, '').length
     if (missing <= 0) break
-    line = await ask(`Rest of the key (${missing} more), or Enter if that was all`)
+    line = await ask(`Rest of the key (${missing} more characters), or Enter to finish`)
   }
   return lines.join('\n')
 }

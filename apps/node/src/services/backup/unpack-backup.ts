@@ -35,7 +35,7 @@ export async function unpack(
   if (head.about.recipient !== key.recipient)
     throw new BackupError(
       'wrong-key',
-      `${name} is encrypted for another recovery key: for ${head.about.recipient}, not for ${key.recipient}.`,
+      `${name} is encrypted for another backup key: ${head.about.recipient}, not ${key.recipient}.`,
     )
   const { start, end } = head.content
   const signingKey = head.about.signed ? key.signingKey : null
@@ -58,14 +58,14 @@ export async function unpack(
       if (part === undefined || written.has(part.name) || header.type !== 'file')
         throw unsound(
           name,
-          `it holds ${JSON.stringify(header.name.slice(0, 100))}, which its manifest does not list`,
+          `it contains ${JSON.stringify(header.name.slice(0, 100))}, which is not in its manifest`,
         )
       written.add(part.name)
       await writePart(entry, { part, folder, name })
     }
     const missing = manifest?.parts.find((part) => !written.has(part.name))
     if (manifest === null || missing !== undefined)
-      throw unsound(name, `it lacks ${missing?.name ?? 'its manifest'}`)
+      throw unsound(name, `${missing?.name ?? 'its manifest'} is missing`)
   }
   try {
     const web = Readable.toWeb(sealed) as unknown as ReadableStream<Uint8Array>
@@ -88,12 +88,12 @@ export async function unpack(
     archive.destroy()
   }
   const found = manifest as Manifest | null
-  if (found === null) throw unsound(name, 'it lacks its manifest')
+  if (found === null) throw unsound(name, 'its manifest is missing')
   for (const key of ['facility', 'version', 'createdAt', 'index', 'signed'] as const)
     if (found[key] !== head.about[key])
       throw new BackupError(
         'altered',
-        `${name} was altered: its head says ${key} ${JSON.stringify(head.about[key])}, its encrypted manifest ${JSON.stringify(found[key])}.`,
+        `${name} was altered: ${key} is ${JSON.stringify(head.about[key])} in its header but ${JSON.stringify(found[key])} in its encrypted manifest.`,
       )
   return found
 }
@@ -115,7 +115,7 @@ async function readManifest(
   if (signingKey !== null && !isSignedBy(value ?? {}, signingKey))
     throw new BackupError(
       'forged',
-      `${name} is forged: no node of the facility signed it. Use another backup, and find out who can write to where this one was kept.`,
+      `${name} is forged: no node of the facility signed it. Use another backup, and check who has write access to the place where this one was stored.`,
     )
   return parsed.data
 }
@@ -148,7 +148,7 @@ async function writePart(
   }
   await file.sync()
   if (bytes !== part.bytes || hash.digest('hex') !== part.sha256)
-    throw unsound(name, `${part.name} in it is not what its manifest says`)
+    throw unsound(name, `${part.name} does not match the manifest`)
 }
 
 function unsound(name: string, what: string): BackupError {
@@ -159,11 +159,11 @@ function asBackupError(name: string, error: unknown): Error {
   if (error instanceof BackupError || error instanceof RestoreRefusedError) return error as Error
   const { message, code } = error as NodeJS.ErrnoException
   if (code === 'ENOSPC')
-    return new RestoreRefusedError('The disk became full while the backup was unpacked: use a larger one.', {
+    return new RestoreRefusedError('The disk ran out of space while the backup was being unpacked. Use a larger disk.', {
       cause: error,
     })
   if (/no identity matched/.test(message))
-    return new BackupError('wrong-key', `${name} is not encrypted for this recovery key.`, { cause: error })
+    return new BackupError('wrong-key', `${name} is not encrypted for this backup key.`, { cause: error })
   return new BackupError('altered', `${name} cannot be decrypted completely: it was altered (${message}).`, {
     cause: error,
   })

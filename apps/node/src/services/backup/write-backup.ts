@@ -185,7 +185,7 @@ async function feedFile(
     entry,
   )
   if (hash.digest('hex') !== part.sha256)
-    throw new Error('the copy of the database changed on the disk while it was read: test this disk')
+    throw new Error('the database copy changed on disk while it was being read; check the disk for faults')
 }
 
 /** Where a copy of the database stands, and which files it knows. */
@@ -197,7 +197,7 @@ async function placeOf(file: string) {
         'SELECT "index", lower(hex(chain)) AS chain, auditSeq AS seq, lower(hex(auditHash)) AS hash FROM applied WHERE id = 1',
       )
       .get() as { index: number; chain: string; seq: number; hash: string } | undefined
-    if (applied === undefined) throw new Error('the copy of the database holds no state')
+    if (applied === undefined) throw new Error('the database copy contains no state')
     const checkpoint = db.prepare('SELECT note FROM checkpoint ORDER BY size DESC LIMIT 1').pluck().get()
     const files = db.prepare(`SELECT id, size ${sentFilesSql}`).all() as WantedFile[]
     const { index, chain, seq, hash } = applied

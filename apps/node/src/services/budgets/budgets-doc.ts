@@ -16,7 +16,7 @@ const holders: Record<Rate['of'], string> = {
   person: 'person',
   address: 'address',
   device: 'device',
-  everybody: 'all together',
+  everybody: 'all clients',
 }
 
 const rateRow = ([name, { of, burst, perSecond, unit, why }]: [string, Rate]) =>
@@ -25,37 +25,37 @@ const shareRow = ([name, { of, atOnce, unit, why }]: [string, Share]) =>
   `| \`${name}\` | ${holders[of]} | ${number(atOnce)} | ${unit} | ${why} |`
 
 export function renderBudgetsDoc(): string {
-  return `# Budgets
+  return `# Rate limits and quotas
 
-Made from \`packages/api/src/contract/budgets.ts\` by \`npm run docs\`; change it there.
+Generated from \`packages/api/src/contract/budgets.ts\` by \`npm run docs\`. Edit that file, not this page.
 
-What one person, address or device may use of a node, so that one at full speed neither delays others nor fills the memory or
-the disk. Each node of a cluster counts by itself.
+These limits (budgets) stop one person, address or device from delaying other users or exhausting a node's memory or disk.
+Each node of a cluster counts separately.
 
-- Over a budget a call is refused with \`rate-limited\` (HTTP 429) and \`retryAfterMs\`; nothing was done. On the client protocol
-  nothing is refused: the node stops to read that person's connections for a while and says for how long
-  ([client-protocol.md](client-protocol.md#flow-control)). The SDK and the browser wait and go on by themselves.
-- **Bridges, sensors, imports**: give them an account of the kind \`service\` (\`holdfast person add NAME --service\`). It has
-  \`serviceBudget\` times the budget of a person, 20 at first: \`holdfast settings set serviceBudget 50\`. Of the line of an edge node it gets what a person gets.
-- An address is an IPv4 address or an IPv6 network of /64. Loopback has none but \`edgeLines\`. \`maxConnectionsPerAddress: 0\` turns the budgets
-  of addresses off, for a node behind a proxy on another machine.
-- An edge node counts what it hands on to home, and home counts it again; so do the processes of one node.
+- A call over a limit is rejected with \`rate-limited\` (HTTP 429) and \`retryAfterMs\`, and has no effect. The client protocol
+  throttles instead: the node pauses reading from that person's connections and tells the client for how long
+  ([client-protocol.md](client-protocol.md#flow-control)). The SDK and the browser wait and resume automatically.
+- **Bridges, sensors, imports**: use a service account (\`holdfast person add NAME --service\`). Its limits are \`serviceBudget\`
+  times those of a person (default 20): \`holdfast settings set serviceBudget 50\`. On an edge node's link it has the same quota as a person.
+- An address is an IPv4 address or an IPv6 /64 network. Loopback is exempt from all per-address limits except \`edgeLines\`.
+  \`maxConnectionsPerAddress: 0\` disables the per-address limits, for a node behind a proxy on another machine.
+- An edge node counts the requests that it forwards, and the core counts them again. The same applies to the processes of one node.
   See [slow links](../operating/slow-links.md#quotas-per-user).
-- \`/metrics\` has \`holdfast_budget_exceeded_total{budget}\`; the log names who it was, once a minute.
+- \`/metrics\` exposes \`holdfast_budget_exceeded_total{budget}\`. The log names the client that exceeded a limit, once a minute.
 
-## Filled up again all the time
+## Rate limits
 
-| budget | of each | at once | per second | of what | why |
+| Budget | Scope | Burst | Per second | Unit | Reason |
 |---|---|---|---|---|---|
 ${Object.entries<Rate>(rates).map(rateRow).join('\n')}
 
-## At the same time
+## Concurrency limits
 
-| budget | of each | at most | of what | why |
+| Budget | Scope | Maximum | Unit | Reason |
 |---|---|---|---|---|
 ${Object.entries<Share>(shares).map(shareRow).join('\n')}
 
-The bounds of one message, page or request are in [client-protocol.md](client-protocol.md) and [http.md](http.md#limits).
+For the size limits of a message, page or request, see [client-protocol.md](client-protocol.md) and [http.md](http.md#limits).
 `
 }
 

@@ -27,9 +27,9 @@ const maxHolders = 20_000
 const noteEvery = { burst: 1, perSecond: 1 / 60, maxKeys: 1000 }
 
 const ownShare = (end: string) =>
-  `You have used your share of the line of this site ${end}. An administrator can raise its bound.`
+  `You have used your bandwidth quota at this site ${end}. An administrator can raise the limit.`
 const openShare = (end: string) =>
-  `The line of this site carries no more for those who have not signed in ${end}.`
+  `This site's bandwidth quota for users who are not signed in is used up ${end}.`
 /** Ordinary use reaches these, so their refusals name the reason. */
 const lineRefusals: Partial<Record<BudgetName, (end: string) => string>> = {
   lineCalls: ownShare,
@@ -136,7 +136,7 @@ export class Budgets {
     const wait = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`
     const text =
       lineRefusals[name]?.(`(${name}); try again in ${wait}`) ??
-      `You ask more of this node than one may (${name}); it goes on in ${wait}.`
+      `Rate limit exceeded (${name}); try again in ${wait}.`
     return new HoldfastError('rate-limited', text, { retryAfterMs })
   }
 
@@ -144,7 +144,7 @@ export class Budgets {
   note(name: BudgetName, holder: string): void {
     this.exceeded[name] += 1
     if (this.#notes.take(`${name} ${holder}`))
-      this.#o.logger.warn({ budget: name, holder }, 'a budget is used up')
+      this.#o.logger.warn({ budget: name, holder }, 'rate limit or quota exceeded')
   }
 
   #factor(name: RateName, holder: string): number {

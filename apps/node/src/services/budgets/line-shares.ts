@@ -263,7 +263,7 @@ const entryBudget = (isUrgent: boolean) => (isUrgent ? 'lineUrgent' : 'lineMessa
 const tooLarge = () =>
   new HoldfastError(
     'too-large',
-    'This is more than one person may send over the line of this site at once (lineCalls).',
+    "This request exceeds the per-user bandwidth quota of this site's link (lineCalls).",
   )
 
 function payersOf(address: string | null): [name: 'lineHour' | 'allLineHour', holder: string][] {

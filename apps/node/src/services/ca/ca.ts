@@ -100,7 +100,7 @@ export class CaService implements CaApi {
     const session = directory.sessions.get(code.split('.')[0] ?? '')
     const ca = caChangeOf(directory)
     if (session === undefined || ca === null || !isEqual(code, codeOf(session)))
-      throw new HoldfastError('wrong-code', 'This check has ended; begin it again from the page before.')
+      throw new HoldfastError('wrong-code', 'This check has expired. Start it again from the previous page.')
     const id = keyHash(ca.certificate)
     if (session.trusts !== id)
       await proposer.propose('ca.trusted', systemActor, { session: session.id, ca: id })
@@ -121,7 +121,7 @@ export class CaService implements CaApi {
       .map(({ id: sessionId, name, metAt, createdAt }) => ({
         sessionId,
         person: name,
-        userAgent: 'an edge node that is cut off',
+        userAgent: 'a disconnected edge node',
         signedInAt: metAt ?? createdAt,
       }))
     const signedIn = [...sessions.values()]

@@ -99,7 +99,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
   }
 
   create(): Promise<never> {
-    return Promise.reject(new HoldfastError('conflict', 'This node belongs to a cluster already.'))
+    return Promise.reject(new HoldfastError('conflict', 'This node already belongs to a cluster.'))
   }
 
   async invite(
@@ -134,7 +134,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     if ((await stranger.setup.state.query()).setUp)
       throw new HoldfastError(
         'already-set-up',
-        `The node at ${origin} is set up already; it cannot be added.`,
+        `The node at ${origin} is already set up and cannot be added.`,
       )
     const { id, secret, by } = await this.newInvitation(offerMinutes, callerActor(caller))
     try {
@@ -148,7 +148,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
       if (!sealed.accepted(proof))
         throw new HoldfastError(
           'wrong-code',
-          `${origin} did not know the code that was typed; it was not added.`,
+          `${origin} did not accept the set-up code. The node was not added.`,
         )
     } catch (error) {
       // Nobody may use the invitation later. If the node has used it already, it is a member.
@@ -189,7 +189,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const { nodeId } = cluster
     const { by } = await this.atLeader('cluster.setAddress', { nodeId, address, actor: callerActor(caller) })
     core.folder.membership.update({ address })
-    restart('the node has another address')
+    restart("the node's address changed")
     return by
   }
 
@@ -214,9 +214,9 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const plan = await recoveryPlan(core, cluster)
     if (!plan.possible) throw new HoldfastError('conflict', plan.reason)
     if (value.confirm !== core.directory.setting('facility', ''))
-      throw new HoldfastError('bad-request', 'That is not the name of the facility; nothing was done.')
+      throw new HoldfastError('bad-request', 'The facility name does not match. Nothing was changed.')
     if (value.index !== plan.index)
-      throw new HoldfastError('conflict', 'The state of this node has changed; look at the plan again.')
+      throw new HoldfastError('conflict', 'The state of this node has changed. Review the plan again.')
     const generation = nextGeneration(cluster.generation)
     const pending: PendingRecovery = {
       generation,
@@ -227,7 +227,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     writePendingRecovery(core, pending)
     if (cluster.check.loss === null) core.folder.membership.update({ generation, forceNew: true, peers: [] })
     else beginAgain(core.folder, cluster.places, { generation, raftPort: config.raftPort })
-    restart('the node goes on alone after quorum was lost')
+    restart('the node continues alone after quorum loss')
     return plan
   }
 

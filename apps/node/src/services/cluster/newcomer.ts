@@ -45,7 +45,7 @@ export class Newcomer<Options extends NewcomerOptions> {
   }
 
   private assertNotSetUp(): void {
-    if (this.o.setup.setUp) throw new HoldfastError('already-set-up', 'This node is set up already.')
+    if (this.o.setup.setUp) throw new HoldfastError('already-set-up', 'This node is already set up.')
   }
 
   private async joinWith(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {

@@ -15,7 +15,7 @@ export interface SingleClusterOptions extends NewcomerOptions {
 }
 
 const alone = () =>
-  Promise.reject(new HoldfastError('conflict', 'This is a single node; make it a cluster first.'))
+  Promise.reject(new HoldfastError('conflict', 'This is a single node. Create a cluster first.'))
 
 /** What the API does about clusters on a node that is alone: it founds one, or joins one. */
 export class SingleCluster extends Newcomer<SingleClusterOptions> implements ClusterApi {

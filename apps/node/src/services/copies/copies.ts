@@ -115,11 +115,11 @@ export class Copies implements CopiesApi, Part {
     if (this.#isLeftBehind)
       throw new HoldfastError(
         'conflict',
-        'The cluster went on with the other copy, and this one has missed what was stored since: make it a node of its own, and let it join again.',
+        "The cluster continued with the other copy, so this copy's data is out of date. Give it a new identity, then join it to the cluster again.",
       )
     this.#remember({ ...known, claim: known.claim + 1 })
     this.#goOn(known)
-    core.logger.warn({ by: caller.name, address: known.address }, 'this copy of the node is the real one')
+    core.logger.warn({ by: caller.name, address: known.address }, 'this copy of the node was kept as the active node')
     await core.proposer.propose('copy.noted', callerActor(caller), { action: 'kept', address: known.address })
     this.#look()
   }
@@ -130,7 +130,7 @@ export class Copies implements CopiesApi, Part {
     const { address } = this.#copy()
     const otherReason = core.holds.reasonBesides(code)
     if (otherReason !== null) throw new HoldfastError('read-only', otherReason)
-    core.logger.warn({ by: caller.name, address }, 'this copy of the node gets an identity of its own')
+    core.logger.warn({ by: caller.name, address }, 'this copy of the node is getting a new identity')
     // Together, or a crash would leave a copy that has forgotten to give way.
     core.folder.nodeDb.transaction(() => {
       renew(caller.name)
@@ -180,9 +180,9 @@ export class Copies implements CopiesApi, Part {
 
   #copy(): Known {
     if (this.#isRenewed)
-      throw new HoldfastError('conflict', 'This copy has been given a new identity, and restarts.')
+      throw new HoldfastError('conflict', 'This copy has a new identity and is restarting.')
     if (this.#known === null)
-      throw new HoldfastError('conflict', 'No other copy of this node is known; there is nothing to decide.')
+      throw new HoldfastError('conflict', 'No other copy of this node has been detected.')
     return this.#known
   }
 
@@ -198,7 +198,7 @@ export class Copies implements CopiesApi, Part {
   #check(where: { address: string; port: number }): void {
     this.#checking = this.#ask(where)
       .catch((error: unknown) =>
-        this.#o.core.logger.warn({ err: error }, 'a copy of this node could not be judged'),
+        this.#o.core.logger.warn({ err: error }, 'a suspected copy of this node could not be checked'),
       )
       .finally(() => {
         this.#checking = null
@@ -237,24 +237,24 @@ export class Copies implements CopiesApi, Part {
     if (isSecond || rank === 'above') {
       this.#remember({ ...known, claim: Math.max(own.claim, other.claim) })
       if (own.held) return
-      core.logger.error({ address, port }, 'a copy of this node runs, and this one takes no changes')
+      core.logger.error({ address, port }, 'another copy of this node is running; this node is read-only')
       core.alerts.clear(code)
       core.holds.set(
         code,
-        `Another copy of this node runs at ${address} and goes on. This one takes no changes${
+        `Another copy of this node is active at ${address}. This copy is read-only${
           this.#o.leave === null
-            ? ' until you decide which is the real one, here or with "holdfast copy"'
-            : ': switch it off, or make it a node of its own, here or with "holdfast copy renew"'
+            ? ' until you choose which copy to keep, here or with "holdfast copy"'
+            : ': shut it down, or give it a new identity, here or with "holdfast copy renew"'
         }.`,
       )
       announce(false)
-      this.#o.leave?.('another copy of this node goes on')
+      this.#o.leave?.('another copy of this node is active')
       return
     }
     this.#remember(known)
     this.#goOn(known)
     if (!isNews && !own.held) return
-    core.logger.error({ address, port }, 'a copy of this node runs, and this one goes on')
+    core.logger.error({ address, port }, 'another copy of this node is running; this node stays active')
     await core.proposer.propose('copy.noted', systemActor, { action: 'found', address })
   }
 
@@ -268,8 +268,8 @@ export class Copies implements CopiesApi, Part {
     core.alerts.raise(
       'alert',
       code,
-      `A copy of this node runs at ${address}. It takes no changes, and this one goes on. Stop the copy, or give it an identity of its own there${
-        this.#o.leave === null ? '; if the copy is the real one, say so there' : ''
+      `A copy of this node is running at ${address}. The copy is read-only, and this node stays active. Stop the copy, or give it a new identity there${
+        this.#o.leave === null ? '. To keep the copy instead, confirm that on the copy' : ''
       }.`,
     )
   }

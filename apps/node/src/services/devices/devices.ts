@@ -61,7 +61,7 @@ export class DevicesService {
     const challenge = this.challenges.get(caller.sessionId)
     this.challenges.delete(caller.sessionId)
     if (challenge === undefined || challenge.expiresAt < clock.now())
-      throw new HoldfastError('proof-invalid', 'The challenge is missing or too old; ask for a new one.')
+      throw new HoldfastError('proof-invalid', 'The challenge is missing or has expired. Request a new one.')
     const { thumbprint, publicJwk } = await dpop.verify(value.proof, {
       method: 'POST',
       path: '/trpc/devices.enrol',

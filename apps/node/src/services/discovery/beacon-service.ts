@@ -233,7 +233,7 @@ export class BeaconService {
       return encodeBeacon(beacon, this.#options.sign)
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)
-      this.#report(`No beacon can be signed: ${reason}. Check this node's name, identity and private key.`)
+      this.#report(`Beacons cannot be signed: ${reason}. Check this node's name, identity and private key.`)
       return undefined
     }
   }

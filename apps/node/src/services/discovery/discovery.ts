@@ -106,7 +106,7 @@ export class Discovery {
       rescanMs: options.intervals?.rescanMs ?? RESCAN_INTERVAL_MS,
     }
     this.#announcement = announcementOf(options.identity, this.#identity.keyFingerprint)
-    const onProblem = (problem: string) => options.log.warn({ problem }, 'discovery is hindered')
+    const onProblem = (problem: string) => options.log.warn({ problem }, 'discovery is degraded')
     this.#beacons = new BeaconService({
       fields: beaconFields(options.identity, this.#identity),
       sign: options.sign,
@@ -196,7 +196,7 @@ export class Discovery {
 
   #do(work: () => Promise<void>): Promise<void> {
     const done = this.#work.then(work).catch((error: unknown) => {
-      this.#options.log.warn({ err: error }, 'discovery could not be changed as asked; it is tried again')
+      this.#options.log.warn({ err: error }, 'discovery could not be reconfigured; retrying')
     })
     this.#work = done
     return done

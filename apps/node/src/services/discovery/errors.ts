@@ -5,7 +5,7 @@ export class DiscoverySocketError extends Error {
 
   constructor(what: string, cause: unknown) {
     const code = errorCode(cause)
-    super(`${what}: ${code}. ${remedies[code] ?? 'It is tried again within 30 s.'}`, { cause })
+    super(`${what}: ${code}. ${remedies[code] ?? 'Retrying within 30 s.'}`, { cause })
     this.name = 'DiscoverySocketError'
     this.code = code
   }
@@ -13,11 +13,11 @@ export class DiscoverySocketError extends Error {
 
 const remedies: Record<string, string> = {
   EADDRINUSE:
-    'Another program holds the port without sharing it: find it with "ss -ulpn" and stop it, or let it share the port.',
-  EACCES: 'The system refuses it: allow this UDP port for the service in its sandbox and firewall.',
+    'Another program has exclusive use of the port. Find it with "ss -ulpn", then stop it or configure it to share the port.',
+  EACCES: "Permission denied. Allow this UDP port in the service's sandbox and in the firewall.",
   EADDRNOTAVAIL: 'The address is no longer on this machine; the interfaces are scanned again within 30 s.',
-  ENODEV: 'The interface is gone or cannot do multicast; the interfaces are scanned again within 30 s.',
-  EAFNOSUPPORT: 'This system has that version of IP switched off; the other one is used alone.',
+  ENODEV: 'The interface is missing or does not support multicast; the interfaces are scanned again within 30 s.',
+  EAFNOSUPPORT: 'This IP version is disabled on this system; only the other version is used.',
 }
 
 /** The stable part of an operating system error; `UNKNOWN` when there is none. */

@@ -71,27 +71,27 @@ function decideByName(
   addresses: InterfaceAddress[],
   exists: boolean,
 ): Verdict {
-  if (!setting.includes(name)) return no('not-named', 'The settings name other interfaces.')
+  if (!setting.includes(name)) return no('not-named', 'Not listed in the settings.')
   if (!exists)
     return no(
       'missing',
-      'The settings name it, but this machine has no such interface. Correct the name or plug it in.',
+      'Listed in the settings, but not found on this machine. Correct the name or connect the interface.',
     )
   if (addresses.length === 0)
     return no(
       'no-address',
-      'The settings name it, but it is down or has no address. Connect it and give it one.',
+      'Listed in the settings, but down or without an address. Connect it and assign an address.',
     )
-  return yes('named', 'The settings name it.')
+  return yes('named', 'Listed in the settings.')
 }
 
 function decideByKind(name: string, infos: NetworkInterfaceInfo[], addresses: InterfaceAddress[]): Verdict {
-  if (addresses.length === 0) return no('no-address', 'It is down or has no address.')
-  if (infos.every((info) => info.internal)) return no('loopback', 'Loopback: nobody else can hear it.')
+  if (addresses.length === 0) return no('no-address', 'The interface is down or has no address.')
+  if (infos.every((info) => info.internal)) return no('loopback', 'Loopback: not reachable from other machines.')
   if (virtualName.test(name))
     return no(
       'virtual',
-      'Made by a container, virtual machine or tunnel. If it is your LAN, name it in the settings.',
+      'Virtual interface of a container, virtual machine or tunnel. If it is your LAN, add it in the settings.',
     )
   // With IPv4 present it decides: a LAN that also has global IPv6 addresses is still the facility's LAN.
   const ipv4 = addresses.filter((entry) => entry.family === 'IPv4')
@@ -100,11 +100,11 @@ function decideByKind(name: string, infos: NetworkInterfaceInfo[], addresses: In
   if (open)
     return no(
       'public',
-      `${open.address} is a public address. If it is your LAN anyway, name it in the settings.`,
+      `${open.address} is a public address. If it is your LAN, add the interface in the settings.`,
     )
   const local = decisive.find((entry) => entry.scope !== 'loopback')
-  if (!local) return no('loopback', 'Loopback: nobody else can hear it.')
-  return yes('lan', `${local.address} is a ${scopeText[local.scope]} address: the LAN's.`)
+  if (!local) return no('loopback', 'Loopback: not reachable from other machines.')
+  return yes('lan', `${local.address} is a ${scopeText[local.scope]} LAN address.`)
 }
 
 const scopeText: Record<AddressScope, string> = {

@@ -50,7 +50,7 @@ export class UdpPort {
       socket.on('error', () => {})
       socket.close()
       throw new DiscoverySocketError(
-        `Port ${port}/udp (${family === 'udp4' ? 'IPv4' : 'IPv6'}) did not open`,
+        `Port ${port}/udp (${family === 'udp4' ? 'IPv4' : 'IPv6'}) could not be opened`,
         error,
       )
     }
@@ -105,6 +105,6 @@ export class UdpPort {
 
   #lose(error: Error): void {
     void this.close()
-    this.#options.onLost(new DiscoverySocketError(`Port ${this.#options.port}/udp was lost`, error))
+    this.#options.onLost(new DiscoverySocketError(`The socket on port ${this.#options.port}/udp failed`, error))
   }
 }

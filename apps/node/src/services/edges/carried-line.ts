@@ -34,7 +34,7 @@ export class CarriedSocket extends EventEmitter implements EdgeSocket {
   terminate(): void {
     this.emit('close')
     this.frames.destroy(
-      new HoldfastError('busy', 'This node could not take everything; import the file again.'),
+      new HoldfastError('busy', 'This node could not import the whole file. Import it again.'),
     )
   }
 }

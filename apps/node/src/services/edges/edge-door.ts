@@ -45,7 +45,7 @@ export const placeSchema = z.object({
   }),
 })
 
-export const notKnown = () => new HoldfastError('forbidden', 'it does not know this edge node')
+export const notKnown = () => new HoldfastError('forbidden', 'this edge node is not registered')
 
 /** The connection below a WebSocket, which counts its bytes. */
 export type Wire = { readonly bytesWritten: number }
@@ -100,7 +100,7 @@ export class EdgeDoor {
       })
       .catch((error: Error) => {
         if (this.#notes.take(addressKey(remote)))
-          this.#o.logger.warn({ remote, why: error.message }, 'an edge node cannot follow')
+          this.#o.logger.warn({ remote, why: error.message }, 'an edge node could not connect')
         const isUnknown = error instanceof HoldfastError && error.code === 'forbidden'
         socket.close(isUnknown ? closeCodes.revoked : closeCodes.shuttingDown, error.message.slice(0, 40))
       })
@@ -146,7 +146,7 @@ export class EdgeDoor {
 async function answerTo(socket: WebSocket, frame: HomeFrame): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   socket.once('message', (data) => resolve(String(data)))
-  socket.once('close', () => reject(new Error('the line was cut')))
+  socket.once('close', () => reject(new Error('the link was closed')))
   socket.send(JSON.stringify(frame))
   return JSON.parse(await promise)
 }

@@ -102,7 +102,7 @@ export class EdgeLine {
     try {
       return this.#isOpen ? this.follower.next(kind, room) : null
     } catch (error) {
-      this.#fail(error, 'what an edge node lacks could not be read')
+      this.#fail(error, 'data to replicate to an edge node could not be read')
       return null
     }
   }
@@ -135,7 +135,7 @@ export class EdgeLine {
       try {
         await this.#handle(frame)
       } catch (error) {
-        this.#fail(error, 'a frame of an edge node could not be handled')
+        this.#fail(error, 'a frame from an edge node could not be handled')
       }
     }
     this.#isTaking = false

@@ -275,7 +275,7 @@ export class Edges implements Part, EdgesApi {
       edge = find()
     }
     if (edge === undefined)
-      throw new HoldfastError('wrong-code', 'The invitation is not known here; make a new one.')
+      throw new HoldfastError('wrong-code', 'This invitation is not valid. Create a new one.')
     return edge
   }
 
@@ -359,7 +359,7 @@ export class Edges implements Part, EdgesApi {
       alerts.raise(
         'alert',
         'edge-copy',
-        `Two machines are the edge node ${edge.name}, one of them a copy. Nothing is lost, but both are slow: stop one, remove ${edge.name} and let the other join again.`,
+        `Two machines are running as the edge node ${edge.name}; one is a copy. No data is lost, but both are slow. Stop one, remove ${edge.name}, and join the other again.`,
       )
     const delayMs = watchLine(socket, clock)
     leaveReadOnly(socket, edge, this.#o.readOnly)
@@ -381,7 +381,7 @@ export class Edges implements Part, EdgesApi {
       topology.unfollow(edge.id)
       if (directory.edges.has(edge.id)) void met(false)
     })
-    logger.info({ edge: edge.name, remote, index: place.index }, 'an edge node follows')
+    logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
     line.begin(place)
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
     typing.edges.set(edge.id, (kind, payload) => {
@@ -406,7 +406,7 @@ export class Edges implements Part, EdgesApi {
     const { proposer, logger } = this.#o
     return proposer
       .propose('edge.met', systemActor, line)
-      .catch((error: Error) => logger.debug({ err: error }, 'not written down: the line of an edge node'))
+      .catch((error: Error) => logger.debug({ err: error }, "could not record an edge node's link state"))
   }
 
   #open(
@@ -495,4 +495,4 @@ export class Edges implements Part, EdgesApi {
 }
 
 const notOurs = () =>
-  new HoldfastError('forbidden', 'This edge node is not known here; it may have been removed long ago.')
+  new HoldfastError('forbidden', 'This edge node is not registered. It may have been removed long ago.')

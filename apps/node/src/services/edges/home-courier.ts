@@ -16,7 +16,7 @@ export function homeCourier(
     courierExport: async () => {
       throw new HoldfastError(
         'conflict',
-        'A courier begins at an edge node: make the file there, and import it here.',
+        'A courier starts at an edge node. Export the file there, then import it here.',
       )
     },
     courierImport: async ({ proof }): Promise<CourierImported> => {
@@ -29,7 +29,7 @@ export function homeCourier(
         keptAuthorities(folder.path).map((authority) => courierKey(authority.key, edge)),
       )
       if (header.to !== 'home')
-        throw new HoldfastError('conflict', 'This file is for the edge node: import it there.')
+        throw new HoldfastError('conflict', 'This courier file is addressed to the edge node. Import it there.')
       let [entries, refused] = [0, 0]
       async function* answers(): AsyncGenerator<StateFrame> {
         for await (const frame of edges.carried(header.edge, frames)) {
@@ -44,7 +44,7 @@ export function homeCourier(
       await writeCourier(file, { header: { ...header, to: 'edge' }, key }, answers())
       logger.info(
         { edge: header.edge, entries, refused },
-        'a courier has brought what was written at an edge node',
+        'imported a courier file from an edge node',
       )
       return { isHome: true, entries, refused }
     },

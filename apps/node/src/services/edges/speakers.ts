@@ -181,7 +181,7 @@ export class Speakers {
     const command = asCommand(value)
     if (command === null || !isWritten(command))
       return settled(
-        new HoldfastError('bad-request', 'An edge node says only what people write.'),
+        new HoldfastError('bad-request', 'An edge node may forward only messages, edits and deletions.'),
         { seq: 0 },
         0,
       )
@@ -223,7 +223,7 @@ export class Speakers {
     )
       throw new HoldfastError(
         'conflict',
-        'Home was set back to an earlier state, which lacks this or its channel.',
+        "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
       )
     if (person === undefined || channel === undefined) return
     const speaker = this.#speakers.get(personNo)
@@ -239,7 +239,7 @@ export class Speakers {
     if (isOpen) throw notHeard()
     throw new HoldfastError(
       'forbidden',
-      'The sign-in in which this was written had ended, or was revoked, before it came home. Post it only if you wrote it.',
+      'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
     )
   }
 
@@ -257,21 +257,21 @@ export class Speakers {
     const person = directory.peopleByNo.get(personNo)
     if (speaker === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
-      throw new HoldfastError('forbidden', 'Its edge node was removed before this came home.')
+      throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
     if (writtenAt !== null && wasSetAside(person.id, id))
-      throw new HoldfastError('conflict', 'This was set aside for its sender before.')
+      throw new HoldfastError('conflict', 'This message was already returned to its sender as undelivered.')
     const channel = directory.channelsByNo.get(channelNo)
     if (channel === undefined || !has(channelNo))
       throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
     // It may have been stored and removed since, and nothing would show that it comes twice.
     if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
-      throw new HoldfastError('conflict', 'This was written longer ago than its channel keeps messages.')
+      throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
     const target = targetOf(command)
     const isKept = target !== null && target >= channel.floor
     if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
       throw new HoldfastError(
         'conflict',
-        'Home was set back to an earlier state, which lacks the message that this is about.',
+        'The core was rolled back to a state without the message that this one refers to.',
       )
     const frame = frameOf(command, channel.id)
     const refusal = refusalOf(`frame.${frame.t}`, {
@@ -369,5 +369,5 @@ function frameOf(command: WrittenCommand, channel: string): WrittenFrame {
         ? clientFrames.edit.safeParse({ t: 'edit', channel, id, seq: command[4], body: command[5] })
         : clientFrames.delete.safeParse({ t: 'delete', channel, id, seq: command[4] })
   if (parsed.success) return parsed.data
-  throw new HoldfastError('bad-request', `This cannot be sent: ${parsed.error.issues[0]?.message}`)
+  throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
 }

@@ -64,7 +64,7 @@ export class FactorDuties {
     const { directory, proposer, clock, logger, leads, factors } = this.o
     if (!leads()) return
     await factors.followAuthority().catch((error: unknown) => {
-      logger.debug({ err: error }, "the factors' key is sealed for another authority later")
+      logger.debug({ err: error }, 'the second-factor key could not be re-encrypted for the new CA; retrying later')
     })
     const people = [...directory.people.values()]
       .filter((person) => !isFactorTimeRight(directory, person, clock.now()))
@@ -74,7 +74,7 @@ export class FactorDuties {
     try {
       await proposer.propose('factor.ask', systemActor, { people })
     } catch (error) {
-      logger.debug({ err: error }, 'people are asked for a second factor later')
+      logger.debug({ err: error }, 'second-factor enrolment could not be requested; retrying later')
     }
   }
 }

@@ -81,7 +81,7 @@ export class FactorKey {
     }
     throw new HoldfastError(
       'internal',
-      "This node cannot read one-time codes' secrets: its CA's key is not the one they were stored with. Use a recovery code.",
+      'This node cannot decrypt one-time code secrets: they were stored with a different CA key. Use a recovery code.',
     )
   }
 }

@@ -101,7 +101,7 @@ export class FactorsService implements FactorsApi {
     if (matched === null)
       throw new HoldfastError(
         'wrong-code',
-        `This is not the app's code. Compare its clock with the node's time, ${time(clock.now())}.`,
+        `The code is wrong. Compare your authenticator app's clock with the node's time, ${time(clock.now())}.`,
       )
     const id = newId('fa')
     const key = await this.key.seal(secret, id)
@@ -271,7 +271,7 @@ export class FactorsService implements FactorsApi {
     const { sessionId: keepSession } = caller
     await this.o.proposer.propose('factor.add', callerActor(caller), { ...factor, id, keepSession })
     const added = this.mine(caller).factors.find((each) => each.id === id)
-    if (added === undefined) throw new HoldfastError('not-found', 'This factor was removed meanwhile.')
+    if (added === undefined) throw new HoldfastError('not-found', 'This second factor has been removed.')
     return added
   }
 

@@ -88,7 +88,7 @@ export class Passkeys {
       // A chain of certificates names a list to be fetched from wherever it says; none was asked for.
       const object = new Uint8Array(Buffer.from(response.attestationObject, 'base64url'))
       if (decodeAttestationObject(object).get('attStmt').get('x5c') !== undefined)
-        throw new Error('it brings certificates of its maker')
+        throw new Error('it includes attestation certificates')
       return verifyRegistrationResponse({
         response: { ...rest, response, clientExtensionResults },
         expectedChallenge,
@@ -98,7 +98,7 @@ export class Passkeys {
       })
     })
     const { registrationInfo: info } = result
-    if (info === undefined) throw invalid('its signature is wrong')
+    if (info === undefined) throw invalid('its signature is invalid')
     const { id, publicKey, counter } = info.credential
     return {
       credentialId: id,
@@ -130,7 +130,7 @@ export class Passkeys {
         },
       }),
     )
-    if (!verified) throw invalid('its signature is wrong')
+    if (!verified) throw invalid('its signature is invalid')
     return authenticationInfo.newCounter
   }
 
@@ -146,7 +146,7 @@ export class Passkeys {
   /** @throws HoldfastError `proof-invalid` when what was shown on this page does not count from this address */
   checkPage(page: string | null, remote: string): void {
     if (page !== null && !this.#o.names(remote).includes(page))
-      throw invalid(`it was shown at ${page}, and counts only there`)
+      throw invalid(`it was presented at ${page} and is valid only there`)
   }
 
   /** Runs the library's check; the challenge is used up only when all else was right. */
@@ -160,7 +160,7 @@ export class Passkeys {
         answered = given
         return this.#challenges.isOpen(given)
       })
-      if (result.verified && !this.#challenges.take(answered, owner)) throw new Error('it was used before')
+      if (result.verified && !this.#challenges.take(answered, owner)) throw new Error('its challenge was already used')
       return result
     } catch (error) {
       throw error instanceof HoldfastError ? error : invalid((error as Error).message, error)
@@ -172,7 +172,7 @@ export class Passkeys {
     if (party !== null) return party
     throw new HoldfastError(
       'bad-request',
-      `Passkeys do not work at ${host}: open this node by its name, such as ${this.host()}.`,
+      `Passkeys do not work at ${host}. Open this node by its host name, such as ${this.host()}.`,
     )
   }
 
@@ -184,7 +184,7 @@ export class Passkeys {
 
   #from(clientDataJson: string): { origin: string; party: string } {
     const origin = ownOrigin(clientDataJson, this.#o.names())
-    if (origin === null) throw invalid('it was made for another site')
+    if (origin === null) throw invalid('it was created for another site')
     return { origin, party: this.#partyAt(new URL(origin).hostname) }
   }
 }

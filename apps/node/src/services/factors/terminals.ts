@@ -74,7 +74,7 @@ export class Terminals implements TerminalsApi {
     const proof = { kind: 'passkey', passkey } as const
     const person = await factors.ownerOf(proof)
     if (person?.status !== 'active' || !(await factors.prove(person, proof, origin)))
-      throw new HoldfastError('wrong-credentials', 'Nobody here has this passkey any more.')
+      throw new HoldfastError('wrong-credentials', 'This passkey no longer belongs to an active account.')
     request.answer = { ticket: await factors.ticketFor(passkey), name: person.name }
   }
 
@@ -87,7 +87,7 @@ export class Terminals implements TerminalsApi {
       if (request.answer !== null) this.#requests.delete(code)
       return request.answer
     }
-    throw new HoldfastError('not-found', 'Nobody confirmed in time; begin again.')
+    throw new HoldfastError('not-found', 'The request was not confirmed in time. Start again.')
   }
 
   #open(typed: string, remote: string): Request {
@@ -95,14 +95,14 @@ export class Terminals implements TerminalsApi {
     this.#forget()
     const request = this.#requests.get(groupCode(normaliseCode(typed, codeCharacters) ?? ''))
     if (request === undefined || request.answer !== null)
-      throw new HoldfastError('wrong-code', 'No terminal waits with this code at this node.')
+      throw new HoldfastError('wrong-code', 'No terminal request with this code is pending on this node.')
     return request
   }
 
   #admit(remote: string): void {
     const key = addressKey(remote)
     if (this.#tries.take(key)) return
-    throw new HoldfastError('rate-limited', 'Too many requests of terminals from this address.', {
+    throw new HoldfastError('rate-limited', 'Too many terminal requests from this address.', {
       retryAfterMs: this.#tries.waitMs(key),
     })
   }

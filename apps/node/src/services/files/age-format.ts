@@ -178,7 +178,7 @@ function header(fileKey: Buffer, recipients: readonly string[]): Buffer {
   text += fillStart(recipients)
   // What is missing: a line end, an empty body line, '--- ' with 43 characters and a line end.
   const fill = headerBytes - text.length - '\n\n--- \n'.length - 43
-  if (fill < 1) throw new RangeError('too many recipients for the header of a file')
+  if (fill < 1) throw new RangeError('too many recipients for the file header')
   text += `${'.'.repeat(fill)}\n\n---`
   const mac = createHmac('sha256', hkdf(fileKey, '', 'header'))
     .update(text)
@@ -195,7 +195,7 @@ function unwrap(head: Uint8Array, identities: readonly KeyObject[]): Buffer {
       if (key !== null && isGenuine(text, key)) return key
     }
   }
-  throw new Error('no key of this facility opens the file, or its header was altered')
+  throw new Error('no key of this facility decrypts the file, or its header was altered')
 }
 
 /** Null: it is wrapped for somebody else. */

@@ -86,13 +86,13 @@ interface Part {
 
 async function ask(socketPath: string, command: string, content?: AsyncIterable<Part>): Promise<string> {
   const socket = connect(socketPath)
-  socket.setTimeout(silenceMs, () => socket.destroy(new Error('clamd does not answer')))
+  socket.setTimeout(silenceMs, () => socket.destroy(new Error('clamd is not responding')))
   let answer = ''
   const ended = new Promise<void>((resolve, reject) => {
     socket.on('data', (part: Buffer) => {
       answer += part.toString()
       if (answer.endsWith('\0')) resolve()
-      else if (answer.length > replyCharacters) socket.destroy(new Error('the reply of clamd is too long'))
+      else if (answer.length > replyCharacters) socket.destroy(new Error('the clamd reply is too long'))
     })
     socket.on('error', reject)
     socket.on('close', resolve)

@@ -113,7 +113,7 @@ export class FileKeys {
       values.write(wrappedKey, wanted)
     } catch (error) {
       if (!this.#isStopping)
-        logger.warn({ err: error }, 'files do not have the new key yet; it is tried again')
+        logger.warn({ err: error }, 'file key rotation failed; retrying')
       return
     } finally {
       this.#isRewrapping = false

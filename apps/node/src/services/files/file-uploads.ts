@@ -242,7 +242,7 @@ export class FileUploads {
     demandRoom(
       core.folder.path,
       promised.others + 2 * (promised.own + size),
-      'half of what is left is kept for others',
+      'half of the free space is reserved for other users',
     )
     this.#demandQuota(upload)
     const made = await store.ask('create', { id, recipients: await keys.orNew() })
@@ -256,7 +256,7 @@ export class FileUploads {
     const { id, name } = own.reduce((a, b) => (b.expiresAt < a.expiresAt ? b : a))
     throw new HoldfastError(
       'too-many',
-      `${uploadsPerPerson} of your uploads are not finished; finish or cancel one. The oldest is ${name}: it is given up after a day, or by "holdfast files delete ${id}".`,
+      `You have ${uploadsPerPerson} unfinished uploads. Finish or cancel one. The oldest is ${name}: it expires after 1 day, or you can delete it with "holdfast files delete ${id}".`,
     )
   }
 
@@ -355,12 +355,12 @@ function sumsOf({ db }: Authority): Sum {
 }
 
 const tooLong = (size: number) =>
-  new HoldfastError('too-large', `The upload was announced with ${size} bytes, and more came.`)
+  new HoldfastError('too-large', `The upload exceeds its declared size of ${size} bytes.`)
 
-const unknownUpload = () => new HoldfastError('not-found', 'This node has no such upload; begin it again.')
+const unknownUpload = () => new HoldfastError('not-found', 'This upload was not found on this node. Start it again.')
 
 function refusalOf(why: 'moved' | 'full' | 'unknown'): HoldfastError {
   if (why === 'full') return noRoom()
   if (why === 'unknown') return unknownUpload()
-  return new HoldfastError('conflict', 'The upload stands elsewhere; ask how far it has come.')
+  return new HoldfastError('conflict', 'The upload offset does not match. Request the current offset and resume from there.')
 }

@@ -223,7 +223,7 @@ export class Files implements Part, FilesApi {
         .all(clock.now() - unusedMs, forgetFiles) as string[]
       if (unused.length > 0) await proposer.propose('file.forget', systemActor, { ids: unused })
     } catch (error) {
-      logger.warn({ err: error }, 'files were not looked over; it is tried again')
+      logger.warn({ err: error }, 'file clean-up failed; retrying')
     }
   }
 

@@ -107,7 +107,7 @@ export class MemberFiles implements Part, FileCopies {
     // They may have been uploaded at another node just now.
     if (!areKnown())
       await this.#core.log.readIndex().catch((cause: unknown) => {
-        throw new HoldfastError('no-quorum', 'Too few nodes answer; send the message again.', { cause })
+        throw new HoldfastError('no-quorum', 'Too few nodes are responding. Send the message again.', { cause })
       })
     const voters = this.#cluster.etcdMembers.filter(({ learner }) => !learner).map(({ name }) => name)
     const others = this.#cluster.peers().filter(({ nodeId }) => voters.includes(nodeId))
@@ -156,13 +156,13 @@ export class MemberFiles implements Part, FileCopies {
         this.#core.logger.debug({ err: error, file: id }, 'another node could not send a file')
       }
     }
-    throw new HoldfastError('not-found', 'No node that can be reached has the content of this file now.')
+    throw new HoldfastError('not-found', 'No reachable node has the content of this file.')
   }
 
   /** Has a member fetch files. @returns as its `#have` */
   async #give(nodeId: string, ids: readonly string[], timeoutMs: number): Promise<boolean> {
     const peer = this.#cluster.peers().find((each) => each.nodeId === nodeId)
-    if (peer === undefined) throw new Error('it is no member any more')
+    if (peer === undefined) throw new Error('the node is no longer a cluster member')
     using client = this.#cluster.clientOf(peer)
     return (await client.call(haveCall, { ids }, { timeoutMs })) === true
   }
@@ -184,7 +184,7 @@ export class MemberFiles implements Part, FileCopies {
   /** Ends when the file is here. @throws when it cannot be got */
   async #ensure(id: string, from: string): Promise<void> {
     for (let waited = 0; this.#known(id) === null; waited += 50) {
-      if (waited > knownMs) throw new HoldfastError('not-found', 'The log knows no such file here.')
+      if (waited > knownMs) throw new HoldfastError('not-found', 'This node has no record of the file.')
       await sleep(50)
     }
     if (await this.isHere(id)) return
@@ -203,7 +203,7 @@ export class MemberFiles implements Part, FileCopies {
       this.added(ids.filter((id) => !here.has(id)))
     } catch (error) {
       if (!this.#stopping.signal.aborted)
-        this.#core.logger.warn({ err: error }, 'missing files were not looked for; it is tried again')
+        this.#core.logger.warn({ err: error }, 'the check for missing files failed; retrying')
     }
   }
 

@@ -92,7 +92,7 @@ export class ReadableFiles {
     for (let at = start, next = part(at); at < end; at += partBytes) {
       const bytes = await next
       if (bytes === null)
-        throw new HoldfastError('internal', `The file ${id} is damaged or missing at this node.`)
+        throw new HoldfastError('internal', `The file ${id} is damaged or missing on this node.`)
       if (at + partBytes < end) next = part(at + partBytes)
       // It is told above, if the client is still there by then.
       next.catch(() => {})
@@ -111,11 +111,11 @@ export class ReadableFiles {
       person === undefined ||
       !isReadable(directory, person, { personNo: file.personNo, uses })
     )
-      throw new HoldfastError('not-found', 'There is no such file, or you are in no channel that has it.')
+      throw new HoldfastError('not-found', 'There is no such file, or you are not in a channel that contains it.')
     if (file.held !== null)
       throw new HoldfastError(
         'forbidden',
-        `This file is held back until somebody has decided about it, because it may hold malware: ${file.held}.`,
+        `This file may contain malware and is quarantined until it has been reviewed: ${file.held}.`,
       )
     return file
   }
@@ -151,7 +151,7 @@ export class ReadableFiles {
     if (copies === null)
       throw new HoldfastError(
         'not-found',
-        'The content of this file is missing: it was not in the backup from which this node was restored, or the disk lost it.',
+        'The content of this file is missing: it was not in the backup from which this node was restored, or it was lost from the disk.',
       )
     // Another node has it; the copy here is replaced meanwhile. One that has not come yet is no damage.
     const renewed = (await copies.isHere(id)) ? this.#o.repair(file) : copies.renew(id)

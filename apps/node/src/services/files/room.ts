@@ -1,13 +1,13 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { diskLevel, isShortOfFiles, localDiskSpace } from '../../platform/disk.ts'
 
-const keptForMessages = 'the rest of its disk is kept for messages'
+const keptForMessages = 'the remaining space is reserved for messages'
 
 /** @param reason why there is none */
 export const noRoom = (reason = keptForMessages) =>
   new HoldfastError(
     'disk-full',
-    `This node has no room for the file: ${reason}. Delete files that nobody needs, or ask an administrator for room; then continue.`,
+    `This node does not have enough disk space for the file: ${reason}. Delete unneeded files or ask an administrator for more space, then resume the upload.`,
   )
 
 /**
@@ -21,5 +21,5 @@ export function demandRoom(path: string, size = 0, reason = keptForMessages): vo
   const space = localDiskSpace(path)
   const left = { ...space, freeBytes: space.freeBytes - size }
   if (diskLevel(left, 'ok') === 'ok') return
-  throw noRoom(isShortOfFiles(left) ? 'the last inodes of its disk are kept for messages' : reason)
+  throw noRoom(isShortOfFiles(left) ? 'the remaining inodes are reserved for messages' : reason)
 }

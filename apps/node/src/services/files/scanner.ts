@@ -74,7 +74,7 @@ export class Scanner {
       void this.look()
       throw new HoldfastError(
         'busy',
-        'The malware scanner is unavailable, so the file cannot be sent yet. If this lasts, tell an administrator.',
+        'The malware scanner is unavailable, so the file cannot be sent yet. If this continues, tell an administrator.',
       )
     }
   }
@@ -97,19 +97,19 @@ export class Scanner {
       alerts.raise(
         'alert',
         alertCode,
-        'The malware scanner does not answer, and files wait: start clamav-daemon. If ClamAV was removed, set clamdSocket to null and restart the node.',
+        'The malware scanner is not responding, so files cannot be sent. Start clamav-daemon. If ClamAV was removed, set clamdSocket to null and restart the node.',
       )
     else if (this.#failure !== null)
       alerts.raise(
         'alert',
         alertCode,
-        `The last malware scan failed, and files wait: ${this.#failure}. See the log of clamav-daemon.`,
+        `The last malware scan failed, so files cannot be sent: ${this.#failure}. Check the clamav-daemon log.`,
       )
     else if (ageMs > oldMs)
       alerts.raise(
         'warning',
         alertCode,
-        `The malware signatures of this node are ${Math.floor(ageMs / dayMs)} days old: bring new ones with holdfast signatures.`,
+        `This node's malware signatures are ${Math.floor(ageMs / dayMs)} days old. Update them with holdfast signatures.`,
       )
     else alerts.clear(alertCode)
   }

@@ -102,7 +102,7 @@ export class Scrub {
       this.#tell(report)
     } catch (error) {
       if (!this.#stopping.signal.aborted)
-        logger.warn({ err: error }, 'checking the files stopped; it goes on later')
+        logger.warn({ err: error }, 'the file integrity check was interrupted; resuming later')
     } finally {
       this.#isRunning = false
     }
@@ -152,7 +152,7 @@ export class Scrub {
       alerts.raise(
         'warning',
         'files',
-        `${lost.length} ${lost.length === 1 ? 'file' : 'files'} of messages cannot be read any more, and no other node has them: ${lost.slice(0, namedFiles).join(', ')}. If the facility was restored without files, that is why; otherwise check the disk.`,
+        `${lost.length} attached ${lost.length === 1 ? 'file is' : 'files are'} unreadable, and no other node has a replica: ${lost.slice(0, namedFiles).join(', ')}. This is expected if the facility was restored without files; otherwise check the disk.`,
       )
   }
 }

@@ -219,7 +219,7 @@ export class SegmentFile {
    */
   async append(size: number, bytes: Uint8Array): Promise<number> {
     const end = this.offset(size) + bytes.length
-    if (end > size) throw new RangeError('more than was announced')
+    if (end > size) throw new RangeError('the data exceeds the declared size')
     const first = this.#whole(size)
     if (first === segmentsOf(size)) return size
     const sealed = this.#seal(first, bytes, end === size)
@@ -357,4 +357,4 @@ export function writeAll(fd: number, buffers: readonly Uint8Array[], position: n
   while (at < length) at += writevSync(fd, [all.subarray(at)], position + at)
 }
 
-const cutOff = () => new Error('the file is cut off')
+const cutOff = () => new Error('the file is truncated')

@@ -40,7 +40,7 @@ export async function spread({ takers, needed, isWanted, now, pause }: SpreadOpt
         if (now() < giveUpAt || !hindrances.has(name)) hindrances.set(name, hindranceOf(error))
         await pause(tryAgainMs)
       }
-    throw new Error('it does not have them')
+    throw new Error('the node does not have the files')
   }
   const isDone = await succeed(takers.map(has), needed)
   isOver = true
@@ -48,13 +48,13 @@ export async function spread({ takers, needed, isWanted, now, pause }: SpreadOpt
   const why = [...hindrances].map(([name, hindrance]) => `${name} ${hindrance}`).toSorted()
   throw new HoldfastError(
     'no-quorum',
-    `Too few nodes could store the files of this message${why.length > 0 ? `: ${why.join(', ')}` : ''}. Tell an administrator; it can be sent when more nodes take them.`,
+    `The files of this message could not be replicated to enough nodes${why.length > 0 ? `: ${why.join(', ')}` : ''}. Tell an administrator. The message can be sent once more nodes can store its files.`,
   )
 }
 
 function hindranceOf(error: unknown): string {
-  if (!(error instanceof HoldfastError)) return 'does not answer'
-  return error.code === 'disk-full' ? 'has no room' : 'cannot fetch them'
+  if (!(error instanceof HoldfastError)) return 'is not responding'
+  return error.code === 'disk-full' ? 'is out of disk space' : 'cannot fetch them'
 }
 
 /** Whether so many of them succeed; the rest is not waited for. */

@@ -75,7 +75,7 @@ export class StoredFiles implements StoredFilesApi {
     const row = this.#o.core.db
       .prepare('SELECT id, size, name, type, personNo, at, held FROM file WHERE id = ?')
       .get(id) as FileRecord | undefined
-    if (row === undefined) throw new HoldfastError('not-found', 'This file is not there any more.')
+    if (row === undefined) throw new HoldfastError('not-found', 'This file no longer exists.')
     const uses = this.#usesOf(id)
     const { identity } = this.#o.core.folder
     const others = await this.#o.askNodes('files.about', { id })

@@ -65,7 +65,7 @@ export class GrantsService implements Part, GrantsApi {
         if (!this.o.directory.channels.get(id)?.name)
           throw new HoldfastError(
             'not-found',
-            `There is no channel with the id ${id}, or it is a direct one.`,
+            `There is no channel with the ID ${id}, or it is a direct conversation.`,
           )
     await this.o.proposer.propose(
       isScope(call) ? 'grant.createScoped' : 'grant.create',
@@ -92,7 +92,7 @@ export class GrantsService implements Part, GrantsApi {
     const giver = this.o.directory.people.get(row?.createdBy ?? '')
     // A wrong code is refused from memory: guessing writes nothing into the log.
     if (row === undefined || giver === undefined)
-      throw new HoldfastError('wrong-code', 'There is no such grant; it may have been revoked.')
+      throw new HoldfastError('wrong-code', 'There is no such script approval (grant); it may have been revoked.')
     const purpose = purposeOf(row)
     demandMatchingRequest(purpose, request)
     const { id: personId, name, displayName, role } = giver
@@ -149,13 +149,13 @@ function titleOf({ action, input }: GrantPurpose, { people, nodes, channels }: D
   const person = (id: string) => people.get(id)?.name ?? id
   switch (action) {
     case 'cluster.invite':
-      return 'Make a code for a new node'
+      return 'Create an invitation for a new node'
     case 'cluster.remove':
       return `Remove the node ${nodes.get(input.nodeId)?.name ?? input.nodeId}`
     case 'cluster.renewKeys':
-      return 'Replace the keys between the nodes'
+      return 'Rotate the keys between nodes'
     case 'edges.invite':
-      return `Let ${input.isNumbered ? 'gateways' : 'an edge node'} join as ${input.name}`
+      return `Allow ${input.isNumbered ? 'gateways' : 'an edge node'} to join as ${input.name}`
     case 'people.setRole':
       return `Give ${person(input.id)} the role ${roleTitles[input.role]}`
     case 'people.erase':

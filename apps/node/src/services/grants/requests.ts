@@ -13,7 +13,7 @@ export function demandMatchingRequest(purpose: GrantPurpose, request: GrantReque
     if (request === undefined) return
     throw new HoldfastError(
       'bad-request',
-      'This grant is for one fixed call and takes no request. Run: holdfast grant use --code-file FILE',
+      'This grant covers one fixed call and does not accept a request. Run: holdfast grant use --code-file FILE',
     )
   }
   const actions = scopeActions[purpose.action]

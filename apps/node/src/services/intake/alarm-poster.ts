@@ -141,7 +141,7 @@ export class AlarmPoster {
       this.#history.advance(alarm, channel, seq)
       return isTruncated ? 'truncated' : 'stored'
     }
-    throw new Error('other nodes keep storing alarms from this address')
+    throw new Error('repeated conflicts with other nodes that store alarms from this address')
   }
 
   async #store(message: MessagePost, alarm: Received): Promise<PostedView> {

@@ -80,7 +80,7 @@ export class Drops {
   #log(line: Line): void {
     const message =
       line.reason === 'unknown-sender'
-        ? 'alarms come from an address that no program has'
+        ? 'alarms received from an address that is not assigned to a program'
         : 'input from a device was dropped'
     this.#logger[levels[line.reason]](line, message)
     line.count = 0

@@ -21,7 +21,7 @@ const refusals = {
   tooLarge: [552, `The mail is larger than ${mailLimits.bytes / 1024 ** 2} MB.`],
   unreadable: [554, 'The mail cannot be parsed.'],
   busy: [452, 'Too many large mails are being received. Try again.'],
-  notStored: [451, 'It could not be stored. Try again.'],
+  notStored: [451, 'The mail could not be stored. Try again.'],
 } as const
 type Refusal = keyof typeof refusals
 
@@ -60,7 +60,7 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
   )
   // Such as a failed TLS handshake.
   server.on('error', (error: Error & { remoteAddress?: string }) => {
-    if (error.remoteAddress === undefined) logger.debug({ err: error }, 'a mail was not taken')
+    if (error.remoteAddress === undefined) logger.debug({ err: error }, 'a mail was not accepted')
     else intake.drop(error.remoteAddress, 'malformed', error.message)
   })
   server.listen(port, host)

@@ -22,7 +22,7 @@ export const takeSyslog: Protocol = async (options) => {
   })
   udp.bind(port, host)
   await once(udp, 'listening')
-  udp.on('error', (error) => logger.error({ err: error }, 'syslog over UDP is not taken any more'))
+  udp.on('error', (error) => logger.error({ err: error }, 'the syslog UDP socket failed'))
   const end = await hearDevices(options, (socket, address) =>
     readFrames(socket, frameReceiver(intake, address)),
   )

@@ -185,7 +185,7 @@ export class LostEntries {
     this.alert(lost, alertMs)
     this.o.logger.error(
       { lost },
-      'this node went back to an earlier state: entries that clients had are gone',
+      'this node was rolled back: entries that clients had received are lost',
     )
     // The branch of a cluster began long ago; the member that has the entries tells exactly where they part, if it returns.
     const branch = this.o.readIndex
@@ -194,7 +194,7 @@ export class LostEntries {
     try {
       await this.o.proposer.propose('state.wentBack', systemActor, { lost, ...branch })
     } catch (error) {
-      this.o.logger.warn({ err: error }, 'that the state went back could not be written to the audit log')
+      this.o.logger.warn({ err: error }, 'the rollback could not be written to the audit log')
     }
   }
 
@@ -224,10 +224,10 @@ export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels
   const named = all.filter(isNamed).slice(0, namedChannels)
   const others = all.length - named.length
   const texts = named.map(({ channel, range: [from, to] }) => `#${channel.name} ${from} to ${to}`)
-  if (others > 0) texts.push(`and some of ${others} other ${others === 1 ? 'channel' : 'channels'}`)
+  if (others > 0) texts.push(`and messages in ${others} other ${others === 1 ? 'channel' : 'channels'}`)
   const gone =
     texts.length > 0
-      ? `Messages that people had are gone: ${texts.join(', ')}`
-      : 'What people sent since then is gone'
-  return `This node went back to an earlier state, as after a copied folder, a snapshot or a backup is put back. ${gone}. Tell them to send what matters again.`
+      ? `Messages that users had received are lost: ${texts.join(', ')}`
+      : 'Messages sent since then are lost'
+  return `This node was rolled back to an earlier state, for example by restoring a data folder, snapshot or backup. ${gone}. Ask users to resend important messages.`
 }

@@ -21,32 +21,32 @@ export function prometheusText(input: PrometheusInput): string {
   const { metrics, parts, sample, log, alerts, pace, exceeded } = input
   const rows: [name: string, type: 'counter' | 'gauge', help: string, value: number][] = [
     ['holdfast_messages_total', 'counter', 'Messages stored and acknowledged.', metrics.messages],
-    ['holdfast_deliveries_total', 'counter', 'Entries handed to connections.', parts.deliveries],
+    ['holdfast_deliveries_total', 'counter', 'Entries delivered to client connections.', parts.deliveries],
     ['holdfast_commands_total', 'counter', 'Commands applied.', metrics.commands],
     ['holdfast_failed_batches_total', 'counter', 'Batches that could not be stored.', metrics.failedBatches],
     ['holdfast_log_index', 'gauge', 'Index of the newest applied batch.', log.index],
-    ['holdfast_audit_events', 'gauge', 'Sequence of the newest audit event.', parts.audit.seq],
-    ['holdfast_connections', 'gauge', 'Open connections of the client protocol.', parts.connections],
-    ['holdfast_people_online', 'gauge', 'People with a connection.', sample.peopleOnline],
+    ['holdfast_audit_events', 'gauge', 'Sequence number of the latest audit event.', parts.audit.seq],
+    ['holdfast_connections', 'gauge', 'Open client protocol connections.', parts.connections],
+    ['holdfast_people_online', 'gauge', 'People with at least one open connection.', sample.peopleOnline],
     [
       'holdfast_event_loop_p99_seconds',
       'gauge',
       '99th percentile of the event loop delay.',
       sample.eventLoopP99Ms / 1000,
     ],
-    ['holdfast_disk_free_bytes', 'gauge', "Free room on the data folder's disk.", parts.disk.freeBytes],
-    ['holdfast_alerts', 'gauge', 'Alerts that stand.', alerts.list().length],
+    ['holdfast_disk_free_bytes', 'gauge', "Free space on the data folder's disk.", parts.disk.freeBytes],
+    ['holdfast_alerts', 'gauge', 'Active alerts.', alerts.list().length],
     ['process_resident_memory_bytes', 'gauge', 'Resident memory.', sample.rssBytes],
   ]
   return [
     ...rows.map(([name, type, help, value]) => `${head(name, type, help)}${name} ${value}\n`),
-    head('holdfast_ack_seconds', 'histogram', 'Time from a message to its acknowledgement.'),
+    head('holdfast_ack_seconds', 'histogram', 'Latency from receiving a message to acknowledging it.'),
     metrics.acks.render('holdfast_ack_seconds'),
-    head('holdfast_stage_seconds', 'histogram', 'Where the time of changes made through this node goes.'),
+    head('holdfast_stage_seconds', 'histogram', 'Latency of writes through this node, by stage.'),
     ...stages.map((stage) =>
       log.stages.histograms[stage].render('holdfast_stage_seconds', `stage="${stage}"`),
     ),
-    head('holdfast_budget_exceeded_total', 'counter', 'How often somebody was refused or held up.'),
+    head('holdfast_budget_exceeded_total', 'counter', 'Requests rejected or delayed by a rate limit or quota.'),
     ...Object.entries(exceeded).map(
       ([budget, count]) => `holdfast_budget_exceeded_total{budget="${budget}"} ${count}\n`,
     ),
@@ -54,10 +54,10 @@ export function prometheusText(input: PrometheusInput): string {
     ...[...metrics.droppedAlarms].map(
       ([labels, count]) => `holdfast_alarms_dropped_total{${labels}} ${count}\n`,
     ),
-    ...byMember('holdfast_member_answer_seconds', "Time in which a member's etcd answers.", pace, 'answerMs'),
+    ...byMember('holdfast_member_answer_seconds', "Response time of a cluster member's etcd.", pace, 'answerMs'),
     ...byMember(
       'holdfast_member_flush_seconds',
-      "Time in which a member's log reaches its disk.",
+      "Time to flush a cluster member's log to disk.",
       pace,
       'flushMs',
     ),

@@ -15,22 +15,22 @@ export function whatIsSlow({ ackMs, stages, members }: Omit<Pace, 'slow'>): stri
   if (stages === null) return null
   const totalMs = changeMs({ ackMs, stages })
   if (totalMs < slowMs) return null
-  return `Messages take ${Math.round(totalMs)} ms: ${causeOf(stages, members)}.`
+  return `Storing a message takes ${Math.round(totalMs)} ms: ${causeOf(stages, members)}.`
 }
 
 function causeOf(stages: NonNullable<Pace['stages']>, members: Pace['members']): string {
   const [stage] = Object.entries(stages).toSorted(([, a], [, b]) => b - a)[0] ?? ['log']
-  if (stage === 'apply') return 'this node takes long to apply them, because its processor is busy'
-  if (stage === 'flush') return 'the disk of this node is slow'
-  if (stage === 'wait') return 'they wait in this node, because more come than it can store'
+  if (stage === 'apply') return 'this node applies writes slowly because its CPU is busy'
+  if (stage === 'flush') return "this node's disk is slow"
+  if (stage === 'wait') return 'messages are queued because they arrive faster than this node can store them'
   const least = stages.log * culpableShare
   const named = (slow: (member: Pace['members'][number]) => number | null) =>
     members.filter((member) => (slow(member) ?? 0) >= least).map(({ name }) => name)
   const disks = named(({ flushMs }) => flushMs)
   if (disks.length > 0) return `the disk of ${listed(disks)} is slow`
   const late = named(({ answerMs }) => answerMs)
-  if (late.length > 0) return `${listed(late)} ${late.length === 1 ? 'confirms' : 'confirm'} slowly`
-  return 'the cluster confirms them slowly, and no single node stands out'
+  if (late.length > 0) return `${listed(late)} ${late.length === 1 ? 'responds' : 'respond'} slowly`
+  return 'replication is slow, with no single node as the cause'
 }
 
 const listed = (names: readonly string[]): string =>

@@ -130,13 +130,13 @@ export class PeopleService {
     if (id === caller.personId)
       throw new HoldfastError(
         'forbidden',
-        'Change your own password in your account, where the current one is asked for.',
+        'Change your own password on your account page, which asks for the current password.',
       )
     const person = this.find(id)
     if (mustChange === false && person.kind === 'person')
       throw new HoldfastError(
         'forbidden',
-        `The password was not set: ${person.name} is a person, and must replace a password that somebody else knows. Only a service can keep it. Leave out --keep (mustChange: false).`,
+        `The password was not set: ${person.name} is a person and must change a password that someone else knows. Only a service account can keep it. Omit --keep (mustChange: false).`,
       )
     this.checkPassword(password, [person.name, person.displayName])
     const passwordHash = await this.o.passwords.hash(password, caller.name)
@@ -223,7 +223,7 @@ export class PeopleService {
   private isImported(id: string, name: string): boolean {
     const there = this.o.directory.people.get(id)
     if (there !== undefined && there.name !== name)
-      throw new HoldfastError('conflict', `The id ${id} is ${there.name}.`)
+      throw new HoldfastError('conflict', `The ID ${id} already belongs to ${there.name}.`)
     return there !== undefined
   }
 

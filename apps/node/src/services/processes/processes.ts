@@ -42,10 +42,10 @@ export interface ProcessesOptions
 export class Processes implements Part {
   readonly name = 'processes'
   readonly hears: News = {
-    setUp: () => this.restart('the node is set up'),
-    certificates: () => this.restart('its keys have changed'),
-    nodeSettings: () => this.restart('the node is announced in another way', 'discovery'),
-    givesWay: () => this.restart('there is a copy of this node, or none any more'),
+    setUp: () => this.restart('the node was set up'),
+    certificates: () => this.restart("the node's keys changed"),
+    nodeSettings: () => this.restart("the node's discovery settings changed", 'discovery'),
+    givesWay: () => this.restart('a copy of this node was detected or has gone'),
   }
   readonly #o: ProcessesOptions
   readonly #links = new Map<WebSocket, ProcessLink>()
@@ -88,7 +88,7 @@ export class Processes implements Part {
 
   stop(): void {
     this.#server?.close()
-    this.restart('it stops')
+    this.restart('the main process is stopping')
   }
 
   /** The others, or the one with a service, restart, and read the node's keys and settings again. */
@@ -123,7 +123,7 @@ export class Processes implements Part {
       try {
         hear(decode<FromBeside>(data))
       } catch (error) {
-        this.#o.logger.error({ err: error }, 'another process of this node is not understood, and cut off')
+        this.#o.logger.error({ err: error }, 'invalid message from a worker process; disconnecting it')
         socket.terminate()
       }
     }
@@ -158,17 +158,17 @@ export class Processes implements Part {
       this.#look()
     })
     socket.send(encode({ t: 'welcome' }))
-    this.#o.logger.info({ services }, 'another process of this node begins')
+    this.#o.logger.info({ services }, 'worker process connected')
   }
 
   #refusal(hello: FromBeside, services: readonly Service[]): string | null {
     const { version, others } = this.#o
-    if (hello.t !== 'hello') return 'it said no hello'
-    if (hello.version !== version) return `it is version ${version}, not ${hello.version}`
+    if (hello.t !== 'hello') return 'the worker process sent no hello message'
+    if (hello.version !== version) return `the main process runs version ${version}, not ${hello.version}`
     const own = services.find((service) => !others.includes(service))
-    if (own !== undefined) return `it has ${own} itself`
+    if (own !== undefined) return `the main process already runs ${own}`
     const taken = services.find((service) => this.#linkOf(service) !== undefined)
-    return taken === undefined ? null : `another process has ${taken}`
+    return taken === undefined ? null : `another worker process already runs ${taken}`
   }
 
   /** Says which services nobody has. */
@@ -181,7 +181,7 @@ export class Processes implements Part {
       alerts.raise(
         'alert',
         'services',
-        `No process of this node has ${missing.join(', ')}: start the ones whose settings name them.`,
+        `No process of this node runs these services: ${missing.join(', ')}. Start the worker processes that are configured for them.`,
       )
   }
 }

@@ -51,7 +51,7 @@ export class SettingsService implements Part {
       if (
         !(roleSchema.safeParse(of).success || this.directory.groups.has(of) || of in this.get().factorRules)
       )
-        throw new HoldfastError('not-found', `There is no group with the id ${of}.`)
+        throw new HoldfastError('not-found', `There is no group with the ID ${of}.`)
     const given = Object.fromEntries(Object.entries(policy).filter(([, value]) => value !== undefined))
     await this.proposer.propose('settings.update', callerActor(caller), {
       version,

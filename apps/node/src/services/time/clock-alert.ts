@@ -24,23 +24,23 @@ export function clockAlert({ facility, clocks, own, certain, keepsSome }: ClockF
   if (Math.abs(own - clocks) > sameTimeMs)
     return {
       level: 'alert',
-      message: `The clock of this machine says ${utc(own)}, those of most nodes ${utc(clocks)}: set it, in Settings under Clock or on the machine.`,
+      message: `This machine's clock shows ${utc(own)}, but most nodes show ${utc(clocks)}. Set the clock under Settings > Clock or on the machine.`,
     }
   if (Math.abs(clocks - facility) > sameTimeMs)
     return {
       level: 'alert',
-      message: `The clock says ${utc(clocks)}, the newest messages ${utc(facility)}: set it if it is wrong, or confirm it, in Settings under Clock or with: holdfast time confirm`,
+      message: `The clock shows ${utc(clocks)}, but the latest messages are dated ${utc(facility)}. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   const behindMs = facility - certain
   if (behindMs > doubtedOffMs)
     return {
       level: 'warning',
-      message: `It is ${utc(clocks)} by the clock, ${Math.round(behindMs / dayMs)} d later than when this machine was switched off. New messages carry that date: set the clock if it is wrong, or confirm it, in Settings under Clock or with: holdfast time confirm`,
+      message: `The clock shows ${utc(clocks)}, ${Math.round(behindMs / dayMs)} d after this machine was switched off. New messages get this date. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   if (keepsSome && behindMs > dayMs)
     return {
       level: 'info',
-      message: `Old messages are kept for ${Math.round(behindMs / dayMs)} d longer, because nobody has confirmed the time since this machine was off. Confirm it in Settings under Clock, or with: holdfast time confirm`,
+      message: `Old messages are kept ${Math.round(behindMs / dayMs)} d longer because the time has not been confirmed since this machine was switched off. Confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   return null
 }

@@ -12,7 +12,7 @@ export function edgeClock({ clock, alerts, logger }: Pick<Host, 'clock' | 'alert
     const wasOff = isOff
     isOff = clock.offMs !== 0
     if (!isOff) return alerts.clear('clock')
-    const message = `The clock of this machine says ${utc(clock.read)}, the facility's time here is ${utc(clock.now())}: set the clock if it is wrong. With one that is wrong by a year the line to home may not open.`
+    const message = `This machine's clock shows ${utc(clock.read)}, but the facility's time is ${utc(clock.now())}. Set the clock if it is wrong. If it is off by 1 year or more, the link to the core may fail.`
     alerts.raise('warning', 'clock', message)
     // While the line is there, people are shown the alerts of home.
     if (!wasOff) logger.warn(message)

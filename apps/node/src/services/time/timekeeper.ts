@@ -89,7 +89,7 @@ export class Timekeeper implements TimeApi {
       certain: clock.certain(),
       timeServer: this.#server,
       canSet,
-      advice: canSet ? null : 'Set the clock of the machine, such as with: sudo timedatectl set-time',
+      advice: canSet ? null : 'Set the clock on the machine, for example with: sudo timedatectl set-time',
     }
   }
 
@@ -100,7 +100,7 @@ export class Timekeeper implements TimeApi {
     if (Math.abs(said - at) > sameTimeMs)
       throw new HoldfastError(
         'conflict',
-        `The clock says ${utc(said)}, which is not ${utc(at)}: set it first.`,
+        `The node's clock shows ${utc(said)}, not ${utc(at)}. Set the clock first.`,
       )
     await proposer.propose('time.confirm', callerActor(caller), { at: Math.round(said) })
     return this.read()
@@ -117,7 +117,7 @@ export class Timekeeper implements TimeApi {
       Math.abs(machineClock.now() - value.at - (machineClock.monotonic() - askedMs)) < sameTimeMs
     while (!isSet()) {
       if (machineClock.monotonic() > until)
-        throw new HoldfastError('internal', 'The clock was not set; the log of the machine says why.')
+        throw new HoldfastError('internal', "The clock could not be set. Check the machine's system log.")
       await new Promise((resolve) => setTimeout(resolve, 200))
     }
     return this.confirm({ at: Math.round(machineClock.now()) }, caller)
@@ -146,7 +146,7 @@ export class Timekeeper implements TimeApi {
       )
     } catch (error) {
       this.#heeded = null
-      logger.debug({ err: error }, 'the time from the console was not taken yet')
+      logger.debug({ err: error }, 'the time set on the console could not be confirmed yet')
     }
   }
 
@@ -170,7 +170,7 @@ export class Timekeeper implements TimeApi {
       await proposer.propose('time.tell', systemActor, { node, now, certain })
     } catch (error) {
       // It is told again at the next look: a node that cannot write now, or a member with an older version.
-      logger.debug({ err: error }, 'the time was not told')
+      logger.debug({ err: error }, 'the time could not be recorded')
     } finally {
       this.#isTelling = false
     }

@@ -167,7 +167,7 @@ export class Outgoing implements Part {
       const program = this.#o.directory.people.get(id)?.name
       this.#o.logger.warn(
         { err: error, program, retryInMs: ms },
-        'a message could not be sent to another server',
+        'an outgoing webhook could not deliver a message',
       )
       line.timer = setTimeout(() => {
         delete line.timer
@@ -245,7 +245,7 @@ export class Outgoing implements Part {
       if (line.rejected === null || rejections < maxRejections) throw new Error(answer)
       logger.warn(
         { program: program.name, channel: channel.name, seq, status },
-        'another server refuses a message, which is left out',
+        'the webhook receiver rejected a message; skipping it',
       )
       this.#alerts.skipped(`${program.name}, message ${seq} of ${channel.name}; ${answer}`)
     }
@@ -256,7 +256,7 @@ export class Outgoing implements Part {
   /** The hash of the program's newest token, which the other server makes from the token. */
   #keyOf(id: string): Buffer {
     const newest = newestToken(this.#o.directory.sessions, id, this.#o.clock.now())
-    if (newest === undefined) throw new Error('the program has no token any more')
+    if (newest === undefined) throw new Error('the program no longer has a token')
     return Buffer.from(newest.tokenHash, 'hex')
   }
 }

@@ -46,7 +46,7 @@ export class WebhookClient {
         target.protocol === 'http:'
           ? httpRequest(target, options)
           : httpsRequest(target, { ...options, agent: this.#agent(cas) })
-      const giveUp = (ms: number) => request.destroy(new Error(`no answer in ${ms / 1000} s`))
+      const giveUp = (ms: number) => request.destroy(new Error(`no response within ${ms / 1000} s`))
       const deadline = setTimeout(() => giveUp(timeoutMs), timeoutMs).unref()
       request.on('response', (response) => {
         let bytes = 0
@@ -59,7 +59,7 @@ export class WebhookClient {
       // An answer that switches protocols ends without either of the other events.
       request.on('close', () => {
         clearTimeout(deadline)
-        reject(new Error(`${target.host} gave no answer`))
+        reject(new Error(`${target.host} closed the connection without a response`))
       })
       request.on('timeout', () => giveUp(idleTimeoutMs))
       request.on('error', (error: NodeJS.ErrnoException) =>

@@ -7,7 +7,7 @@ export const portsDocPath = fileURLToPath(new URL('../../../../../docs/reference
 
 const kinds: Record<NodeKind | 'client', string> = {
   client: 'clients',
-  member: 'node of the facility',
+  member: 'core node',
   edge: '[edge node](../operating/edge.md)',
   relay: '[relay](../operating/edge.md#relay)',
 }
@@ -20,17 +20,17 @@ const row = ({ from, to, port, why }: (typeof needs)[number]) => {
 export function renderPortsDoc(): string {
   return `# Ports between nodes
 
-Made from \`packages/api/src/contract/topology.ts\` by \`npm run docs\`; change it there.
+Generated from \`packages/api/src/contract/topology.ts\` by \`npm run docs\`. Edit that file, not this page.
 
-| from | to | port | what for | setting |
+| From | To | Port | Purpose | Setting |
 |---|---|---|---|---|
 ${needs.map(row).join('\n')}
 
-Close the ports of the peer link and of Raft to everybody but the nodes. \`holdfast edge paths\` tries them all, and prints the rules for the
-firewalls in between with the addresses of this facility.
+Allow only nodes to reach the peer link and Raft ports. \`holdfast edge paths\` tests every network path and prints
+firewall rules with this facility's addresses.
 
-Discovery uses 5353/udp and 7447/udp on each network by itself; no firewall has to let it through ([discovery](discovery.md)). Each node's etcd
-listens on 7445/tcp on loopback alone.
+[Discovery](discovery.md) uses 5353/udp and 7447/udp within each network and needs no firewall rules between networks. Each node's etcd
+listens on 7445/tcp on loopback only.
 `
 }
 

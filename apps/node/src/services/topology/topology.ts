@@ -154,7 +154,7 @@ export class Topology implements Part, TopologyApi {
 
   async setPicture(value: TopologySetPicture, caller: Caller): Promise<void> {
     if (value.picture !== null && !isPicture(value.picture))
-      throw new HoldfastError('bad-request', 'This is no picture of the type that it is said to be.')
+      throw new HoldfastError('bad-request', 'The image does not match its declared file type.')
     await this.#o.view.proposer.propose('topology.setPicture', callerActor(caller), value)
   }
 
@@ -308,12 +308,12 @@ export class Topology implements Part, TopologyApi {
     const number = found?.number ?? this.#portsOf(to.id)[port] ?? 0
     const path = { from: from.id, to: to.id, port, number, delayMs: null }
     if (from.state !== 'online' || this.#silent.has(from.id)) {
-      const problem = `nothing is heard of ${from.name}: it does not run, its line is cut, or a firewall drops what it sends`
+      const problem = `no heartbeat from ${from.name}: it is not running, its link is down, or a firewall drops its traffic`
       return { ...path, state: 'unknown', problem }
     }
     // The line that is open now proves more than what was tried before.
     if (from.follows === to.id) return { ...path, state: 'open', problem: null, delayMs: from.delayMs }
-    if (found === undefined) return { ...path, state: 'unknown', problem: `${from.name} has not told yet` }
+    if (found === undefined) return { ...path, state: 'unknown', problem: `${from.name} has not reported yet` }
     const { problem, delayMs } = found
     return { ...path, state: problem === null ? 'open' : 'closed', problem, delayMs: shownMs(delayMs) }
   }

@@ -68,11 +68,11 @@ export class BundleStore {
    */
   async append(offset: number, bytes: Buffer, fetched: string | null = null): Promise<number> {
     if (this.#writing)
-      throw new HoldfastError('busy', 'Another part of the bundle is being written; send one at a time.')
+      throw new HoldfastError('busy', 'Another part of the bundle is being uploaded. Send one part at a time.')
     this.#writing = true
     try {
       if (offset + bytes.length > maxBundleBytes)
-        throw new HoldfastError('too-large', `A bundle has at most ${maxBundleBytes} bytes.`)
+        throw new HoldfastError('too-large', `The bundle exceeds the limit of ${maxBundleBytes} bytes.`)
       this.#held = null
       this.#changes += 1
       await mkdir(this.#paths.uploads, { recursive: true, mode: 0o700 })
@@ -106,7 +106,7 @@ export class BundleStore {
     try {
       const checked = await updater.check(this.file, others)
       if (this.#changes !== changes)
-        throw new HoldfastError('conflict', 'The bundle changed while it was checked: check it again.')
+        throw new HoldfastError('conflict', 'The bundle changed while it was being checked. Check it again.')
       const { id, version } = checked.bundle
       if (whyNotTaken(checked.findings) === null) this.#held = { id, version, bytes: this.bytes }
       return checked

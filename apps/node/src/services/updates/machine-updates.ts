@@ -53,7 +53,7 @@ export class MachineUpdates implements Part {
 
   start(): void {
     noteVersion(this.paths, this.paths.uploads).catch((error: Error) =>
-      this.#core.logger.warn({ err: error }, 'the version of this container was not noted'),
+      this.#core.logger.warn({ err: error }, 'the container version could not be recorded'),
     )
     this.#audit.start()
   }

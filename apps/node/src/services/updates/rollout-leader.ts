@@ -80,7 +80,7 @@ export class RolloutLeader {
       if (asked !== undefined) await this.#look(rollout, asked)
       else await this.#next(rollout)
     } catch (error) {
-      this.#o.logger.debug({ err: error }, 'a step of the update of the cluster failed; it is tried again')
+      this.#o.logger.debug({ err: error }, 'a cluster update step failed; retrying')
     } finally {
       this.#busy = false
     }
@@ -160,10 +160,10 @@ export class RolloutLeader {
 
   async #handOver(rollout: Rollout, { name }: RolloutNode): Promise<void> {
     try {
-      this.#o.logger.info('this node leads and is the next to be updated; it hands over')
+      this.#o.logger.info('this node is the leader and is next to be updated; transferring leadership')
       await this.#o.handOver()
     } catch (error) {
-      this.#o.logger.warn({ err: error }, 'this node did not hand over; it is tried again')
+      this.#o.logger.warn({ err: error }, 'leadership transfer failed; retrying')
       await this.#wait(rollout, `${name} leads, and nobody takes over from it`)
     }
   }
@@ -176,7 +176,7 @@ export class RolloutLeader {
   ): Promise<void> {
     const payload = { id: rollout.id, node: node.id, event, reason }
     await this.#o.proposer.propose('rollout.step', systemActor, payload)
-    this.#o.logger.info({ node: node.name, event, reason }, 'a step of the update of the cluster')
+    this.#o.logger.info({ node: node.name, event, reason }, 'cluster update step')
   }
 
   async #ask(rollout: Rollout, { id: nodeId }: RolloutNode): Promise<void> {
@@ -205,7 +205,7 @@ export class RolloutLeader {
     try {
       return memberStateSchema.parse(await this.#o.call(node.id, 'update.state', { id, bundle }, callMs))
     } catch (error) {
-      this.#o.logger.debug({ err: error, node: node.name }, 'a node did not report the state of its update')
+      this.#o.logger.debug({ err: error, node: node.name }, 'a node did not report its update status')
       return null
     }
   }

@@ -28,14 +28,14 @@ interface Trouble {
   mend: string
 }
 
-const wait = 'Wait until it has: see holdfast cluster status.'
+const wait = 'Wait until it has caught up. Check with: holdfast cluster status.'
 
 /** Why a member cannot take part now; null: it can. */
 export function troubleOf({ name, isThere, isOnline, lag, votes }: MemberFacts): Trouble | null {
   if (!isThere)
     return {
       found: `${name} is not available`,
-      mend: `Bring ${name} back, or take it out for good: holdfast cluster remove ${name}.`,
+      mend: `Bring ${name} back online, or remove it permanently: holdfast cluster remove ${name}.`,
     }
   if (!isOnline) return { found: `${name} copies its state from another node`, mend: wait }
   if (lag > maxLag) return { found: `${name} has not caught up`, mend: wait }
@@ -74,18 +74,18 @@ export function memberFindings(others: readonly AskedMember[], version: string):
 function machineTrouble({ name, machine }: AskedMember, version: string): Trouble | null {
   if (machine === null)
     return {
-      found: `${name} does not answer`,
-      mend: `Check whether this node reaches port 7444/tcp of ${name}: holdfast cluster status.`,
+      found: `${name} is not responding`,
+      mend: `Check that this node can reach port 7444/tcp on ${name}: holdfast cluster status.`,
     }
   if (!machine.installs)
     return {
       found: `${name} cannot install bundles`,
-      mend: 'Update the machines of this cluster one by one, each as it was installed.',
+      mend: 'Update the nodes of this cluster one at a time, each with the method used to install it.',
     }
   if (compareVersions(machine.version, version) > 0)
     return {
-      found: `${name} runs ${machine.version} already, which is newer`,
-      mend: `Take the bundle of ${machine.version} or a newer one.`,
+      found: `${name} already runs the newer version ${machine.version}`,
+      mend: `Use the bundle for ${machine.version} or later.`,
     }
   return null
 }

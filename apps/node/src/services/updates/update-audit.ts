@@ -57,7 +57,7 @@ export class UpdateAudit {
     } catch (error) {
       this.#options.logger.warn(
         { err: error },
-        'an update could not be recorded in the audit log; it is tried again',
+        'an update could not be recorded in the audit log; retrying',
       )
     } finally {
       this.#looking = false

@@ -118,7 +118,7 @@ export class Updates implements UpdatesApi {
     if (held?.id !== id)
       throw new HoldfastError(
         'conflict',
-        'This bundle is not the one that was checked: upload and check it again.',
+        'This is not the bundle that was checked. Upload and check it again.',
       )
     const by = caller.name
     if (directory.nodes.size < 2) return await requestUpdate(paths, { by, ...options })
@@ -139,7 +139,7 @@ export class Updates implements UpdatesApi {
   /** The node that is being updated comes to its end. @throws HoldfastError `conflict` when none is under way */
   async stopRollout(caller: Caller): Promise<void> {
     const rollout = rolloutOf(this.#o.directory)
-    if (!isUnderWay(rollout)) throw new HoldfastError('conflict', 'No update of the cluster is under way.')
+    if (!isUnderWay(rollout)) throw new HoldfastError('conflict', 'No cluster update is in progress.')
     await this.#o.proposer.propose('rollout.stop', callerActor(caller), {
       id: rollout.id,
       reason: `${caller.name} stopped it`,
@@ -187,12 +187,12 @@ export class Updates implements UpdatesApi {
     if (installs(paths) === null)
       throw new HoldfastError(
         'conflict',
-        'Only the appliance and the Debian package install bundles by themselves; update this installation as it was installed.',
+        'Only the appliance and the Debian package can install bundles. Update this node with the method used to install it.',
       )
     if (isUnderWay(rolloutOf(directory)))
       throw new HoldfastError(
         'conflict',
-        'An update of the cluster is in progress; wait until it ends, or stop it.',
+        'A cluster update is in progress. Wait until it has finished, or stop it.',
       )
   }
 }
