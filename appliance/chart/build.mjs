@@ -15,7 +15,7 @@ const digestForm = /^sha256:[0-9a-f]{64}$/
 /** @returns {Promise<string>} path of the archive */
 async function buildChart({ out, work, digest, version = productVersion() }) {
   if (!digestForm.test(digest))
-    throw new StepError(`"${digest}" is not a digest: give sha256:… as npm run appliance:oci printed it`)
+    throw new StepError(`"${digest}" is not a digest: use the sha256:… value from npm run appliance:oci`)
   const place = join(work, 'chart')
   rmSync(place, { recursive: true, force: true })
   const chart = join(place, 'holdfast')
@@ -47,7 +47,7 @@ export function imageOf(file) {
 function change(file, replacements) {
   let text = readFileSync(file, 'utf8')
   for (const [what, by] of replacements) {
-    if (!what.test(text)) throw new StepError(`${file} has no line like ${what}: correct the chart`)
+    if (!what.test(text)) throw new StepError(`${file} has no line matching ${what}: correct the chart`)
     text = text.replace(what, by)
   }
   writeFileSync(file, text)
@@ -57,7 +57,7 @@ function change(file, replacements) {
 function digestIn(out) {
   const files = existsSync(out) ? readdirSync(out).filter((name) => name.endsWith('.oci.tar.digest')) : []
   const file = files.find((name) => name.startsWith(`holdfast_${productVersion()}_`))
-  if (!file) throw new StepError('there is no image yet: run npm run appliance:oci first, or give --digest')
+  if (!file) throw new StepError('there is no image yet: run npm run appliance:oci first, or pass --digest')
   return readFileSync(join(out, file), 'utf8').trim()
 }
 

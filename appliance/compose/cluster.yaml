@@ -1,5 +1,5 @@
-# Three nodes of one cluster on one machine: to try a cluster out, or to update without a pause. Against the loss of the
-# machine each node needs one of its own; docs/operating/containers.md says how.
+# A 3-node cluster on one machine, for a trial or for updates without downtime. To survive a machine failure, run each
+# node on its own machine; see docs/operating/containers.md.
 x-node: &node
   image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
   pull_policy: never

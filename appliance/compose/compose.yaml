@@ -1,4 +1,4 @@
-# One node in a container. docs/operating/containers.md says how to load the image and what to do first.
+# One node in a container. See docs/operating/containers.md to load the image and set up the node.
 services:
   holdfast:
     image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
@@ -14,7 +14,7 @@ services:
     ports:
       - "${HOLDFAST_HTTPS_PORT:-443}:7443"
     environment:
-      # Names and addresses by which clients reach this machine, with commas between them.
+      # Comma-separated host names and addresses that clients use to reach this machine.
       HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
     volumes:
       - data:/data

@@ -1,5 +1,5 @@
-# One node of a cluster, on a machine of its own: the same file on each of three or five machines. Beside it a file `.env` with the
-# name or address of the machine; docs/operating/containers.md says how they become a cluster.
+# One cluster node per machine. Copy this file to each of 3 or 5 machines, and create `.env` beside it with the
+# machine's name or address. See docs/operating/containers.md to create the cluster.
 services:
   holdfast:
     image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
@@ -12,13 +12,13 @@ services:
     tmpfs: ["/tmp:size=64m,mode=1777"]
     ulimits:
       nofile: { soft: 21000, hard: 21000 }
-    # The node finds itself by the name that the others call it, without a way out of the container and back.
-    hostname: ${HOLDFAST_CLUSTER_ADDRESS:?give the name or address at which the other machines reach this one}
-    # Nodes call each other at the ports they have themselves: give no other numbers here.
+    # Lets the node resolve its own cluster address inside the container, without hairpin NAT.
+    hostname: ${HOLDFAST_CLUSTER_ADDRESS:?set it to the name or address that the other machines use to reach this one}
+    # Do not remap these ports: nodes connect to each other on the port numbers that they listen on.
     ports: ["7443:7443", "7444:7444", "7446:7446"]
     environment:
-      HOLDFAST_CLUSTER_ADDRESS: ${HOLDFAST_CLUSTER_ADDRESS:?give the name or address at which the other machines reach this one}
-      # Names and addresses by which clients reach this machine, with commas between them.
+      HOLDFAST_CLUSTER_ADDRESS: ${HOLDFAST_CLUSTER_ADDRESS:?set it to the name or address that the other machines use to reach this one}
+      # Comma-separated host names and addresses that clients use to reach this machine.
       HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
     volumes:
       - data:/data

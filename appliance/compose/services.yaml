@@ -1,5 +1,5 @@
-# One node in many containers: each service in one of its own, and two gateways, which alone are reached by clients. In front of them runs
-# the machine's own HAProxy, with haproxy.cfg from this folder; docs/operating/containers.md says how to begin.
+# One node with a container for each service, and 2 gateways. Clients reach only the gateways, through HAProxy on the
+# host with haproxy.cfg from this folder. See docs/operating/containers.md.
 x-process: &process
   image: localhost/holdfast:${HOLDFAST_VERSION:-0.3.0}
   pull_policy: never
@@ -17,7 +17,7 @@ x-process: &process
     start_period: 120s
   stop_grace_period: 60s
 
-# On the node's data, and on no network: requests reach it through a socket in the data folder.
+# A service shares the node's data volume and has no network. Requests reach it through a socket in the data folder.
 x-service: &service
   <<: *process
   network_mode: none
@@ -31,9 +31,9 @@ x-gateway: &gateway
   environment:
     HOLDFAST_SERVICES: log,messaging,presence
     HOLDFAST_GATEWAY_CODE_FILE: /run/secrets/gateway-code
-    # Names and addresses by which clients reach this machine, with commas between them.
+    # Comma-separated host names and addresses that clients use to reach this machine.
     HOLDFAST_PUBLIC_NAMES: ${HOLDFAST_PUBLIC_NAMES:-localhost}
-    # HAProxy, which says who the clients are.
+    # HAProxy, which passes on the clients' addresses.
     HOLDFAST_TRUSTED_PROXIES: 10.243.10.1
 
 services:
@@ -74,7 +74,7 @@ services:
   ui:
     <<: *service
     environment: { HOLDFAST_SERVICES: ui }
-  # Announces the facility on the machine's own networks, and listens to nobody else there.
+  # Announces the facility on the host's networks, and serves nothing else there.
   discovery:
     <<: *service
     network_mode: host
@@ -99,11 +99,11 @@ services:
     volumes: ["gateway-2:/data"]
 
 networks:
-  # HAProxy, which runs on the machine itself, and the gateways; nothing else enters or leaves it.
+  # Connects HAProxy on the host to the gateways. No other traffic enters or leaves.
   clients:
     internal: true
     ipam: { config: [{ subnet: 10.243.10.0/24, gateway: 10.243.10.1 }] }
-  # The gateways and the node; nothing leaves it.
+  # Connects the gateways to the node. No traffic leaves.
   node:
     internal: true
     ipam: { config: [{ subnet: 10.243.11.0/24 }] }

@@ -88,16 +88,16 @@ function commandManual(day) {
 .Ar command
 .Op Ar options
 .Sh DESCRIPTION
-One command runs a node, signs in to one, and sends and reads messages.
+This command runs a node, signs in to a node, and sends and reads messages.
 .Bl -tag -width recovery-codes
 ${commands.join('')}.El
 .Pp
-Each has
+Every command accepts
 .Fl -help .
-All flags are in
+All flags are described in
 .Pa /usr/share/doc/holdfast/reference/command-line.md .
 .Sh EXIT STATUS
-0 when it was done, 1 when it was refused or failed, 2 when the command line was wrong.
+0 on success, 1 if the command was refused or failed, 2 on a usage error.
 .Sh SEE ALSO
 .Xr holdfast.service 8
 `
@@ -143,8 +143,8 @@ function control(tree, version) {
     'Priority: optional',
     'Description: secure messaging for places with no internet',
     ' A facility runs its own node, and people, devices and machines on its LAN',
-    ' talk through it. It needs nothing from outside.',
-    ' The package holds the node, its own Node.js and etcd, and the browser UI.',
+    ' communicate through it. It needs no external services.',
+    ' The package contains the node, Node.js, etcd and the browser UI.',
   ]
   const folder = join(tree, 'DEBIAN')
   write(join(folder, 'control'), `${fields.join('\n')}\n`)

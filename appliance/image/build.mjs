@@ -26,7 +26,7 @@ const maxSquashfsBytes = 260 * 1000 * 1000
  */
 async function buildImage({ out, work, version = productVersion(), formats = allFormats, fast = false }) {
   if (process.getuid?.() !== 0)
-    throw new StepError('the image is built by root: its files belong to other users')
+    throw new StepError('build the image as root, because its files belong to several users')
   await prepare({ etcd: true })
   await installPrograms(['image'])
   const date = sourceDate()
@@ -41,10 +41,10 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   await step('Installing Debian into the root file system', () =>
     makeRootfs({ to: rootfs, product, keys, version, date, work }),
   )
-  await step('Packing it', () => makeSquashfs({ from: rootfs, to: squashfs, date, fast }))
+  await step('Compressing the root file system', () => makeSquashfs({ from: rootfs, to: squashfs, date, fast }))
   const { size } = statSync(squashfs)
   if (size > maxSquashfsBytes && !fast)
-    throw new StepError(`the root file system has ${size} bytes packed, over ${maxSquashfsBytes}`)
+    throw new StepError(`the root file system has ${size} bytes compressed, over ${maxSquashfsBytes}`)
   writeFileSync(path('.cdx.json'), sbom({ rootfs, version, date }))
   const raw = path('.raw')
   await step('Laying out the disk', () => makeDisk({ squashfs, to: raw, date }))
@@ -65,7 +65,7 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   }
   // The disk has 2 GB to read, and nobody carries one that was made fast.
   const carried = made.filter((file) => !fast || file !== raw)
-  await step('Summing up and signing', () => sums(out, carried, keys))
+  await step('Writing and signing checksums', () => sums(out, carried, keys))
   return made.map((file) => ({ file, bytes: statSync(file).size }))
 }
 
@@ -91,7 +91,7 @@ export async function main(args) {
   const formats = values.formats.split(',')
   const unknown = formats.filter((each) => !allFormats.includes(each))
   if (unknown.length > 0)
-    throw new StepError(`${unknown.join(', ')} is no format: give some of ${allFormats.join(', ')}`)
+    throw new StepError(`${unknown.join(', ')} is not a format: choose from ${allFormats.join(', ')}`)
   const startedAt = performance.now()
   const made = await buildImage({
     out: values.out,

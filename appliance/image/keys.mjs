@@ -21,7 +21,7 @@ export async function releaseKeys() {
   const missing = names.filter((name) => !existsSync(join(folder, name)))
   if (missing.length === 0) return folder
   if (given) throw new StepError(`HOLDFAST_KEYS is ${given}, where ${missing.join(', ')} is missing`)
-  await step('Making keys that only this checkout trusts', () => makeKeys(folder, 'Holdfast development'))
+  await step('Creating keys that only this checkout trusts', () => makeKeys(folder, 'Holdfast development'))
   return folder
 }
 
@@ -40,7 +40,7 @@ export function setupSigner() {
     .find((pair) => pair.every(existsSync))
   if (!signer)
     throw new StepError(
-      'there are no keys of an image here: give the folder with its setup-ca.pem and setup.key in HOLDFAST_KEYS',
+      'no image keys found: set HOLDFAST_KEYS to the folder with setup-ca.pem and setup.key',
     )
   return { certificate: signer[0], key: signer[1] }
 }
@@ -100,7 +100,7 @@ export async function withdrawReleaseKey() {
     (each) => !existsSync(file(each)),
   )
   if (missing.length > 0)
-    throw new StepError(`${missing.join(', ')} is missing in ${folder}: nothing was withdrawn`)
+    throw new StepError(`${missing.join(', ')} is missing in ${folder}: nothing was revoked`)
   const authority = new X509Certificate(readFileSync(file('release-ca.pem')))
   const work = mkdtempSync(file('withdrawing-'))
   try {
@@ -140,7 +140,7 @@ export async function withdrawReleaseKey() {
     rmSync(work, { recursive: true })
   }
   console.log(
-    `The release key in ${folder} is a new one. Build a release now: machines learn of the withdrawal by installing it.`,
+    `Created a new release key in ${folder}. Build a release now: machines learn of the revocation when they install it.`,
   )
 }
 

@@ -45,7 +45,7 @@ export function tool(command, args, { env = {}, cwd = root } = {}) {
       LC_ALL: 'C.UTF-8',
       ...env,
     },
-    advice: 'the output above says why',
+    advice: 'see the output above',
   })
 }
 

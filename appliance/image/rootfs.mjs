@@ -20,7 +20,7 @@ export function debianSources() {
   const main = uri('Debian')
   if (!main)
     throw new StepError(
-      "apt knows no mirror of Debian: add one to /etc/apt/sources.list.d and run 'apt-get update'",
+      "apt has no Debian mirror: add one to /etc/apt/sources.list.d and run 'apt-get update'",
     )
   const security = uri('Debian-Security')
   const signed = `[signed-by=${debianKeyring}]`

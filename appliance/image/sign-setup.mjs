@@ -16,9 +16,9 @@ export async function main(args) {
   })
   const [file, ...more] = positionals
   if (!file || more.length > 0)
-    throw new StepError('give one file with the set-up, as docs/operating/install.md describes it')
+    throw new StepError('specify exactly 1 set-up file; see docs/operating/install.md')
   if (resolve(file) === resolve(values.out))
-    throw new StepError(`${values.out} is the set-up itself: give another file with --out`)
+    throw new StepError(`${values.out} is the input file: choose another file with --out`)
   await installPackages()
   // Whatever the machine would refuse is found here, and not after the way to it.
   const checked = await run(pinnedNode, [join(root, 'appliance/image/check-setup.ts'), file])

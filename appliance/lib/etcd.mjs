@@ -13,6 +13,6 @@ const system = '/usr/bin/etcd'
  */
 export function etcdProgram() {
   const found = [join(root, '.tools/etcd', version, 'etcd'), system].find((file) => existsSync(file))
-  if (!found) throw new StepError('there is no etcd to pack: run npm start once where apt reaches its mirror')
+  if (!found) throw new StepError('no etcd found to package: run npm start once with access to an apt mirror')
   return found
 }

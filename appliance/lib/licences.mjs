@@ -25,11 +25,11 @@ export function licences() {
     const by = typeof author === 'string' ? author : author?.name
     parts.push(section(`${name} ${version}`, texts.length > 0 ? texts : [plainNotice(license, by)]))
   }
-  return `Holdfast holds the following works of others, under their licences.\n\n${parts.join('\n')}`
+  return `Holdfast includes the following third-party software, under its own licences.\n\n${parts.join('\n')}`
 }
 
 function plainNotice(license, by) {
-  return `Licence: ${typeof license === 'string' ? license : 'as its package says'}${by ? `; by ${by}` : ''}\n`
+  return `Licence: ${typeof license === 'string' ? license : 'see its package'}${by ? `; by ${by}` : ''}\n`
 }
 
 function section(title, texts) {

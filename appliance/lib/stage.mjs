@@ -51,7 +51,7 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
   await must(pinnedNode, ['scripts/lib/bundle.mjs', root, into(`${product}/app`)], {
     cwd: root,
     env: toolEnv(),
-    advice: 'correct what the message names, then run this again',
+    advice: 'fix the error above, then run this again',
   })
   for (const name of readdirSync(join(to, product, 'app/bundle')))
     if (name.endsWith('.map')) rmSync(join(to, product, 'app/bundle', name))

@@ -49,7 +49,7 @@ export async function makeBundle({ image, others, notes, version, minVersion, ke
   const artefacts = [{ name: 'rootfs.img', kind: 'image' }]
   for (const file of others) {
     const kind = kindOf(file)
-    if (!kind) throw new StepError(`${file} is no part of a release`)
+    if (!kind) throw new StepError(`${file} is not part of a release`)
     take(file, join(work, basename(file)))
     artefacts.push({ name: basename(file), kind })
   }
@@ -116,7 +116,7 @@ export function partsIn(folder, version) {
     const images = parts.filter((name) => kindOf(name) === 'oci')
     if (!images.some((name) => digestOf(join(folder, name)) === digest))
       throw new StepError(
-        `${chart} installs ${digest}, which is no image of this release: run npm run appliance:oci and appliance:chart`,
+        `${chart} installs ${digest}, which is not an image of this release: run npm run appliance:oci and appliance:chart`,
       )
   }
   return parts.map((name) => join(folder, name))
@@ -165,7 +165,7 @@ export async function main(args) {
       ? releaseNotes(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'), version)
       : readFileSync(values.notes, 'utf8')
   if (notes === null)
-    throw new StepError(`CHANGELOG.md has no section "## ${version}": write it, or give --notes FILE`)
+    throw new StepError(`CHANGELOG.md has no section "## ${version}": write it, or pass --notes FILE`)
   await installPrograms(['image'])
   const others = partsIn(values.out, version)
   const to = join(values.out, `holdfast-${version}.raucb`)

@@ -1,27 +1,27 @@
-# Every value is described and checked by values.schema.json.
+# values.schema.json validates every value.
 
-# 1, 3 or 5. Nodes after the first are taken into the cluster as docs/operating/kubernetes.md says.
+# 1, 3 or 5. To add the nodes after the first to the cluster, see docs/operating/kubernetes.md.
 replicas: 1
 
 image:
-  # Where the cluster's own registry, or each machine's image store, has it. Nothing is fetched from the internet.
+  # The image's name in your registry or in each machine's image store. Nothing is pulled from the internet.
   repository: localhost/holdfast
-  # sha256:…, as `npm run appliance:oci` prints it. The packaged chart names the image it was packaged with.
+  # sha256:…, as printed by `npm run appliance:oci`. A packaged chart already contains the digest of its image.
   digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Settings of the nodes by their names in docs/reference/settings.md.
+# Node settings; see docs/reference/settings.md.
 settings:
   logFormat: json
 
-# Host names and addresses by which clients reach the nodes from outside; they go into the certificates.
+# Host names and addresses that external clients use. They are added to the certificates.
 publicNames: []
 
 metrics:
-  # Name of a Secret of yours whose key `metrics-token` opens /metrics to Prometheus.
+  # An existing Secret whose key `metrics-token` contains the bearer token for /metrics.
   existingSecret: ""
-  # Or the token itself, for which the chart makes a Secret.
+  # Or the token itself, for which the chart creates a Secret.
   token: ""
 
 service:
@@ -39,14 +39,14 @@ deviceService:
   ports: {}
   annotations: {}
 
-# Pods that hold the clients' connections, as many as these need. The nodes are then reached by nobody else.
+# Autoscaled pods that hold client connections. Clients then reach the gateways instead of the nodes.
 gateways:
   enabled: false
-  # Name of a Secret of yours whose key `gateway-code` is what `holdfast grant create gateway` printed.
+  # An existing Secret whose key `gateway-code` contains the code from `holdfast grant create gateway`.
   existingSecret: ""
   minReplicas: 2
   maxReplicas: 10
-  # Of what they request: above it there are more of them.
+  # The autoscaler's target CPU utilisation, as a percentage of the CPU request.
   cpuPercent: 70
   resources:
     requests:
@@ -56,14 +56,13 @@ gateways:
       memory: 2Gi
 
 persistence:
-  # Empty: the cluster's default class. It needs disks that keep what they say they have flushed.
+  # Empty: the cluster's default class. Its disks must honour flushes (fsync).
   storageClass: ""
   size: 10Gi
   accessMode: ReadWriteOnce
 
 backups:
-  # A claim of yours that every node may write to (ReadWriteMany), for the backups. Empty: beside the data, which a lost disk
-  # takes with it.
+  # An existing ReadWriteMany claim for backups. Empty: backups stay on the data volume and are lost with it.
   existingClaim: ""
 
 resources:
@@ -73,7 +72,7 @@ resources:
   limits:
     memory: 2Gi
 
-# required: never two nodes on one machine; preferred: better not; none.
+# required: at most 1 node per machine; preferred: spread the nodes if possible; none: no rule.
 antiAffinity: required
 
 podDisruptionBudget:
@@ -81,14 +80,14 @@ podDisruptionBudget:
 
 networkPolicy:
   enabled: true
-  # Who may reach the HTTPS port: NetworkPolicyPeers. Empty: everybody.
+  # NetworkPolicyPeers that may reach the HTTPS port. Empty: any source.
   clients: []
-  # Who may reach the device ports: NetworkPolicyPeers. Empty: the same as clients.
+  # NetworkPolicyPeers that may reach the device ports. Empty: the same as clients.
   devices: []
   # Further NetworkPolicyEgressRules for the nodes, such as the receivers of outgoing webhooks.
   egress: []
-  # Where the cluster's name service runs, as NetworkPolicyPeers, and the port of its pods or of the machines' own cache, which may be
-  # another than that of its Service.
+  # The cluster's DNS, as NetworkPolicyPeers, and the port of its pods or of the node-local DNS cache.
+  # This port may differ from the port of the DNS Service.
   dns:
     peers:
       - namespaceSelector:

@@ -29,7 +29,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
 {{- define "holdfast.image" -}}
-{{- printf "%s@%s" .Values.image.repository (required "image.digest is missing: give the digest that `npm run appliance:oci` printed" .Values.image.digest) -}}
+{{- printf "%s@%s" .Values.image.repository (required "image.digest is missing: set it to the digest printed by `npm run appliance:oci`" .Values.image.digest) -}}
 {{- end -}}
 
 {{/* Name of the headless Service: gives each pod a name that outlives it. */}}

@@ -1,6 +1,6 @@
 {{- if .Values.gateways.enabled }}
 {{- $name := include "holdfast.gateways" . }}
-# What clients connect to. Gateways keep nothing: each copies the state when it starts, and any may go at any time.
+# Clients connect to the gateways. They are stateless: each copies the state at startup and can be deleted at any time.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -8,7 +8,7 @@ metadata:
   labels:
     {{- include "holdfast.labels" . | nindent 4 }}
 spec:
-  # The autoscaler says how many.
+  # The autoscaler sets the replica count.
   selector:
     matchLabels:
       {{- include "holdfast.gatewaySelector" . | nindent 6 }}
@@ -67,7 +67,7 @@ spec:
           ports:
             - name: https
               containerPort: 7443
-          # The first copy of a large state takes minutes.
+          # The initial sync of a large state takes minutes.
           startupProbe:
             httpGet:
               path: /healthz
@@ -83,7 +83,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Not without a connection to a node.
+          # Ready only while connected to a node.
           readinessProbe:
             httpGet:
               path: /readyz
@@ -121,7 +121,7 @@ spec:
             sizeLimit: 64Mi
         - name: code
           secret:
-            secretName: {{ required "gateways.existingSecret is missing: it holds the code of `holdfast grant create gateway`" .Values.gateways.existingSecret }}
+            secretName: {{ required "gateways.existingSecret is missing: set it to a Secret with the code from `holdfast grant create gateway`" .Values.gateways.existingSecret }}
             defaultMode: 0440
             items:
               - key: gateway-code
@@ -157,7 +157,7 @@ spec:
           type: Utilization
           averageUtilization: {{ .Values.gateways.cpuPercent }}
   behavior:
-    # A new one has to copy the state first, and clients of one that goes have to connect again.
+    # A new gateway must copy the state first, and clients of a removed one must reconnect.
     scaleDown:
       stabilizationWindowSeconds: 1800
 ---
@@ -174,7 +174,7 @@ spec:
       {{- include "holdfast.gatewaySelector" . | nindent 6 }}
 {{- if .Values.networkPolicy.enabled }}
 ---
-# Clients reach the gateways, and these reach the nodes and the cluster's name service.
+# Clients reach the gateways, which reach the nodes and cluster DNS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-# Clients or gateways reach the HTTPS port, nodes reach each other and the cluster's name service, and only networkPolicy.egress opens more.
+# Clients or gateways reach the HTTPS port, nodes reach each other and cluster DNS, and only networkPolicy.egress opens more.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,5 +1,5 @@
 {{- if and .Values.podDisruptionBudget.enabled (gt (int .Values.replicas) 1) }}
-# Maintenance takes one node at a time, so that a majority stays.
+# Maintenance evicts 1 node at a time, to keep the quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

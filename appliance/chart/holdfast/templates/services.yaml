@@ -1,4 +1,4 @@
-# For clients and browsers: any gateway, or any node where there are none.
+# For clients and browsers: any gateway, or any node if gateways are disabled.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +12,7 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   {{- if ne .Values.service.type "ClusterIP" }}
-  # Nodes see who connects, for their limits and their audit log.
+  # Preserves client addresses for rate limits and the audit log.
   externalTrafficPolicy: Local
   {{- end }}
   selector:
@@ -25,7 +25,7 @@ spec:
       nodePort: {{ . }}
       {{- end }}
 ---
-# For the nodes themselves: a name each, also while they are not ready, because they become ready through each other.
+# Gives each node a DNS name even while it is not ready, because nodes need each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

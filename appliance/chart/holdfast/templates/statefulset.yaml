@@ -7,11 +7,11 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ include "holdfast.nodes" . }}
-  # After a loss of power all start at once: none is ready before a majority is there. Updates go one by one all the same.
+  # After a power cut all pods start at once, because none is ready without a quorum. Updates are still rolling.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # Before the next is taken: links between the nodes settle, and clients come back.
+  # Lets peers and clients reconnect before the next pod is updated.
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -71,7 +71,7 @@ spec:
         runAsUser: 10443
         runAsGroup: 10443
         fsGroup: 10443
-        # Otherwise every start would open the keys to the group, which the node refuses.
+        # Otherwise every start would make the keys group-readable, which the node refuses.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -97,7 +97,7 @@ spec:
               containerPort: 7444
             - name: raft
               containerPort: 7446
-          # Migrations of a large database take minutes. These two ask for the process only: without a majority it lives on.
+          # Migrations of a large database take minutes. These 2 probes check only the process, which must survive a loss of quorum.
           startupProbe:
             httpGet:
               path: /healthz
@@ -113,7 +113,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Not before the node takes part in its cluster, for which it waits a minute at most after its start.
+          # Ready once the node participates in its cluster; it waits for that for at most 1 minute after startup.
           readinessProbe:
             httpGet:
               path: /readyz

@@ -38,6 +38,6 @@ export async function askFacility<T>(
 function stranger(ca: string, origin: string): HoldfastError {
   return new HoldfastError(
     'wrong-code',
-    `The node at ${origin} is not of the facility that made the code: its authority has the fingerprint ${fingerprint(ca).colons}. Nothing was sent to it. If the CA was replaced since, make a new code.`,
+    `The node at ${origin} does not belong to the facility that created the code: its CA fingerprint is ${fingerprint(ca).colons}. Nothing was sent to it. If the CA has since been replaced, create a new code.`,
   )
 }

@@ -198,7 +198,7 @@ export class ClusterNode {
       peers: () => bestFirst(this.peers(), this.log),
       download: (peer, signal) => this.download(peer, signal),
       logger,
-      onReady: (from) => options.restart(`the state of ${from.name} is taken`),
+      onReady: (from) => options.restart(`installing a snapshot from ${from.name}`),
     })
     this.divergence = new DivergenceWatch(this.log, logger, (index) => this.check.diverged(index))
     this.check = new RaftCheck({
@@ -218,7 +218,7 @@ export class ClusterNode {
       onLeftOut: () => this.hooks.unfit(this.unfitBecause),
       onRejoined: (place) => {
         takeNewPlace(folder, this.places, place)
-        options.restart('the node joins its cluster again, because its Raft log was lost')
+        options.restart('rejoining the cluster after losing the Raft log')
       },
       restart: options.restart,
     })
@@ -263,9 +263,9 @@ export class ClusterNode {
     if (this.fenced !== null) return this.fenced
     const state = this.log.ownState
     if (state === 'diverged')
-      return 'The state of this node differs from that of the others; it is restored from them.'
-    if (this.check.isLeftOut) return 'This node joins its cluster again, because its Raft log was lost.'
-    if (state === 'restoring') return 'This node copies its state from another one.'
+      return "This node's state has diverged and is being restored from the other nodes."
+    if (this.check.isLeftOut) return 'This node lost its Raft log and is rejoining the cluster.'
+    if (state === 'restoring') return 'This node is copying its state from another node.'
     return null
   }
 
@@ -446,7 +446,7 @@ export class ClusterNode {
     } catch (error) {
       this.o.logger.debug(
         { err: error },
-        'the row of this node was not brought up to date; it is tried again',
+        "could not update this node's cluster record; retrying",
       )
     } finally {
       this.announcing = false
@@ -459,7 +459,7 @@ export class ClusterNode {
     const { problem, auditReplaced } = folder.installation
     if (problem !== null) logger.error(problem)
     if (auditReplaced !== null)
-      logger.warn({ folder: auditReplaced }, 'audit files that are not of the new state were put aside')
+      logger.warn({ folder: auditReplaced }, 'moved aside audit files that do not match the new state')
   }
 
   private restore(reason: string): void {
@@ -485,7 +485,7 @@ export class ClusterNode {
    */
   private disowned(index: number, from: string): void {
     if (this.log.writable || index <= this.log.index || !this.core?.directory.nodes.has(this.nodeId)) return
-    this.o.logger.warn({ from, index }, 'another member says that this node was removed')
+    this.o.logger.warn({ from, index }, 'another member reports that this node was removed')
     this.retire(removedText)
   }
 }

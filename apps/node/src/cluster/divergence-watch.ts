@@ -32,7 +32,7 @@ export class DivergenceWatch {
     const { chains, reports } = this.#log
     const mark = oddOneOut(chains.disagreements(), voters)
     if (mark !== null && this.#log.ownState === 'online') {
-      this.#logger.error({ index: mark[0] }, 'the state of this node differs from that of the others')
+      this.#logger.error({ index: mark[0] }, "this node's state has diverged from the other nodes")
       this.#log.ownState = 'diverged'
       rememberDivergence(core, mark[0])
       this.#onOdd(mark[0])

@@ -9,8 +9,8 @@ export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 export function differing(others: readonly string[], alike: number, voters: number): string {
   const names = others.join(', ')
   return alike >= majorityOf(voters)
-    ? `The state of ${names} differs from that of the majority; it serves nobody until it has restored itself.`
-    : `The state of ${names} differs from that of this node, and there is no majority to decide which is right, so all continue to serve. With three voters, the one that differs restores itself. With two, verify both audit logs (holdfast audit verify), then take the wrong node out (holdfast cluster remove) and let it join again; until then no node can join.`
+    ? `The state of ${names} differs from the majority's; it will not serve clients until it has restored itself.`
+    : `The state of ${names} differs from this node's. No majority can decide which is correct, so all nodes continue to serve. With 3 voters, the diverged node restores itself. With 2, verify both audit logs (holdfast audit verify), then remove the faulty node (holdfast cluster remove) and join it again. No node can join until then.`
 }
 
 /**

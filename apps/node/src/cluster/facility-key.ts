@@ -56,12 +56,12 @@ export class FacilityKey implements Part {
         const given = answerSchema.safeParse(answer)
         if (!given.success) continue
         await keepAuthority(folder.path, { certificate, key: given.data.key })
-        logger.info({ authority: id }, "this node has the key of the facility's authority")
+        logger.info({ authority: id }, "received the facility's CA key")
         break
       }
       if (authorityKey(folder.path, id) !== null) await this.#taken()
     } catch (error) {
-      logger.warn({ err: error }, "the key of the facility's authority could not be taken; it is tried again")
+      logger.warn({ err: error }, "could not fetch the facility's CA key; retrying")
     } finally {
       this.#isAsking = false
     }
@@ -79,7 +79,7 @@ export class FacilityKey implements Part {
   #give(id: string, nodeId: string): { key: string } {
     const key = authorityKey(this.#core.folder.path, id)
     if (!this.#votes(nodeId))
-      throw new HoldfastError('forbidden', "Only nodes that vote have the key of the facility's authority.")
+      throw new HoldfastError('forbidden', "Only voters may hold the facility's CA key.")
     if (key === null)
       throw new HoldfastError('busy', 'This node does not have the key yet.', { retryAfterMs: lookMs })
     return { key }

@@ -39,7 +39,7 @@ export async function grantTo(
 ): Promise<InterconnectGrant> {
   const { certificate, key } = authority
   if (key === null)
-    throw new HoldfastError('busy', 'This node does not vote yet and cannot issue certificates.', {
+    throw new HoldfastError('busy', 'This node is not a voter yet and cannot issue certificates.', {
       retryAfterMs: 1000,
     })
   if (to.votes) return { ...authority, issued: null }

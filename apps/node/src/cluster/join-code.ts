@@ -7,8 +7,8 @@ const secretBytes = 24
 /** Each kind begins with its own letters, so that nobody takes one for the other. */
 const kinds = {
   join: { prefix: 'HF1-', text: 'a join code', where: 'the Cluster page' },
-  edge: { prefix: 'HFE1-', text: 'the code of an edge node', where: 'what was shown when it was invited' },
-  grant: { prefix: 'HFG1-', text: 'the code of a grant', where: 'what was shown when it was made' },
+  edge: { prefix: 'HFE1-', text: 'an edge node code', where: 'the invitation' },
+  grant: { prefix: 'HFG1-', text: 'a grant code', where: 'the output of holdfast grant create' },
 } as const
 type CodeKind = keyof typeof kinds
 
@@ -69,7 +69,7 @@ function decode(kind: CodeKind, text: string): FacilityCode {
   const bare = text.replaceAll(/\s/g, '')
   const wrong = (why: string) =>
     new HoldfastError('wrong-code', `This is not ${name} (${why}); copy all of it from ${where}.`)
-  if (!bare.startsWith(prefix)) throw wrong(`it begins with ${prefix}`)
+  if (!bare.startsWith(prefix)) throw wrong(`it must begin with ${prefix}`)
   let value: unknown
   try {
     value = JSON.parse(Buffer.from(bare.slice(prefix.length), 'base64url').toString())

@@ -49,7 +49,7 @@ export async function joinEdge(options: EdgeJoinOptions): Promise<JoinedEdge> {
     if (known !== '' || folder.membership.read() !== null)
       throw new HoldfastError(
         'already-set-up',
-        `${folder.path} holds a node of ${known || 'a cluster'} already: choose an empty folder.`,
+        `${folder.path} already contains a node of ${known || 'a cluster'}: choose an empty folder.`,
       )
     return await enterAsEdge(folder, { ...options, publicNames })
   } finally {

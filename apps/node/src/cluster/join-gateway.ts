@@ -40,7 +40,7 @@ export async function joinAsGateway({
       const isReplaced = code !== null && error instanceof HoldfastError && error.code === 'wrong-code'
       if (isReplaced) code = null
       else if (!passes(error)) throw error
-      logger.warn(`home does not let this gateway in yet: ${(error as Error).message}`)
+      logger.warn(`the core has not accepted this gateway yet: ${(error as Error).message}`)
       await sleep(againMs * (0.5 + Math.random()))
     }
   }
@@ -50,10 +50,10 @@ export async function joinAsGateway({
 async function codeIn(file: string, logger: Logger): Promise<string> {
   for (let told = ''; ; await sleep(againMs)) {
     try {
-      return (await readSecretFile(file, 'the code of "holdfast grant create gateway"')).reveal()
+      return (await readSecretFile(file, 'the code from "holdfast grant create gateway"')).reveal()
     } catch (error) {
       const { message } = error as Error
-      if (message !== told) logger.warn(`waits for its code: ${message}`)
+      if (message !== told) logger.warn(`waiting for the gateway code: ${message}`)
       told = message
     }
   }

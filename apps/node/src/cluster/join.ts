@@ -43,7 +43,7 @@ export async function joinCluster(options: JoinOptions): Promise<{ facility: str
     if ((known !== '' || folder.membership.read() !== null) && !returns(folder, code))
       throw new HoldfastError(
         'already-set-up',
-        `${folder.path} holds a node of ${known || 'a cluster'} already: choose an empty folder.`,
+        `${folder.path} already contains a node of ${known || 'a cluster'}: choose an empty folder.`,
       )
     leaveIfCopy(folder)
     const address = ownAddress(options.address, config.clusterAddress)

@@ -51,7 +51,7 @@ export class LaterGeneration {
     if (!isLater || name === null || nodeId === this.#doubted || this.#claim !== null) return false
     this.#claim = { nodeId, generation }
     values.note(key, this.#claim)
-    const reason = `The cluster was recovered without this node, says ${name}: what is written here would be lost. Stop it, and let it join again (holdfast cluster join): what it took is set aside for its senders. If ${name} is the one that is wrong, run holdfast cluster remove ${name} here.`
+    const reason = `${name} reports that the cluster was recovered without this node, so writes here would be lost. Stop this node and join it again (holdfast cluster join); messages that only it holds return to their senders as undelivered. If ${name} was recovered by mistake, run holdfast cluster remove ${name} here.`
     logger.error({ nodeId, generation }, reason)
     holds.set(hold, reason)
     return true

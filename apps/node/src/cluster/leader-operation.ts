@@ -18,7 +18,7 @@ export async function leaderOperation<T>(leaderName: string, operation: () => Pr
     const why = cause.message.replace(/\.$/, '')
     throw new HoldfastError(
       'no-quorum',
-      `The leader ${leaderName} did not confirm this (${why}). Check with holdfast cluster status whether it was done, then try again.`,
+      `The leader ${leaderName} did not confirm the operation (${why}). Check the result with holdfast cluster status before you try again.`,
       { cause },
     )
   }

@@ -66,7 +66,7 @@ export class LeaderTasks {
       await this.dismiss()
       if (this.ticks % compactTicks === 0) await this.compact()
     } catch (error) {
-      this.logger.debug({ err: error }, 'a task of the leader failed; it is tried again')
+      this.logger.debug({ err: error }, 'a leader task failed; retrying')
     } finally {
       this.busy = false
     }
@@ -78,7 +78,7 @@ export class LeaderTasks {
       // A node restarts when it has received the state; as a voter it would be missing meanwhile.
       if (!(await this.hasState(member.name))) continue
       await this.log.client.promote(member.id)
-      this.logger.info({ node: member.name }, 'a new member votes')
+      this.logger.info({ node: member.name }, 'promoted a learner to voter')
     }
   }
 
@@ -95,7 +95,7 @@ export class LeaderTasks {
     for (const member of this.known)
       if (!belongs(member)) {
         await this.log.client.removeMember(member.id)
-        this.logger.info({ node: member.name }, 'a removed node does not vote any more')
+        this.logger.info({ node: member.name }, 'removed a former member from etcd')
       }
   }
 

@@ -9,7 +9,7 @@ export const leaveOriginal = ({ nodeDb, membership, renewId }: DataFolder): stri
   nodeDb.transaction(() => {
     membership.update({
       fencedBecause:
-        'This was a copy of a member of the cluster; to use it as a node of its own, stop it and let it join (holdfast cluster join).',
+        'This node is a copy of a cluster member; to use it as a separate node, stop it and run holdfast cluster join.',
     })
     return renewId()
   })()

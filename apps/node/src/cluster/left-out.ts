@@ -55,7 +55,7 @@ export class LeftOut implements Part {
       await proposer.propose('cluster.leftOut', systemActor, { id: `f-${randomToken(6)}`, node, lost })
       await removeLeftEntries(folder.path, fileSteps)
     } catch (error) {
-      logger.debug({ err: error }, 'the cluster was not told yet which entries it lacks')
+      logger.debug({ err: error }, 'could not yet report the missing entries to the cluster')
       this.#tellSoon()
     }
   }
@@ -80,8 +80,8 @@ export class LeftOut implements Part {
     const others = channels.length - Math.min(named.length, namedChannels)
     const list = [
       ...named.slice(0, namedChannels),
-      ...(others > 0 ? [`some of ${others} more channels`] : []),
+      ...(others > 0 ? [`messages in ${others} more channels`] : []),
     ]
-    return `The cluster went on without messages that ${name} had: ${list.join(', ')}. Their senders are asked whether to post them again.`
+    return `The cluster continued without messages that only ${name} held: ${list.join(', ')}. Their senders are asked whether to post them again.`
   }
 }

@@ -38,19 +38,19 @@ export class MemberAlerts implements Part {
       'etcd',
       isTold || trouble === null
         ? null
-        : `etcd does not run on this node: it has ended ${trouble.ends} times. ${remedyOf(trouble.text)}`,
+        : `etcd is not running on this node: it has exited ${trouble.ends} times. ${remedyOf(trouble.text)}`,
     )
     const lost = log.writable ? null : ownAddress.lost
     this.#say(
       'address',
       lost &&
-        `${lost} Add that address to this machine again, beside the new one, then move one node after the other with "holdfast cluster address".`,
+        `${lost} Add that address back to this machine alongside the new one, then move the nodes one at a time with "holdfast cluster address".`,
     )
     const unreturned = join(folder.path, unreturnedFile)
     this.#say(
       'unreturned',
       existsSync(unreturned)
-        ? `The cluster went on without messages that cannot go back to their senders: it does not know them, or they are too many. They are in ${unreturned} on this node: hand them out, then remove the file.`
+        ? `Some undelivered messages cannot be returned, because their senders are unknown or there are too many. They are in ${unreturned} on this node: give them to their senders, then delete the file.`
         : null,
     )
     // The reason may be another one than when it began.

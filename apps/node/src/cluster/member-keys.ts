@@ -15,7 +15,7 @@ export class MemberKeys {
 
   get #own(): Interconnect {
     const { interconnect } = this.#folder
-    if (interconnect === null) throw new Error('A member of a cluster has keys for the other nodes.')
+    if (interconnect === null) throw new Error('This cluster member has no peer keys.')
     return interconnect
   }
 

@@ -17,7 +17,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     isGateway: false,
     leads: () => cluster.log.leads,
     readOnly: () =>
-      cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster takes no changes now.'),
+      cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster is read-only.'),
     unfit: () => cluster.unfitBecause,
     leader: () => cluster.leader()?.id ?? null,
     voters: () => cluster.voterCount,
@@ -80,16 +80,16 @@ export class MemberPart implements Part {
     const { core, broadcast } = this.#o
     const { alerts, holds, logger } = core
     if (writable || holds.reason !== null) alerts.clear('quorum')
-    else alerts.raise('alert', 'quorum', reason ?? 'The cluster accepts no changes.')
+    else alerts.raise('alert', 'quorum', reason ?? 'The cluster is read-only.')
     logger.warn(
       { writable, reason },
-      writable ? 'the cluster accepts changes' : 'the cluster accepts no changes',
+      writable ? 'the cluster is writable' : 'the cluster is read-only',
     )
     broadcast({
       t: 'notice',
       level: writable ? 'info' : 'alert',
       code: 'quorum',
-      message: reason ?? 'The cluster accepts changes again.',
+      message: reason ?? 'The cluster is writable again.',
     })
   }
 
@@ -113,8 +113,8 @@ export function joining({ clock }: Authority, cluster: ClusterNode): Part {
     hasMet ||= cluster.links.state().some(({ connected, heard }) => connected || heard)
     if (hasMet && clock.monotonic() - startedMs >= joinPatienceMs) return null
     return hasMet
-      ? 'the node does not take part in its cluster yet'
-      : 'the node has reached no other member of its cluster since it started'
+      ? 'the node is not yet participating in its cluster'
+      : 'the node has not reached another cluster member since it started'
   }
   return {
     name: 'joining',

@@ -62,7 +62,7 @@ export class Members {
     if (this.pinsKeys && (value.publicKey === undefined || value.webKey === undefined))
       throw new HoldfastError(
         'bad-request',
-        'The new node names no keys of its own; install this version on it.',
+        'The new node sent no keys; update it to this version.',
       )
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
@@ -136,7 +136,7 @@ export class Members {
       await sleep(memberAgainMs)
     this.assertQuorumWithout(node)
     if (nodeId === cluster.nodeId)
-      throw new HoldfastError('busy', `${node.name} leads the cluster again; try once more.`, {
+      throw new HoldfastError('busy', `${node.name} is the leader again; try again.`, {
         retryAfterMs: 1000,
       })
     const reason = stolen ? stolenReason : 'removed by an administrator'
@@ -157,13 +157,13 @@ export class Members {
     if (address === null || raftPort === null)
       throw new HoldfastError(
         'conflict',
-        `The address of ${node.name} is not known; take it out, and let it join.`,
+        `The address of ${node.name} is unknown; remove the node and join it again.`,
       )
     // One that takes part has lost nothing: who asks in its name is a copy of it, and must not take its place.
     if (cluster.log.reports.alive(nodeId))
       throw new HoldfastError(
         'busy',
-        `${node.name} takes part at this moment. If it was not stopped just now, another copy of it runs.`,
+        `${node.name} is still active in the cluster. Unless it has just stopped, another copy of it is running.`,
         { retryAfterMs: 1000 },
       )
     if (this.admitting) throw joins('Another node')
@@ -192,7 +192,7 @@ export class Members {
     if (problem !== null)
       throw new HoldfastError(
         'conflict',
-        `${node.name} is not reached at ${address}, port ${node.peerPort}: ${problem}. Its address stays ${node.address}.`,
+        `${node.name} is unreachable at ${address}, port ${node.peerPort}: ${problem}. Its address remains ${node.address}.`,
       )
     if (node.memberId !== null && node.raftPort !== null)
       await cluster.log.client.updateMember(node.memberId, raftUrl(address, node.raftPort))
@@ -228,7 +228,7 @@ export class Members {
     if (away === undefined) return
     throw new HoldfastError(
       'busy',
-      `${away.name} is not available, and no node can join without it; bring it back, or remove it: holdfast cluster remove ${away.name}.`,
+      `${away.name} is unavailable, and no node can join without it; start it, or remove it: holdfast cluster remove ${away.name}.`,
       { retryAfterMs: 1000 },
     )
   }
@@ -245,7 +245,7 @@ export class Members {
     const { there, voters } = this.without(node)
     throw new HoldfastError(
       'conflict',
-      `Without ${node.name} only ${there} of ${voters} voting nodes would be available, and the cluster would be read-only; bring another node back first.`,
+      `Without ${node.name}, only ${there} of ${voters} voters would be available and the cluster would lose its quorum; bring another node back online first.`,
     )
   }
 
@@ -382,7 +382,7 @@ function hashOf(publicKey: string): string {
   try {
     return publicKeyHash(readPublicKey(publicKey))
   } catch (cause) {
-    throw new HoldfastError('bad-request', 'The public key of the new node is damaged.', { cause })
+    throw new HoldfastError('bad-request', "The new node's public key is not valid.", { cause })
   }
 }
 
@@ -394,7 +394,7 @@ export function assertOwnPlace(
 ): void {
   for (const other of nodes)
     if (other.id !== id && other.address === address && other.raftPort === raftPort)
-      throw new HoldfastError('conflict', `The node ${other.name} is at ${address}; nothing was changed.`)
+      throw new HoldfastError('conflict', `The node ${other.name} already uses ${address}; nothing was changed.`)
 }
 
 /** A new node takes the state of one of the others; while they differ nobody knows whether of the right one. */
@@ -402,13 +402,13 @@ function assertOneState({ log }: ClusterNode): void {
   if (log.chains.disagreements().size === 0) return
   throw new HoldfastError(
     'busy',
-    'The states of the nodes differ; a new node could copy the wrong one. See holdfast cluster status.',
+    "The nodes' states have diverged, so a new node could copy the wrong one. See holdfast cluster status.",
     { retryAfterMs: 1000 },
   )
 }
 
 const joins = (who: string, hint = '') =>
-  new HoldfastError('busy', `${who} is just joining; ask again when it has joined${hint}.`, {
+  new HoldfastError('busy', `${who} is joining; try again when it has joined${hint}.`, {
     retryAfterMs: 1000,
   })
 
@@ -421,6 +421,6 @@ function assertJoinable(version: string, cluster: ClusterNode): void {
   if (isOfLine && compareVersions(version, oldest) >= 0) return
   throw new HoldfastError(
     'conflict',
-    `The new node runs version ${version} and the cluster ${oldest}; install ${oldest} or a newer one of the same line on it.`,
+    `The new node runs version ${version} and the cluster runs ${oldest}; install ${oldest} or a newer release of the same major version on the new node.`,
   )
 }

@@ -71,7 +71,7 @@ export class OwnRow {
       core.alerts.raise(
         'alert',
         'peer-key',
-        `The other nodes know ${name} by another key than the one in its folder, and do not answer it: remove it, and let it join again with an empty folder.`,
+        `The key in the data folder of ${name} differs from its registered key, so the other nodes reject it. Remove the node, then join it again with an empty data folder.`,
       )
   }
 }

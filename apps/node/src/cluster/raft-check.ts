@@ -149,7 +149,7 @@ export class RaftCheck {
     const log = await this.#readLog(0)
     if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
       this.#foundOut(
-        `its Raft log ends at entry ${log.index}, and ${by} knows that it went up to ${heard.index}`,
+        `its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`,
       )
   }
 
@@ -159,7 +159,7 @@ export class RaftCheck {
     const facts = await this.#facts(await this.#askAll())
     const { loss } = decideStart(facts)
     if (loss === null) return
-    this.#o.logger.warn(evidenceOf(facts), 'the Raft logs speak against the one of this node')
+    this.#o.logger.warn(evidenceOf(facts), 'the Raft log comparison shows that this node lost entries')
     this.#foundOut(loss)
   }
 
@@ -171,24 +171,24 @@ export class RaftCheck {
     const { isNeeded, logger } = this.#o
     if (!isNeeded()) this.#stopFor(loss)
     else if (this.#timer === null) {
-      logger.warn({ reason: loss }, 'this node joins again as soon as the others can go on without it')
+      logger.warn({ reason: loss }, 'this node will rejoin once the others have a quorum without it')
       this.#later(neededMs, () => this.meet())
     }
   }
 
   /** The state of this node differs from that of a majority: what its etcd holds may differ as well. */
   diverged(index: number): void {
-    this.#stopFor(`its state differs from that of the others at entry ${index}`)
+    this.#stopFor(`its state diverged from the other nodes at entry ${index}`)
   }
 
   /** etcd ended, and may do so at every start. */
   ended(why: string): void {
     // The leader holds entries for confirmed here that are not there, or other ones.
     if (/tocommit\(\d+\) is out of range|conflict with committed entry|couldn't find local name/.test(why))
-      this.#stopFor('its Raft log lacks entries that it had confirmed')
+      this.#stopFor('its Raft log lacks entries that it had acknowledged')
     // It begins a log only with the present list of members. To join again brings that list.
     else if (why.includes('error validating peerURLs'))
-      this.#stopFor('the members have changed since it was added')
+      this.#stopFor('the cluster membership has changed since it was added')
   }
 
   async #decide(): Promise<void> {
@@ -209,14 +209,14 @@ export class RaftCheck {
         return
       }
       if (loss === null)
-        log.wait('This node waits until it can ask the other nodes what they know of its log.')
+        log.wait('This node is waiting for the other nodes to verify its Raft log.')
       else this.#tell(loss)
       const wasLeftOut = this.isLeftOut
       this.isLeftOut = start === 'rejoin'
       if (this.isLeftOut && !wasLeftOut) onLeftOut()
       if (start === 'rejoin' && (await this.#rejoin(asked))) return
     } catch (error) {
-      logger.warn({ err: error }, 'this node cannot take part yet; it tries again')
+      logger.warn({ err: error }, 'this node cannot participate yet; retrying')
     }
     this.#later(againMs, () => this.#decide())
   }
@@ -225,7 +225,7 @@ export class RaftCheck {
     if (this.#stopped) return
     this.#timer = setTimeout(() => {
       this.#timer = null
-      look().catch((error) => this.#o.logger.debug({ err: error }, 'the Raft logs were not compared'))
+      look().catch((error) => this.#o.logger.debug({ err: error }, 'could not compare the Raft logs'))
     }, ms)
   }
 
@@ -278,7 +278,7 @@ export class RaftCheck {
         }
       logger.debug(
         { err: error, node: peer.name },
-        'a node does not say what it knows of the log of this one',
+        "a peer did not answer the query about this node's Raft log",
       )
       return null
     }
@@ -296,7 +296,7 @@ export class RaftCheck {
     } catch (error) {
       const why = (error as Error).message
       if (why !== this.#refusal)
-        logger.warn({ err: error }, 'the cluster does not take this node in again yet; it tries again')
+        logger.warn({ err: error }, 'the cluster has not readmitted this node yet; retrying')
       this.#refusal = why
       return false
     }
@@ -312,7 +312,7 @@ export class RaftCheck {
 
   #tell(loss: string): void {
     const { log, logger, holds } = this.#o
-    const reason = `This node does not vote, because ${loss}. It joins again by itself as soon as the others are there; remove one that stays away, and if most are lost for good, see holdfast cluster recover --plan.`
+    const reason = `This node is not voting, because ${loss}. It rejoins automatically once the other nodes are available. Remove any node that stays down; if a majority is permanently lost, see holdfast cluster recover --plan.`
     log.wait(reason)
     if (!holds.has(holdCode)) logger.error(reason)
     holds.set(holdCode, reason)

@@ -106,14 +106,14 @@ export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): st
   if (log === null) {
     if (noted === null ? tookPart : noted.index > 0) return 'its Raft log is gone'
     const by = witnesses.find(({ heard }) => heard !== null && heard.index > 0 && isSame(heard, noted))
-    return by === undefined ? null : `its Raft log is gone, and ${by.name} knows that there was one`
+    return by === undefined ? null : `its Raft log is gone, but ${by.name} saw that it had one`
   }
-  if (noted !== null && noted.memberId !== log.memberId) return 'its Raft log is that of an earlier member'
+  if (noted !== null && noted.memberId !== log.memberId) return 'its Raft log belongs to a previous member'
   if (noted !== null && noted.index > log.index)
-    return `its Raft log ends at entry ${log.index} and went up to ${noted.index} before`
+    return `its Raft log ends at entry ${log.index}, but previously reached ${noted.index}`
   const by = witnesses.find(({ heard }) => heard?.memberId === log.memberId && heard.index > log.index)
   if (by?.heard)
-    return `its Raft log ends at entry ${log.index}, and ${by.name} knows that it went up to ${by.heard.index}`
+    return `its Raft log ends at entry ${log.index}, but ${by.name} saw it reach ${by.heard.index}`
   return null
 }
 
@@ -130,7 +130,7 @@ function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): stri
   const isOdd =
     others.length > members / 2 ||
     (!runs && (others.some(({ writes }) => writes) || agreeing.length + 1 <= members / 2))
-  return isOdd ? `it has confirmed other entries than ${other.name}` : null
+  return isOdd ? `its committed entries conflict with those of ${other.name}` : null
 }
 
 /**

@@ -67,7 +67,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   const knownLoss = Math.max(0, ...others.map((o) => o.index - log.index))
   const lost = others.filter((o) => !o.reachable).length
   const whyNot = log.writable
-    ? 'The cluster has its quorum; nothing needs to be recovered.'
+    ? 'The cluster has a quorum; no recovery is needed.'
     : (cluster.unfitBecause ?? whyNotHere(own, others))
   return {
     facility: core.directory.setting('facility', ''),
@@ -77,7 +77,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
     possible: whyNot === null,
     reason:
       whyNot ??
-      `This node has the newest state that can be reached; ${lost} of ${others.length + 1} nodes cannot be reached.`,
+      `This node has the newest reachable state; ${lost} of ${others.length + 1} nodes are unreachable.`,
     warning: warningOf(knownLoss, lost),
   }
 }
@@ -107,26 +107,26 @@ export function whyNotHere(
   const there = others.filter((other) => other.reachable)
   const furthest = there.toSorted((a, b) => b.index - a.index)[0]
   if (furthest !== undefined && furthest.index > own.index)
-    return `${furthest.name} is further ahead (${furthest.index} against ${own.index}); recover there.`
+    return `${furthest.name} has a newer entry (${furthest.index}; this node has ${own.index}); recover on that node.`
   const size = others.length + 1
   const voting = there.filter(({ loss }) => loss === null)
   const votes = voting.length + (own.loss === null ? 1 : 0)
   if (votes > size / 2)
-    return `${votes} of ${size} nodes can be reached, which is a majority: they continue by themselves as soon as they have elected a leader. If ${voting.map(({ name }) => name).join(', ')} cannot take part any more, stop it, and try again.`
+    return `${votes} of ${size} nodes are reachable, which is a quorum: they resume automatically once they have elected a leader. If ${voting.map(({ name }) => name).join(', ')} can no longer participate, stop it and try again.`
   return null
 }
 
 function warningOf(knownLoss: number, lost: number): string {
   const known =
     knownLoss > 0
-      ? `${knownLoss} entries that another node had are lost. `
+      ? `${knownLoss} entries that another node held will be lost. `
       : 'No known entry is missing on this node. '
   const missing = lost === 1 ? 'missing node' : `${lost} missing nodes`
   const unheard =
     lost === 0
       ? ''
-      : `What the ${missing} may have confirmed in the last second before the failure, without this node receiving it, is lost as well. `
-  return `${known}${unheard}Keep the lost nodes off: while this one is off too, two of them could take messages by themselves. What they took is set aside for its senders when they join this one again.`
+      : `Writes that only the ${missing} acknowledged in the last second before the failure will also be lost. `
+  return `${known}${unheard}Keep the lost nodes off: if this node is down, 2 of them could accept messages on their own. Those messages return to their senders as undelivered when the nodes rejoin.`
 }
 
 export function writePendingRecovery(core: Authority, pending: PendingRecovery): void {

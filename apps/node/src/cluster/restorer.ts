@@ -40,12 +40,12 @@ export class Restorer {
         if (this.abort.signal.aborted) return
         try {
           const { index, bytes } = await download(peer, this.abort.signal)
-          logger.info({ from: peer.name, index, bytes }, 'received the state of another node')
+          logger.info({ from: peer.name, index, bytes }, 'received a snapshot from another node')
           onReady(peer)
           return
         } catch (error) {
           this.problem = error instanceof Error ? error.message : String(error)
-          logger.warn({ err: error, from: peer.name }, 'a node did not send its state; trying the next one')
+          logger.warn({ err: error, from: peer.name }, 'could not get a snapshot; trying the next node')
         }
       }
       await new Promise((resolve) => setTimeout(resolve, againMs))

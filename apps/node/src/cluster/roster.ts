@@ -4,7 +4,7 @@ import type { Directory } from '../state/directory.ts'
 
 /** Why a node that is a member no more serves nobody. */
 export const removedText =
-  'This node was removed from the cluster; to use it again, stop it and let it join (holdfast cluster join).'
+  'This node was removed from the cluster; to use it again, stop it and run holdfast cluster join.'
 
 export interface RosterOptions {
   nodeId: string

@@ -42,7 +42,7 @@ export class RotationMember {
 
   get #own(): Interconnect {
     const { interconnect } = this.#core.folder
-    if (interconnect === null) throw new Error('A member of a cluster has keys for the other nodes.')
+    if (interconnect === null) throw new Error('This cluster member has no peer keys.')
     return interconnect
   }
 
@@ -100,14 +100,14 @@ export class RotationMember {
     this.#cluster.reload()
     logger.info(
       { authority: authorityId(authority) },
-      'this node has a certificate of the authority between the nodes',
+      'received a certificate from the cluster CA',
     )
   }
 
   async #restart(): Promise<void> {
     const { folder, logger } = this.#core
     folder.interconnect = await forgetFormerAuthority(folder.path, this.#own)
-    logger.info('etcd is restarted, and accepts the former authority between the nodes no more')
+    logger.info('restarting etcd so that it no longer trusts the previous cluster CA')
     await this.#cluster.log.restartEtcd()
   }
 
@@ -137,7 +137,7 @@ export class RotationMember {
   async #give({ publicKey }: z.output<typeof takeSchema>, nodeId: string) {
     const node = this.#core.directory.nodes.get(nodeId)
     if (node?.address == null || publicKeyHash(readPublicKey(publicKey)) !== node.peerKey)
-      throw new HoldfastError('forbidden', 'Only a member whose key is known here is given the authority.')
+      throw new HoldfastError('forbidden', 'Only a member with a registered key can get the cluster CA.')
     const next = readNextAuthority(this.#core.folder.path)
     // The node that made it gives it away before it has taken it itself.
     const isWanted = next !== null && authorityId(next) === rotationOf(this.#core.directory)?.id

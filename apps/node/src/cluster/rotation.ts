@@ -45,7 +45,7 @@ export class InterconnectRotation implements Part {
     } catch (error) {
       this.#core.logger.debug(
         { err: error },
-        'a step of replacing the keys between nodes failed; it is tried again',
+        'a key rotation step failed; retrying',
       )
     } finally {
       this.#isBusy = false

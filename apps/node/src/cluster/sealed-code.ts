@@ -75,7 +75,7 @@ export async function openCode(
   } catch (cause) {
     throw new HoldfastError(
       'wrong-code',
-      'The code is not the one on the screen of the new node, or somebody intercepts the connection. Read it again there.',
+      "The set-up code is wrong, or someone is intercepting the connection. Check the code on the new node's screen.",
       { cause },
     )
   }
@@ -86,7 +86,7 @@ async function keyOf(setupCode: string, nonce: Buffer): Promise<Buffer> {
   if (digits === null)
     throw new HoldfastError(
       'wrong-code',
-      `The code on the screen of the new node has ${setupCodeCharacters} characters; read it again there.`,
+      `A set-up code has ${setupCodeCharacters} characters; check the code on the new node's screen.`,
     )
   return derive(digits, nonce, keyBytes, stretching)
 }

@@ -18,6 +18,6 @@ export async function setLeftMessagesAside({ folder, proposer, alerts }: Authori
   alerts.raise(
     'warning',
     'set-aside',
-    `${left.length} messages that ${node} had acknowledged are not in the state with which the facility continues; their senders are asked whether to post them again.`,
+    `${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
   )
 }

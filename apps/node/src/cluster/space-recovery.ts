@@ -37,7 +37,7 @@ export class SpaceRecovery {
       await client.disarmNoSpace()
       this.#logger.warn('etcd reached its space quota; the log was compacted and defragmented')
     } catch (error) {
-      this.#logger.error({ err: error }, 'etcd reached its space quota; recovery failed and is retried')
+      this.#logger.error({ err: error }, 'etcd reached its space quota; recovery failed and will be retried')
     }
   }
 }

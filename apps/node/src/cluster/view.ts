@@ -43,10 +43,10 @@ export function whyNotInvited(
     .get(secretHash(secret)) as
     | { usedAt: number | null; usedBy: string | null; expiresAt: number }
     | undefined
-  if (row === undefined) return 'The invitation is not known here; make a new one.'
+  if (row === undefined) return 'The invitation is unknown; create a new one.'
   const asksAgain = row.usedBy === nodeId && isAwaited(core.directory.nodes.get(nodeId))
-  if (row.usedAt !== null && !asksAgain) return 'The invitation was used already; make a new one.'
-  if (row.expiresAt < core.clock.now()) return 'The invitation is too old; make a new one.'
+  if (row.usedAt !== null && !asksAgain) return 'The invitation was already used; create a new one.'
+  if (row.expiresAt < core.clock.now()) return 'The invitation has expired; create a new one.'
   return null
 }
 
@@ -169,7 +169,7 @@ function memberView(
 function ownEtcd(cluster: ClusterNode): ClusterMember['etcd'] {
   const { log } = cluster
   const { status } = log
-  if (status === null) return { ...silentEtcd, problem: log.etcdTrouble?.text ?? 'it does not answer' }
+  if (status === null) return { ...silentEtcd, problem: log.etcdTrouble?.text ?? 'not responding' }
   return {
     healthy: status.errors.length === 0 && status.leader !== null,
     problem: status.errors[0] ?? (status.leader === null ? 'no leader' : null),

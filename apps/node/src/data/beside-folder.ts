@@ -16,7 +16,7 @@ export function openBesideFolder(dataDir: string, name: string): DataFolder {
   const nodeDb = openDatabase(join(path, 'node.db'), { role: 'writer' })
   const trust = readTrust(path)
   const notHere = () => {
-    throw new Error('Only the process that owns the log changes what the node is.')
+    throw new Error("Only the log process can change the node's identity or role.")
   }
   return {
     path,

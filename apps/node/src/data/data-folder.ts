@@ -109,7 +109,7 @@ export async function openDataFolder(options: DataFolderOptions): Promise<DataFo
   if (existsSync(restoringFolder(path)))
     throw new OpenError(
       path,
-      `${path} holds a restore that is in progress or was interrupted: run holdfast backup restore again, then start the node`,
+      `${path} contains a restore that is in progress or was interrupted: run holdfast backup restore again, then start the node`,
     )
   await makeRoomToStart(path)
   const lock = acquireLock(path)
@@ -167,7 +167,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
       throw new TrustFileError(
         'malformed',
         trustPaths(path).authority,
-        `${trustPaths(path).authority} holds no private key: restore it from a backup`,
+        `${trustPaths(path).authority} contains no private key: restore it from a backup`,
       )
     const nodePrint = fingerprint(trust.node.certificate)
     nodeDb
@@ -281,7 +281,7 @@ function recallIdentity(path: string, nodeDb: Database.Database, held: HeldFacil
   if (other !== undefined || existsSync(join(path, 'etcd')))
     throw new OpenError(
       path,
-      `${join(path, 'node.db')} was lost, and with it this node's place in its cluster: keep this folder, remove the node on another one (holdfast cluster remove), and let it join with an empty folder`,
+      `${join(path, 'node.db')} was lost, and with it this node's cluster membership: keep this folder, run holdfast cluster remove on another node, then join this node again with an empty folder`,
     )
   // An edge node has the state of its home.
   if (own === undefined || existsSync(join(path, 'outbox.db'))) return

@@ -53,7 +53,7 @@ export async function installIncoming(
   if (existsSync(paths.database)) {
     if (!(await isWhole(paths.database, ready))) {
       await discard(dataFolder, steps)
-      return { ...nothing, problem: 'The received snapshot was changed on the disk; it was deleted.' }
+      return { ...nothing, problem: 'The received snapshot was modified on disk and has been deleted.' }
     }
     await keepLeftMessages(dataFolder, { before: database, after: paths.database }, steps)
     await removeCompanions(database, dataFolder, steps)

@@ -100,7 +100,7 @@ export function gatewayStanding(home: Home & Pick<FollowLog, 'peers'>, clock: Pi
   const why = (graceMs: number) => {
     const { isLive, since, refused } = home.state
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
-    return refused ?? 'This gateway has no connection to its node; nothing is lost.'
+    return refused ?? 'This gateway has no connection to the core; nothing is lost.'
   }
   return { ...edgeStanding(home), isGateway: true, readOnly: () => why(0), unfit: () => why(gatewayGraceMs) }
 }

@@ -144,8 +144,8 @@ export class LocalLog implements Log {
       this.options.onFailure(message.code, message.message)
       const text =
         message.code === 'disk-full'
-          ? 'The disk of this node is full; nothing was stored. Tell an administrator.'
-          : 'The node could not store this; see its log.'
+          ? "This node's disk is full; nothing was stored. Tell an administrator."
+          : 'The node could not store the change; see its log.'
       const error = new HoldfastError(message.code, text)
       this.cut()
       for (const waiting of settled) waiting.settle(error, null, 0)

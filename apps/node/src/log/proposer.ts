@@ -47,7 +47,7 @@ export class Proposer {
     if (compareVersions(common, since) >= 0) return null
     return new HoldfastError(
       'conflict',
-      `This needs version ${since} on every node of the cluster, but one runs ${common}; update that node first.`,
+      `This feature needs version ${since} on every cluster node, but one runs ${common}; update that node first.`,
     )
   }
 

@@ -28,7 +28,7 @@ export function checkRoom(queue: FairQueue<Waiting>, who: string): void {
 export function settleOne(settle: Settle, outcome: number | Outcome | undefined, at: number): void {
   if (typeof outcome === 'number') settle(null, outcome, at)
   else if (outcome === undefined)
-    settle(new HoldfastError('internal', 'The writer did not answer.'), null, at)
+    settle(new HoldfastError('internal', 'The writer thread did not answer.'), null, at)
   else if ('refused' in outcome)
     settle(new HoldfastError(outcome.refused[0] as ErrorCode, outcome.refused[1]), null, at)
   else settle(null, outcome.value, at)
@@ -41,4 +41,4 @@ export const noChanges = (reason: string) => new HoldfastError('no-quorum', reas
 export const isWithoutMajority = (error: unknown): boolean =>
   error instanceof HoldfastError && error.code === 'no-quorum'
 const busy = () => new HoldfastError('busy', 'The node is overloaded; send again in a moment.')
-export const lostWriter = () => new HoldfastError('internal', 'The node lost its writer and restarts.')
+export const lostWriter = () => new HoldfastError('internal', 'The writer thread failed; the node is restarting.')

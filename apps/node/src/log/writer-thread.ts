@@ -9,7 +9,7 @@ import { decodeEntry } from './etcd/batch-codec.ts'
 import type { AppliedBatch, EncodedEntry, FromWriter, ToWriter, WriterData } from './writer-protocol.ts'
 
 const port = parentPort
-if (port === null) throw new Error('writer-thread.ts runs as a worker thread')
+if (port === null) throw new Error('writer-thread.ts must run as a worker thread')
 const { databaseFile, synchronous, nodeId, run } = workerData as WriterData
 const db = openDatabase(databaseFile, { role: 'writer', synchronous })
 /** How long the last commit took, ms. */

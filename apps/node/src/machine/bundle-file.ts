@@ -8,7 +8,7 @@ const openFlags = constants.O_RDONLY | constants.O_NONBLOCK
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   ENOTDIR: 'a part of its path is a file, not a folder',
-  EACCES: 'this user may not read it',
+  EACCES: 'permission denied',
   EISDIR: 'it is a folder',
 }
 
@@ -35,9 +35,9 @@ export async function openBundle(file: string): Promise<FileHandle> {
   const about = await handle.stat()
   if (about.isFile()) return handle
   await handle.close()
-  const kind = about.isDirectory() ? 'a folder' : 'no file'
+  const kind = about.isDirectory() ? 'a folder' : 'not a regular file'
   throw new BundleError(
     'unreadable',
-    `${file} is ${kind}: give the file of the bundle, holdfast-VERSION.raucb.`,
+    `${file} is ${kind}: specify the bundle file, holdfast-VERSION.raucb.`,
   )
 }

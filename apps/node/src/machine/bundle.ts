@@ -30,7 +30,7 @@ const maxContentsBytes = 256 * 1024
 const maxNotesBytes = 256 * 1024
 
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._+~-]{0,120}$/)
-const version = z.string().refine(isVersion, 'it is no version')
+const version = z.string().refine(isVersion, 'it is not a version number')
 
 const kinds = ['image', 'deb', 'oci', 'chart', 'signatures', 'sbom', 'notes'] as const
 type Kind = (typeof kinds)[number]
@@ -91,7 +91,7 @@ export async function readBundle(file: string, releaseRoot: string, shownAs: str
     if (contents.version !== manifest.version)
       throw new BundleError(
         'altered',
-        `The bundle ${shownAs} names two versions; get the file from the vendor again.`,
+        `The bundle ${shownAs} declares 2 different versions; get the file from the vendor again.`,
       )
     return {
       file,
@@ -125,7 +125,7 @@ async function readSignature(handle: FileHandle, file: string): Promise<{ der: B
   const { size } = await handle.stat()
   const head = await readAt(handle, 0, squashfsMagic.length)
   if (head.toString('latin1') !== squashfsMagic)
-    throw new BundleError('not-a-bundle', `${file} is not an update bundle of Holdfast.`)
+    throw new BundleError('not-a-bundle', `${file} is not a Holdfast update bundle.`)
   const truncated = new BundleError(
     'truncated',
     `The bundle ${file} is incomplete: it ends too early. Copy it again, and compare its size and SHA-256 with the vendor's.`,
@@ -154,7 +154,7 @@ async function verifiedManifest(der: Buffer, file: string, releaseRoot: string):
   if (fault === null) return content.toString('utf8')
   throw new BundleError(
     'foreign-signature',
-    `The bundle ${file} is signed by a key that ${fault}. Do not install it; ask the vendor for one that is signed by the present key.`,
+    `The bundle ${file} is signed by a key that ${fault}. Do not install it; ask the vendor for one signed with the current key.`,
   )
 }
 
@@ -167,7 +167,7 @@ async function rootCertificate(file: string): Promise<string> {
   } catch (cause) {
     throw new BundleError(
       'no-release-root',
-      `This installation has no certificate of its vendor (${file}: ${noCertificateBecause(cause)}), so it cannot trust any bundle: install the package or image again.`,
+      `This installation has no vendor certificate (${file}: ${noCertificateBecause(cause)}), so it cannot trust any bundle: reinstall the package or image.`,
       { cause },
     )
   }
@@ -207,7 +207,7 @@ function parseManifest(text: string, file: string): Manifest {
     Number.isInteger(manifest.treeBytes) &&
     manifest.treeBytes > 0
   if (!good)
-    throw new BundleError('not-a-bundle', `The manifest of the bundle ${file} is not one of Holdfast's.`)
+    throw new BundleError('not-a-bundle', `The bundle ${file} does not have a Holdfast manifest.`)
   return manifest
 }
 
@@ -241,11 +241,11 @@ const payload = ({ handle, file, tree }: { handle: FileHandle; file: string; tre
 
 async function readContents(handle: FileHandle, file: string, tree: VerityTree): Promise<BundleContents> {
   const wrong = (why: string, cause?: unknown) =>
-    new BundleError('not-a-bundle', `The list of contents in the bundle ${file} is wrong: ${why}.`, { cause })
+    new BundleError('not-a-bundle', `The contents list of the bundle ${file} is not valid: ${why}.`, { cause })
   let value: unknown
   try {
     const bytes = await (await payload({ handle, file, tree })).read(contentsFile, maxContentsBytes)
-    if (bytes === null) throw new SquashfsError(`there is no ${contentsFile} in it`)
+    if (bytes === null) throw new SquashfsError(`${contentsFile} is missing`)
     value = JSON.parse(bytes.toString('utf8'))
   } catch (error) {
     if (error instanceof BundleError) throw error
@@ -281,7 +281,7 @@ export async function extractArtefact(
   if (sum === artefact.sha256) return
   throw new BundleError(
     'altered',
-    `${artefact.name} in the bundle ${bundle.file} is not what the bundle's list says; get the file from the vendor again.`,
+    `${artefact.name} in the bundle ${bundle.file} does not match the contents list; get the file from the vendor again.`,
   )
 }
 

@@ -57,9 +57,9 @@ export async function verifiedMessage(
   const digest = digests[message.digest]
   const method = signatures[message.method]
   if (digest === undefined || method === undefined || (method.digest ?? digest) !== digest)
-    throw new SignatureError('it is signed by a method that is not accepted')
+    throw new SignatureError('its signature algorithm is not accepted')
   if (attributes !== null && !createHash(digest).update(content).digest().equals(attributes.messageDigest))
-    throw new SignatureError('its content is not the one that was signed')
+    throw new SignatureError('its content does not match the signature')
   const signed = attributes?.signed ?? content
   const root = new X509Certificate(rootPem)
   const isBy = ({ publicKey }: X509Certificate) =>
@@ -71,7 +71,7 @@ export async function verifiedMessage(
   } catch (cause) {
     throw new SignatureError('a certificate in it cannot be used', { cause })
   }
-  if (chain === null) throw new SignatureError('its signer has no certificate from the root')
+  if (chain === null) throw new SignatureError('its signer does not chain to the root certificate')
   return { content, chain }
 }
 
@@ -80,7 +80,7 @@ async function parsed(der: Buffer): Promise<SignedMessage> {
   try {
     const message = readSignedMessage(der)
     if (message.certificates.length > maxCertificates)
-      throw new Error(`it holds more than ${maxCertificates} certificates`)
+      throw new Error(`it contains more than ${maxCertificates} certificates`)
     return message
   } catch (cause) {
     throw new SignatureError(`it is not a signed message: ${(cause as Error).message}`, { cause })

@@ -93,7 +93,7 @@ export class ConsoleScreen {
     const text = screenLines(facts, this.#more).join('\r\n')
     if (this.#busy || text === this.#shown) return
     this.#shown = text
-    this.#output.write(`${clear}${text}\r\n\r\n  Key, then Enter: `)
+    this.#output.write(`${clear}${text}\r\n\r\n  Type a number, then press Enter: `)
   }
 
   #redraw(): void {
@@ -115,7 +115,7 @@ export class ConsoleScreen {
     try {
       await action()
     } catch (error) {
-      await this.#tell(`This did not work: ${(error as Error).message}`)
+      await this.#tell(`Failed: ${(error as Error).message}`)
     } finally {
       this.#busy = false
       this.#redraw()
@@ -123,10 +123,10 @@ export class ConsoleScreen {
   }
 
   async #network(): Promise<void> {
-    const choice = await this.#ask('Network: [1] address from DHCP   [2] fixed address   Enter: back')
+    const choice = await this.#ask('Network: [1] DHCP   [2] Static address   Enter: back')
     if (choice === '1') {
       await setNetwork(this.#paths, null, this.#run)
-      return await this.#tell('The address comes from DHCP.')
+      return await this.#tell('The machine now uses DHCP.')
     }
     if (choice !== '2') return
     const address = await this.#ask('Address with prefix, such as 10.0.0.5/24')
@@ -138,19 +138,19 @@ export class ConsoleScreen {
     const ntp = await this.#timeServers()
     if (ntp === null) return
     await setNetwork(this.#paths, { address, gateway: gateway || undefined, ntp }, this.#run)
-    await this.#tell(`The address is ${address}. In a minute the certificate of the node names it.`)
+    await this.#tell(`The address is ${address}.\nThe node's certificate will include it within 1 minute.`)
   }
 
   /** @returns null when the input was not valid; the screen has said so */
   async #timeServers(): Promise<string[] | null> {
     const set = fixedTimeServers(this.#paths)
     const otherwise = set.length > 0 ? `- for none, or Enter for ${set.join(' ')}` : 'or Enter for none'
-    const typed = await this.#ask(`Time servers, with spaces between them, ${otherwise}`)
+    const typed = await this.#ask(`Time servers, separated by spaces, ${otherwise}`)
     if (typed === '') return set
     const servers = typed === '-' ? [] : typed.split(/\s+/)
     if (servers.length <= maxTimeServers && servers.every(isAddress)) return servers
     await this.#tell(
-      `A time server must be an address, such as 10.0.0.2, and there can be ${maxTimeServers} at most.`,
+      `Enter at most ${maxTimeServers} time servers, as IP addresses such as 10.0.0.2.`,
     )
     return null
   }
@@ -158,16 +158,16 @@ export class ConsoleScreen {
   async #clock(): Promise<void> {
     const now = new Date().toISOString().slice(0, 16).replace('T', ' ')
     const typed = await this.#ask(
-      `The clock of this machine says ${now} UTC.\r\nDate and time in UTC, such as ${now}, or Enter to keep it`,
+      `The clock shows ${now} UTC.\r\nDate and time in UTC, such as ${now}, or Enter to keep it`,
     )
     if (typed === '') return
     const at = typedTime(typed)
     if (at === null)
-      return await this.#tell(`This is no date and time such as ${now}: year-month-day hours:minutes.`)
+      return await this.#tell(`Enter the date and time as YYYY-MM-DD HH:MM, such as ${now}.`)
     // The node believes it at once, so a mistyped year would delete messages.
     const day = new Date(at).toUTCString().slice(0, 16)
     const sure = await this.#ask(
-      `Is today ${day}? Old messages are deleted by this date, for good.\r\nType yes to set the clock`,
+      `Is today ${day}?\r\nRetention permanently deletes old messages based on this date.\r\nType yes to set the clock`,
     )
     if (sure.toLowerCase() !== 'yes') return await this.#tell('The clock was not set.')
     await setClockAtMachine(this.#paths, at, this.#run)
@@ -175,7 +175,7 @@ export class ConsoleScreen {
   }
 
   async #restart(): Promise<void> {
-    const choice = await this.#ask('Restart: [1] the node   [2] the machine   [3] switch off   Enter: back')
+    const choice = await this.#ask('Restart: [1] Node   [2] Machine   [3] Power off   Enter: back')
     const commands: Record<string, string[]> = {
       1: ['--no-block', 'restart', 'holdfast.service'],
       2: ['--no-block', 'reboot'],
@@ -184,12 +184,12 @@ export class ConsoleScreen {
     const command = commands[choice]
     if (!command) return
     await this.#run('systemctl', command)
-    await this.#tell(choice === '3' ? 'The machine switches off.' : 'It restarts.')
+    await this.#tell(choice === '3' ? 'Powering off.' : 'Restarting.')
   }
 
   async #recover(): Promise<void> {
     const choice = await this.#ask(
-      'Recover: [1] check this machine   [2] show the latest log lines   [3] an owner cannot sign in   [4] most nodes of the cluster are lost   Enter: back',
+      'Recover: [1] Check this machine        [2] Show recent logs\r\n         [3] An owner cannot sign in   [4] Loss of quorum   Enter: back',
     )
     if (choice === '1') await this.#check()
     if (choice === '3') await this.#ownerCode()
@@ -211,10 +211,10 @@ export class ConsoleScreen {
   /** For an owner who lost the password and the recovery kit. Typing the word at the machine is the confirmation. */
   async #ownerCode(): Promise<void> {
     const word = await this.#ask(
-      `This makes a new recovery code for an owner who lost the password and the recovery kit.\r\nThe audit log records it, and everybody who administers the facility sees an alert.\r\nType ${ownerWord} to do it; Enter goes back`,
+      `This creates a recovery code for an owner who lost their password and recovery\r\nkit. The audit log records it, and all administrators see an alert.\r\nType ${ownerWord} to continue, or press Enter to cancel`,
     )
     if (word !== ownerWord) return
-    const name = await this.#ask('Login name of the owner; Enter if there is only one')
+    const name = await this.#ask("Owner's login name, or Enter if there is only one owner")
     const proof = await giveProof(this.#paths.node)
     const input = name === '' ? { proof } : { proof, name }
     const made = (await this.#node.mutate('local.ownerCode', input, codePatienceMs)) as {
@@ -222,12 +222,12 @@ export class ConsoleScreen {
       code: string
     }
     await this.#tell(
-      `Recovery code of ${made.owner}:  ${made.code}\nIt works once: choose "Use a recovery code" where you sign in. Then renew the recovery kit.`,
+      `Recovery code for ${made.owner}:  ${made.code}\nIt works once: choose "Use a recovery code" on the sign-in page.\nThen renew the recovery kit.`,
     )
   }
 
   async #check(): Promise<void> {
-    this.#output.write('Checking, this takes some seconds.\r\n')
+    this.#output.write('Checking. This takes a few seconds.\r\n')
     const report = await this.#run('/usr/bin/holdfast', [
       'doctor',
       '--data',
@@ -240,7 +240,7 @@ export class ConsoleScreen {
 
   async #factoryReset(): Promise<void> {
     const word = await this.#ask(
-      `Factory reset deletes every message, person, key and log on this machine. This cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before you give it away.\r\nType ${resetWord} to do it; Enter goes back`,
+      `Factory reset deletes every message, person, key and log on this machine.\r\nThis cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before disposal.\r\nType ${resetWord} to continue, or press Enter to cancel`,
     )
     if (word !== resetWord) return
     await this.#run('systemctl', ['stop', 'holdfast.service'])
@@ -248,7 +248,7 @@ export class ConsoleScreen {
     writeFileSync(join(this.#paths.data, 'factory-reset'), '')
     await syncFolder(this.#paths.data)
     await this.#run('systemctl', ['--no-block', 'reboot'])
-    await this.#tell('The machine restarts and erases everything.')
+    await this.#tell('The machine is restarting and will erase all data.')
   }
 
   readonly #dialogue: Dialogue = {
@@ -266,6 +266,6 @@ export class ConsoleScreen {
   async #tell(text: string): Promise<void> {
     const lines = printable(text.replaceAll('\r\n', '\n')).replaceAll('\n', '\r\n')
     this.#output.write(`\r\n${lines}\r\n`)
-    await this.#ask('Enter goes on')
+    await this.#ask('Press Enter to continue')
   }
 }

@@ -49,16 +49,16 @@ export function screenLines(
   if (facts.facility) lines.push(...row('Facility', `${facts.facility}, node ${facts.nodeName ?? '-'}`))
   const addresses = facts.addresses.map((address) => url(address, facts.port))
   lines.push(
-    ...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: is the network cable in?'])),
+    ...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: check the network cable'])),
   )
   lines.push(...row('CA fingerprint', ...fingerprintLines(facts.caFingerprint)))
-  if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every start needs the stick HF-KEY'))
+  if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every boot needs the HF-KEY stick'))
   if (facts.setup) lines.push(...row('Set-up', facts.setup))
   if (facts.setupCode !== null)
     lines.push(
       ...row('Set-up code', facts.setupCode),
       '',
-      '  Open the address in a browser, compare the fingerprint, enter the code.',
+      '  Open the address in a browser, compare the fingerprint and enter the code.',
     )
   if (facts.update) lines.push(...row('Update', facts.update))
   const entries = [...menu, ...more].toSorted((a, b) => a.key.localeCompare(b.key))
@@ -92,7 +92,7 @@ function url(address: string, port: number): string {
 }
 
 function fingerprintLines(fingerprint: string | null): string[] {
-  if (fingerprint === null) return ['not made yet']
+  if (fingerprint === null) return ['not created yet']
   const bytes = fingerprint.split(':')
   const lines: string[] = []
   for (let at = 0; at < bytes.length; at += bytesPerLine)

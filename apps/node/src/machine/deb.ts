@@ -100,7 +100,7 @@ export class DebianPackage {
       .filter((line) => line !== '' && !/^\S+ +c /.test(line) && !line.includes('/usr/share/'))
     if (changed.length > 0)
       throw new Error(
-        `Files of the installed package are not as they were installed (${changed[0]?.trim()}); install the package of this version again first.`,
+        `Files of the installed package were modified (${changed[0]?.trim()}); reinstall this version's package first.`,
       )
   }
 }

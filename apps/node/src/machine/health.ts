@@ -44,7 +44,7 @@ export async function decideHealth(options: HealthOptions): Promise<boolean> {
     if (state !== null && state.phase !== 'installed')
       await slots
         .giveUpOther()
-        .catch((error: Error) => say(`${error.message}; tried again at the next start`))
+        .catch((error: Error) => say(`${error.message}; will retry at the next start`))
     if (trial) {
       await journal.enter({ ...state, phase: 'confirmed', reason: null })
       await options.open()
@@ -59,7 +59,7 @@ export async function decideHealth(options: HealthOptions): Promise<boolean> {
   }
   await slots.giveUpRunning()
   await journal.enter({ ...state, reason: outcome.slice(0, 2000) })
-  say(`HEALTH-FAILED slot ${options.slot ?? '-'}: ${outcome}; going back to ${state.from}`)
+  say(`HEALTH-FAILED slot ${options.slot ?? '-'}: ${outcome}; rolling back to ${state.from}`)
   await options.reboot()
   return false
 }
@@ -71,13 +71,13 @@ export async function decideHealth(options: HealthOptions): Promise<boolean> {
  */
 async function untilHealthy(options: HealthOptions, trial: boolean): Promise<string | null> {
   const deadline = performance.now() + (options.patienceMs ?? patienceMs)
-  let reason = 'it was not asked'
+  let reason = 'it was not checked'
   for (let good = 0; performance.now() < deadline; ) {
     const answer = await options.node.readiness()
     if (answer.ready && !(trial && answer.joined === false)) good += 1
     else if (answer.ready) {
       good = 0
-      reason = 'it does not take part in its cluster'
+      reason = 'it is not participating in its cluster'
     } else {
       good = 0
       reason = answer.reason

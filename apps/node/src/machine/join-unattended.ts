@@ -47,7 +47,7 @@ export async function joinUnattended(options: JoinUnattendedOptions): Promise<bo
     if (outcome.kind === 'waits' && performance.now() + waitMs < deadline) {
       if (outcome.reason !== told) {
         say(`JOIN-WAITS ${outcome.reason}`)
-        await noteSetup(paths, `waits: ${outcome.reason}`)
+        await noteSetup(paths, `waiting: ${outcome.reason}`)
       }
       told = outcome.reason
       await sleep(waitMs)
@@ -60,7 +60,7 @@ export async function joinUnattended(options: JoinUnattendedOptions): Promise<bo
       return true
     }
     if (outcome.kind === 'set-up') return null
-    const again = 'Make a new code with holdfast cluster invite and start the machine with it'
+    const again = 'Create a new code with holdfast cluster invite and start the machine with it'
     say(`JOIN-REFUSED ${outcome.reason} ${again}, or set it up in a browser.`)
     await noteSetup(paths, `refused: ${outcome.reason}`)
     return false
@@ -80,7 +80,7 @@ async function tryOnce(
     return { kind: 'waits', reason: 'This machine has no address: check its network cable and DHCP.' }
   const readiness = await node.readiness()
   if (!readiness.ready)
-    return { kind: 'waits', reason: sentence(`The node does not serve yet: ${readiness.reason}`) }
+    return { kind: 'waits', reason: sentence(`The node is not serving yet: ${readiness.reason}`) }
   const setupCode = setupCodeOf(paths)
   // The daemon removes it when the node is set up.
   if (setupCode === null) return { kind: 'set-up' }

@@ -99,12 +99,12 @@ export class LocalNode {
         response.setEncoding('utf8')
         response.on('data', (text: string) => {
           body += text
-          if (body.length > maxAnswerBytes) response.destroy(new Error('the answer is too long'))
+          if (body.length > maxAnswerBytes) response.destroy(new Error('the response is too large'))
         })
         response.on('error', reject)
         response.on('end', () => resolve({ status: response.statusCode ?? 0, body }))
       })
-      call.on('timeout', () => call.destroy(new Error('the node does not answer')))
+      call.on('timeout', () => call.destroy(new Error('the node is not responding')))
       call.on('error', reject)
     })
   }
@@ -116,7 +116,7 @@ export class LocalNode {
       const { reason, onTrial, readOnly, ...about } = readinessIn(body)
       // On trial it is ready, but does not accept clients yet.
       if (status === 200 || onTrial) return { ready: true, readOnly, ...about }
-      return { ready: false, reason: reason ?? `the node answers with status ${status}`, ...about }
+      return { ready: false, reason: reason ?? `the node returned status ${status}`, ...about }
     } catch (error) {
       return { ready: false, reason: (error as Error).message }
     }

@@ -18,18 +18,18 @@ export async function goOnAlone(
   const { survivors, possible, reason, warning, facility, index } = await call()
   if (!possible) return tell(reason)
   const nodes = survivors.map(
-    (each) => `${each.name}: newest entry ${each.index}${each.reachable ? '' : ', not reached'}`,
+    (each) => `${each.name}: newest entry ${each.index}${each.reachable ? '' : ', unreachable'}`,
   )
   const typed = await ask(
     [
-      'Only if the other nodes never come back: start them again if that is possible, and nothing is lost.',
+      'Use this only if the other nodes are permanently lost.\nIf you can start them again, do so: nothing is lost.',
       ...nodes,
       reason,
       warning,
-      `Type the name of the facility, ${facility}, to go on with this node alone; Enter goes back`,
+      `To continue with this node alone, type the facility's name, ${facility}.\nPress Enter to cancel`,
     ].join('\n'),
   )
   if (typed !== facility) return
   await call({ confirm: typed, index })
-  await tell('The node restarts as the only member. Let the other machines join it again.')
+  await tell('The node is restarting as the only member. Join the other machines again.')
 }

@@ -61,12 +61,12 @@ function textOf(file: string): string | null {
 }
 
 const sentences: Record<UpdateState['phase'], (state: UpdateState) => string> = {
-  installed: ({ to }) => `${to} is installed and waits for a restart`,
+  installed: ({ to }) => `${to} is installed; restart pending`,
   trial: ({ to }) => `${to} is on trial; clients can connect once it is healthy`,
-  confirmed: ({ from, to }) => `from ${from} to ${to}, done`,
-  'rolled-back': ({ to, reason }) => `${to} was rolled back: ${reason ?? 'no reason is known'}`,
-  refused: ({ reason }) => `refused: ${reason ?? 'no reason is known'}`,
-  failed: ({ reason }) => `failed: ${reason ?? 'no reason is known'}`,
+  confirmed: ({ from, to }) => `updated from ${from} to ${to}`,
+  'rolled-back': ({ to, reason }) => `${to} was rolled back: ${reason ?? 'reason unknown'}`,
+  refused: ({ reason }) => `refused: ${reason ?? 'reason unknown'}`,
+  failed: ({ reason }) => `failed: ${reason ?? 'reason unknown'}`,
 }
 
 export function updateSentence(state: UpdateState | null): string | null {

@@ -22,15 +22,15 @@ export const maxTimeServers = 8
 export function addressFault(address: string): string | null {
   const [host = '', prefix = '', more] = address.split('/')
   const family = ipFamily(host)
-  if (family === 0 || more !== undefined) return 'Give an address with its prefix, such as 10.0.0.5/24.'
+  if (family === 0 || more !== undefined) return 'Enter an address with its prefix length, such as 10.0.0.5/24.'
   const bits = family === 4 ? 32 : 128
   if (!/^\d{1,3}$/.test(prefix) || Number(prefix) < 1 || Number(prefix) > bits)
-    return `The prefix after the stroke must be 1 to ${bits}, such as 24.`
+    return `The prefix length must be 1 to ${bits}, such as 24.`
   if (
     noMachines.check(host, family === 4 ? 'ipv4' : 'ipv6') ||
     (family === 4 && isEndOf(host, Number(prefix)))
   )
-    return `${host} is not the address of a machine in a network with prefix ${prefix}.`
+    return `${host} is not a valid host address in a /${prefix} network.`
   return null
 }
 
@@ -38,7 +38,7 @@ export function addressFault(address: string): string | null {
 export function gatewayFault(gateway: string, address: string): string | null {
   const [host = '', prefix = ''] = address.split('/')
   const family = ipFamily(gateway)
-  if (family === 0) return 'The gateway must be an address, such as 10.0.0.1.'
+  if (family === 0) return 'The gateway must be an IP address, such as 10.0.0.1.'
   const type = family === 4 ? 'ipv4' : 'ipv6'
   if (gateway === host) return 'The gateway must be another machine.'
   if (family === ipFamily(host)) {

@@ -121,7 +121,7 @@ export class PackageMachine {
     const { paths, deb } = this.#o
     const artefact = debOf(bundle.contents, debianArchitecture)
     if (artefact === null)
-      throw new BundleError('wrong-machine', 'The bundle holds no package for this machine.')
+      throw new BundleError('wrong-machine', 'The bundle contains no package for this machine.')
     mkdirSync(paths.update, { recursive: true, mode: 0o755 })
     const to = this.#package(bundle.version)
     await extractArtefact(bundle, artefact, `${to}.half`)
@@ -152,16 +152,16 @@ export class PackageMachine {
     if (takeSignatures === null || !existsSync(this.#signatures)) return
     try {
       await takeSignatures(this.#signatures)
-      say('The malware signatures of the bundle were taken.')
+      say("Installed the bundle's malware signatures.")
     } catch (error) {
-      say(`The malware signatures of the bundle could not be taken: ${(error as Error).message}`)
+      say(`Could not install the bundle's malware signatures: ${(error as Error).message}`)
     }
   }
 
   async #swap(): Promise<void> {
     const { service, deb, journal } = this.#o
     const state = journal.current()
-    if (state === null) throw new Error('No update is under way.')
+    if (state === null) throw new Error('No update is in progress.')
     this.#keepOut()
     await service.stop()
     await deb.install(this.#package(state.to))

@@ -57,7 +57,7 @@ export async function queueInstall(
   }
   throw new BundleError(
     'busy',
-    `The update has not ended: see holdfast update status and journalctl -u ${updateUnit}.`,
+    `The update has not finished: see holdfast update status and journalctl -u ${updateUnit}.`,
   )
 }
 

@@ -89,22 +89,22 @@ function machine({ compatible, contents }: Bundle, { wanted, release }: Prefligh
     found,
     mend,
   })
-  const mend = 'Take the bundle for this kind of machine.'
+  const mend = 'Use the bundle for this machine type.'
   if (wanted === null)
     return stop(
       release.kind === 'container'
         ? 'A container cannot replace itself.'
-        : 'Only the appliance and the Debian package install bundles by themselves.',
+        : 'Only the appliance and the Debian package can install bundles.',
       release.kind === 'container'
         ? 'Unpack the new image with holdfast update unpack, and start it in place of this one.'
-        : 'Update this installation as it was installed.',
+        : 'Update it with the method that you used to install it.',
     )
   if (wanted.kind === 'image')
     return compatible === wanted.compatible
       ? ok('machine', `for ${compatible}`)
-      : stop(`The bundle is for ${compatible}, this machine is ${wanted.compatible}.`, mend)
+      : stop(`The bundle is for ${compatible}, but this machine is ${wanted.compatible}.`, mend)
   return debOf(contents, wanted.arch) === null
-    ? stop(`The bundle holds no package for this machine (${wanted.arch}).`, mend)
+    ? stop(`The bundle contains no package for this machine (${wanted.arch}).`, mend)
     : ok('machine', `a package for ${wanted.arch}`)
 }
 
@@ -121,12 +121,12 @@ export function versionPath(
   const { minVersion } = bundle.contents
   const order = compareVersions(bundle.version, release.version)
   if (order === 0 && others.some((version) => compareVersions(version, bundle.version) < 0))
-    return ok('version', `${bundle.version} runs here already; other nodes will get it`)
+    return ok('version', `${bundle.version} already runs here; other nodes will get it`)
   if (order === 0)
     return {
       check: 'version',
       level: 'stop',
-      found: `Version ${bundle.version} runs already.`,
+      found: `Version ${bundle.version} is already running.`,
       mend: 'There is nothing to do.',
     }
   if (order < 0)
@@ -134,7 +134,7 @@ export function versionPath(
       check: 'version',
       level: 'stop',
       found: `Version ${bundle.version} is older than ${release.version}, which this machine runs.`,
-      mend: 'An older version may not read the data of this one. To go back, reinstall the older version and restore a backup.',
+      mend: 'An older version may be unable to read the current data. To downgrade, reinstall the older version and restore a backup.',
     }
   if (compareVersions(release.version, minVersion) < 0)
     return {
@@ -147,21 +147,21 @@ export function versionPath(
 }
 
 function pending({ pending: isPending }: PreflightFacts): PreflightFinding {
-  if (!isPending) return ok('slot', 'no other update is under way')
+  if (!isPending) return ok('slot', 'no other update is in progress')
   return {
     check: 'slot',
     level: 'stop',
-    found: 'Another update is not finished.',
-    mend: 'Wait until it is confirmed or rolled back; a restart of the machine settles it.',
+    found: 'Another update is still in progress.',
+    mend: 'Wait until it is confirmed or rolled back, or restart the machine to resolve it.',
   }
 }
 
 export function health({ readiness }: Pick<PreflightFacts, 'readiness'>): PreflightFinding {
-  if (readiness.ready) return ok('health', 'the node serves')
+  if (readiness.ready) return ok('health', 'the node is serving')
   return {
     check: 'health',
     level: 'stop',
-    found: sentence(`The node does not serve: ${readiness.reason}`),
+    found: sentence(`The node is not serving: ${readiness.reason}`),
     mend: 'Fix that first (holdfast doctor), so that a fault of the new version is not confused with an old one.',
   }
 }
@@ -188,8 +188,8 @@ export function mustHaveRoom(bytes: number, freeBytes: number): void {
 
 function backup({ backupAgeHours }: PreflightFacts): PreflightFinding {
   const mend =
-    'Make a backup and copy it to another machine: the update keeps copies of the databases, but on the same disk.'
-  if (backupAgeHours === null) return { check: 'backup', level: 'warn', found: 'No backup is known.', mend }
+    'Create a backup and copy it to another machine: the update keeps copies of the databases, but on the same disk.'
+  if (backupAgeHours === null) return { check: 'backup', level: 'warn', found: 'No backup is recorded.', mend }
   if (backupAgeHours > oldBackupHours)
     return {
       check: 'backup',
@@ -210,19 +210,19 @@ export function quorum(cluster: VoterCount | null): PreflightFinding {
       mend: null,
     }
   const without = cluster.healthy - 1
-  if (without > cluster.voters / 2) return ok('quorum', `${without} of ${cluster.voters} nodes stay`)
+  if (without > cluster.voters / 2) return ok('quorum', `${without} of ${cluster.voters} nodes stay available`)
   if (mayPause(cluster))
     return {
       check: 'quorum',
       level: 'confirm',
-      found: 'A cluster of two can spare no node: nobody can write while one restarts.',
-      mend: 'That takes a minute or two for each, or about ten if the new version does not become healthy. Confirm it in the browser, or with --allow-pause.',
+      found: 'A cluster of 2 is read-only while either node restarts.',
+      mend: 'The pause lasts 1 to 2 minutes per node, or about 10 minutes if the new version fails its health check. Confirm it in the browser, or with --allow-pause.',
     }
   return {
     check: 'quorum',
     level: 'stop',
-    found: `Without this node ${without} of ${cluster.voters} nodes would remain, too few to continue.`,
-    mend: 'Bring the other nodes back first.',
+    found: `Without this node, ${without} of ${cluster.voters} nodes would remain, too few for a quorum.`,
+    mend: 'Bring the other nodes back online first.',
   }
 }
 

@@ -31,7 +31,7 @@ export async function prepareMachine(options: {
     giveUpNew: () =>
       giveUpNew(slots).catch((error: Error) =>
         say(
-          `The new version could not be given up, which is tried again once the node serves: ${error.message}`,
+          `Could not disable the new version; will retry once the node is serving: ${error.message}`,
         ),
       ),
   })

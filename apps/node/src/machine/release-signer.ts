@@ -21,12 +21,12 @@ export async function signerFault(
 ): Promise<string | null> {
   // Node's `keyUsage` is the extended one; a certificate without it is good for any purpose.
   if (chain[0]?.ca || chain.some(({ keyUsage }) => keyUsage !== undefined && !keyUsage.includes(codeSigning)))
-    return 'is not meant for releases'
+    return 'is not authorised to sign releases'
   const [text] = listPattern.exec(rootPem) ?? []
   if (text === undefined) return null
   const list = new (await loadX509()).X509Crl(text)
   const serial = BigInt(`0x${chain.at(-1)?.serialNumber}`)
   if (list.entries.some(({ serialNumber }) => BigInt(`0x${serialNumber}`) === serial))
-    return 'the vendor has withdrawn'
+    return 'the vendor has revoked'
   return chain.some(({ validToDate }) => validToDate < list.thisUpdate) ? 'has expired' : null
 }

@@ -24,7 +24,7 @@ const networkSchema = z
     address: z.string().superRefine((text, context) => say(context, addressFault(text))),
     gateway: z.string().optional(),
     ntp: z
-      .array(z.string().refine(isAddress, 'it must be an address, such as 10.0.0.2'))
+      .array(z.string().refine(isAddress, 'it must be an IP address, such as 10.0.0.2'))
       .max(maxTimeServers)
       .default([]),
   })
@@ -87,7 +87,7 @@ export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
         ? ''
         : ` at line ${syntaxErrorLine(text)} (comments and trailing commas are not allowed)`
     throw new SetupFileError(
-      `The set-up in ${origin} is not JSON${place}; it needs facility, nodeName, owner and password, or join and nodeName.`,
+      `The set-up in ${origin} is not valid JSON${place}; it needs facility, nodeName, owner and password, or join and nodeName.`,
     )
   }
   const joins = typeof value === 'object' && value !== null && 'join' in value
@@ -95,7 +95,7 @@ export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
   if (parsed.success) return parsed.data
   const issue = parsed.error.issues[0]
   throw new SetupFileError(
-    `The set-up in ${origin} is wrong at ${issue?.path.join('.') || 'its top'}: ${issue?.message}.`,
+    `The set-up in ${origin} is not valid at ${issue?.path.join('.') || 'the top level'}: ${issue?.message}.`,
   )
 }
 

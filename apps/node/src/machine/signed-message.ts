@@ -32,12 +32,12 @@ export interface SignedMessage {
 /** @throws Error when it is not one in DER, with its content and one signature */
 export function readSignedMessage(der: Buffer): SignedMessage {
   const info = read(der, ContentInfo)
-  if (info.contentType !== id_signedData) throw new Error('it is a message of another type')
+  if (info.contentType !== id_signedData) throw new Error('it has the wrong content type')
   const { encapContentInfo, certificates, signerInfos } = read(info.content, SignedData)
   const content = encapContentInfo.eContent?.single
   if (encapContentInfo.eContentType !== id_data || !content) throw new Error('it has no content')
   const [signer, another] = signerInfos
-  if (!signer || another) throw new Error('it does not have one signature')
+  if (!signer || another) throw new Error('it does not have exactly 1 signature')
   return {
     content: Buffer.from(content.buffer),
     certificates: [...(certificates ?? [])].map(({ certificate }) => written(certificate)),
@@ -69,10 +69,10 @@ const dataType = Buffer.from(AsnObjectIdentifierConverter.toASN(id_data).toBER()
 function attributesOf(attributes: Attribute[]): SignedMessage['attributes'] {
   const valueIn = (type: string) => {
     const [found, another] = attributes.filter(({ attrType }) => attrType === type)
-    if (found?.attrValues.length !== 1 || another) throw new Error(`it does not have one attribute ${type}`)
+    if (found?.attrValues.length !== 1 || another) throw new Error(`it must have exactly 1 attribute ${type}`)
     return Buffer.from(found.attrValues[0] as ArrayBuffer)
   }
-  if (!valueIn(id_contentType).equals(dataType)) throw new Error('the attribute of the type is another one')
+  if (!valueIn(id_contentType).equals(dataType)) throw new Error('its content type attribute is wrong')
   return {
     signed: written(new SignedAttributes(attributes)),
     messageDigest: Buffer.from(read(valueIn(id_messageDigest), OctetString).buffer),

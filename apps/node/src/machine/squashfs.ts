@@ -88,7 +88,7 @@ export class Squashfs {
    */
   async extract(name: string, to: string, mode = 0o600): Promise<string> {
     const inode = this.#files.get(name)
-    if (inode === undefined) throw new SquashfsError(`there is no ${name} in it`)
+    if (inode === undefined) throw new SquashfsError(`${name} is missing`)
     const sum = createHash('sha256')
     // In a folder that others may write, a link could wait under this name: it is removed, never followed.
     rmSync(to, { force: true })
@@ -261,7 +261,7 @@ class TopFolder {
 function parseSuperblock(bytes: Buffer): Superblock {
   if (bytes.readUInt32LE(0) !== magic || bytes.readUInt16LE(28) !== 4)
     throw new SquashfsError('it is not squashfs 4.0')
-  if (bytes.readUInt16LE(20) !== gzip) throw new SquashfsError('it is not packed with gzip')
+  if (bytes.readUInt16LE(20) !== gzip) throw new SquashfsError('it is not compressed with gzip')
   const blockBytes = bounded(bytes.readUInt32LE(12))
   const root = bytes.readBigUInt64LE(32)
   return {

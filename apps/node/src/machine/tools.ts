@@ -44,7 +44,7 @@ export const runTool: RunTool = (
       (error, stdout, stderr) => {
         if (error === null) return resolve(stdout)
         // Node's message repeats the command line, and would hide the program's own.
-        const output = error.killed ? `it did not end within ${timeoutMs / 1000} s` : `${stderr}\n${stdout}`
+        const output = error.killed ? `it timed out after ${timeoutMs / 1000} s` : `${stderr}\n${stdout}`
         reject(new ToolError(program, output.trim() || error.message, { cause: error }))
       },
     )

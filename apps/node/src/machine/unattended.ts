@@ -46,7 +46,7 @@ export async function setUpUnattended(options: UnattendedOptions): Promise<boole
     if (offered.network) await setNetwork(paths, offered.network, options.run)
     if ('join' in offered) {
       await leaveJoinOffer(paths, offered)
-      say(`SET-UP-JOIN node ${offered.nodeName} is to join the cluster of the code`)
+      say(`SET-UP-JOIN node ${offered.nodeName} will join the cluster with the supplied code`)
       return true
     }
     await initialise(offered, options)
@@ -100,7 +100,7 @@ export async function setupOnStick(folder: string, paths: AppliancePaths): Promi
   } catch (cause) {
     if (!(cause instanceof SignatureError)) throw cause
     throw new SetupFileError(
-      `The file ${stickFile} on the stick is not signed by anyone this image trusts: sign it with the key of the image's vendor.`,
+      `The file ${stickFile} on the stick has no signature that this image trusts: sign it with the image vendor's key.`,
       { cause },
     )
   }
@@ -110,7 +110,7 @@ export async function setupOnStick(folder: string, paths: AppliancePaths): Promi
 function signedMessage(file: string): Buffer {
   try {
     const stat = statSync(file)
-    if (!stat.isFile()) throw new Error('it is no ordinary file')
+    if (!stat.isFile()) throw new Error('it is not a regular file')
     if (stat.size > maxSetupBytes)
       throw new SetupFileError(`The file ${stickFile} on the stick is larger than ${maxSetupBytes} bytes.`)
     return readFileSync(file)

@@ -97,7 +97,7 @@ export async function installFromFolder(
     try {
       const bundle = await identifyBundle(file, paths.releaseRoot)
       if (bundle.version === running || takenBack.has(bundle.id))
-        say(`UPDATE-PASSED ${name}: ${bundle.version} runs already, or was rolled back`)
+        say(`UPDATE-PASSED ${name}: ${bundle.version} is already running, or was rolled back`)
       else found.push({ file, version: bundle.version })
     } catch {
       // Installing it says what is wrong, in the journal too.
@@ -128,7 +128,7 @@ async function takeCopy(file: string, paths: AppliancePaths): Promise<void> {
   if (!about.isFile()) throw nothingThere(file, paths)
   rmSync(copy, { force: true })
   if (about.size > maxBundleBytes)
-    throw new BundleError('not-a-bundle', `${file} is too large to be an update bundle of Holdfast.`)
+    throw new BundleError('not-a-bundle', `${file} is too large to be a Holdfast update bundle.`)
   mustHaveRoom(about.size, freeBytesAt(paths.update))
   await using to = await open(copy, 'wx', ownerOnly)
   const chunk = Buffer.alloc(copyBytes)
@@ -144,7 +144,7 @@ async function takeCopy(file: string, paths: AppliancePaths): Promise<void> {
 function nothingThere(file: string, paths: AppliancePaths, cause?: Error): BundleError {
   const message =
     dirname(file) === paths.uploads
-      ? 'An update was asked for and no bundle was uploaded: upload it again.'
-      : `The bundle ${file} cannot be read: copy it to the stick again, or take another one.`
+      ? 'An update was requested, but no bundle was uploaded: upload it again.'
+      : `The bundle ${file} cannot be read: copy it to the stick again, or use another stick.`
   return new BundleError('unreadable', message, { cause })
 }

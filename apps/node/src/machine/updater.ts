@@ -131,7 +131,7 @@ export class Updater {
     if (installs(paths) === null)
       throw new BundleError(
         'wrong-machine',
-        'This installation cannot install bundles; unpack what you need with holdfast update unpack.',
+        'This installation cannot install bundles; extract the files with holdfast update unpack.',
       )
     let bundle: Bundle | null = null
     let state: UpdateState
@@ -199,7 +199,7 @@ export class Updater {
     } catch (error) {
       await slots.giveUpOther().catch((cause: Error) => {
         throw new UnsettledError(
-          `${(error as Error).message}; and the rollback failed and is tried again: ${cause.message}`,
+          `${(error as Error).message}; the rollback also failed and will be retried: ${cause.message}`,
           { cause },
         )
       })
@@ -224,7 +224,7 @@ export class Updater {
     if (takenBack && !again)
       throw new BundleError(
         'taken-back-before',
-        `Version ${bundle.version} from this bundle was rolled back before; try it once more with holdfast update install --again.`,
+        `Version ${bundle.version} from this bundle was rolled back before; to retry it, run holdfast update install --again.`,
       )
   }
 

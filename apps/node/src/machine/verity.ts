@@ -19,7 +19,7 @@ export class VerityTree {
 
   /** @param blocks whole blocks @throws RangeError when a part of one is left */
   add(blocks: Buffer): void {
-    if (blocks.length % blockBytes !== 0) throw new RangeError('the payload is not made of whole blocks')
+    if (blocks.length % blockBytes !== 0) throw new RangeError('the payload is not a whole number of blocks')
     for (let at = 0; at < blocks.length; at += blockBytes)
       this.#digests.push(this.#hash(blocks.subarray(at, at + blockBytes)))
   }

@@ -34,7 +34,7 @@ export class ForeignGenerationError extends PeerError {
     super(
       'foreign-generation',
       nodeId,
-      `Node ${nodeId} belongs to generation ${generation || '(none)'} of the cluster, which is not this node's.`,
+      `Node ${nodeId} belongs to generation ${generation || '(none)'} of the cluster, which differs from this node's.`,
     )
     this.name = 'ForeignGenerationError'
     this.generation = generation
@@ -78,12 +78,12 @@ export function reasonOf(fault: PeerFault, error: NodeJS.ErrnoException): string
   if (code.startsWith('HOLDFAST_')) return error.message
   switch (fault) {
     case 'not-trusted':
-      return `one of the two does not accept the other's certificate (${code})`
+      return `one node rejected the other's certificate (${code})`
     case 'timeout':
       return 'it did not answer in time'
     default:
       return code === 'ECONNRESET'
-        ? 'it closed the connection: it stops, or it does not accept this node or its certificate'
+        ? 'it closed the connection: it is stopping, or it rejects this node or its certificate'
         : `no connection (${code})`
   }
 }
@@ -91,7 +91,7 @@ export function reasonOf(fault: PeerFault, error: NodeJS.ErrnoException): string
 /** The peer link could not start to listen; one line that says why and how to fix it. */
 export class PeerListenError extends Error {
   constructor(error: NodeJS.ErrnoException, host: string, port: number) {
-    super(`The link between nodes cannot listen on ${host} port ${port}: ${reason(error)}.`, { cause: error })
+    super(`The peer server cannot listen on ${host} port ${port}: ${reason(error)}.`, { cause: error })
     this.name = 'PeerListenError'
   }
 }
@@ -99,11 +99,11 @@ export class PeerListenError extends Error {
 function reason(error: NodeJS.ErrnoException): string {
   switch (error.code) {
     case 'EADDRINUSE':
-      return 'another program has the port; stop it or set peerPort'
+      return 'another program uses the port; stop it or change peerPort'
     case 'EACCES':
-      return 'this user may not; set peerPort to 1024 or above'
+      return 'permission denied; set peerPort to 1024 or above'
     case 'EADDRNOTAVAIL':
-      return 'this machine has no such address; set host to one of its own'
+      return 'this machine has no such address; set host to a local address'
     default:
       return error.message
   }

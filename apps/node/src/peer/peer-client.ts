@@ -74,7 +74,7 @@ export class PeerClient implements Disposable {
   async call(op: string, payload: unknown, options: { timeoutMs?: number } = {}): Promise<unknown> {
     const body = Buffer.from(JSON.stringify({ op, payload }))
     if (body.length > peerBounds.bodyBytes)
-      throw new HoldfastError('too-large', `A call has at most ${peerBounds.bodyBytes} bytes.`)
+      throw new HoldfastError('too-large', `A request must not exceed ${peerBounds.bodyBytes} bytes.`)
     return this.#json({ method: 'POST', path: peerPaths.call, body }, options)
   }
 
@@ -96,7 +96,7 @@ export class PeerClient implements Disposable {
       },
       { timeoutMs: stallMs, extend: true, signal: options.signal },
     )
-    response.setTimeout(stallMs, () => asked.destroy(this.#error('timeout', 'it stopped in the middle')))
+    response.setTimeout(stallMs, () => asked.destroy(this.#error('timeout', 'the transfer stalled')))
     if (response.statusCode !== 200) throw await this.#refusal(response)
     return { headers: response.headers, body: response }
   }
@@ -117,7 +117,7 @@ export class PeerClient implements Disposable {
       { timeoutMs: streamStallMs, signal },
     )
     response.setTimeout(streamStallMs, () =>
-      asked.destroy(this.#error('timeout', 'it stopped in the middle')),
+      asked.destroy(this.#error('timeout', 'the transfer stalled')),
     )
     if (response.statusCode !== 200) throw await this.#refusal(response)
     return response
@@ -136,7 +136,7 @@ export class PeerClient implements Disposable {
       if (response.statusCode !== 200) throw await this.#refusal(response)
       const body = await this.#read(response)
       if (typeof body !== 'object' || body === null || !('value' in body))
-        throw this.#error('protocol', 'its answer is not valid')
+        throw this.#error('protocol', 'its response is not valid')
       return body.value
     } catch (error) {
       if (signal.aborted && !(error instanceof HoldfastError))
@@ -193,8 +193,8 @@ export class PeerClient implements Disposable {
     }
     // Only the server itself answers 403 with this header; an operation's refusal does not have it.
     if (response.statusCode === 403 && response.headers[notMemberHeader] !== undefined)
-      return this.#error('not-member', 'it does not know this node as a member')
-    return refused ?? this.#error('protocol', `it answered ${response.statusCode} without a reason`)
+      return this.#error('not-member', 'it does not recognise this node as a member')
+    return refused ?? this.#error('protocol', `it returned status ${response.statusCode} without a reason`)
   }
 
   async #read(response: IncomingMessage): Promise<unknown> {
@@ -203,7 +203,7 @@ export class PeerClient implements Disposable {
     try {
       for await (const chunk of response as AsyncIterable<Buffer>) {
         bytes += chunk.length
-        if (bytes > peerBounds.bodyBytes) throw this.#error('protocol', 'its answer is too large')
+        if (bytes > peerBounds.bodyBytes) throw this.#error('protocol', 'its response is too large')
         chunks.push(chunk)
       }
     } catch (error) {
@@ -212,7 +212,7 @@ export class PeerClient implements Disposable {
     try {
       return JSON.parse(Buffer.concat(chunks).toString('utf8'))
     } catch (error) {
-      throw this.#error('protocol', 'its answer is not JSON', error)
+      throw this.#error('protocol', 'its response is not JSON', error)
     }
   }
 

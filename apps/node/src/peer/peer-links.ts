@@ -117,7 +117,7 @@ export class PeerLinks {
 
   /** Registers the one listener of a kind; it validates what it gets. */
   on(kind: string, listener: PeerListener): void {
-    if (this.#listeners.has(kind)) throw new Error(`somebody listens for ${kind} already`)
+    if (this.#listeners.has(kind)) throw new Error(`a listener for ${kind} is already registered`)
     this.#listeners.set(kind, listener)
   }
 
@@ -203,7 +203,7 @@ export class PeerLinks {
         // A kind of a newer version has no listener here.
         this.#listeners.get(frame.kind)?.(frame.payload, nodeId)
       } catch (error) {
-        logger.error({ err: error, nodeId, kind: frame.kind }, 'a message of another node could not be used')
+        logger.error({ err: error, nodeId, kind: frame.kind }, 'could not process a peer message')
       }
     }
   }
@@ -230,7 +230,7 @@ const isSame = (a: PeerAddress, b: PeerAddress): boolean =>
 function frameText(kind: string, payload: unknown): string {
   const text = JSON.stringify({ t: 'say', kind, payload } satisfies ChannelFrame)
   if (Buffer.byteLength(text) > peerBounds.frameBytes)
-    throw new RangeError(`a message of kind ${kind} is over ${peerBounds.frameBytes} bytes: split it`)
+    throw new RangeError(`a message of kind ${kind} exceeds ${peerBounds.frameBytes} bytes: split it`)
   return text
 }
 

@@ -158,7 +158,7 @@ export class PeerServer implements AsyncDisposable {
     server.prependListener('secureConnection', (socket) => {
       // Who shows no node's certificate is not even read.
       if (shownBy(socket) !== null) return
-      this.#handshakeFailed(new Error('it shows no certificate of a node'), socket)
+      this.#handshakeFailed(new Error('it presented no node certificate'), socket)
       socket.destroy()
     })
     boundStrangers(server, (socket) => this.#isMember(shownBy(socket)))
@@ -166,7 +166,7 @@ export class PeerServer implements AsyncDisposable {
     server.on('request', (request, response) => void this.#handle(request, response))
     server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head))
     await listen(server, host, port)
-    server.on('error', (error) => this.#options.logger.error({ err: error }, 'the link between nodes failed'))
+    server.on('error', (error) => this.#options.logger.error({ err: error }, 'the peer server failed'))
     this.#server = server
     this.#generation = this.#options.generation()
     this.#recheck = setInterval(() => this.recheck(), recheckMs ?? defaultRecheckMs)
@@ -216,7 +216,7 @@ export class PeerServer implements AsyncDisposable {
     const { generation, memberOf, index } = this.#options
     if (this.#stopping) return refusal(503, 'shutting-down', 'This node is shutting down.')
     const shown = shownBy(request.socket as TLSSocket)
-    if (shown === null) return refusal(403, 'forbidden', 'The certificate names no node.')
+    if (shown === null) return refusal(403, 'forbidden', 'The certificate does not identify a node.')
     const { nodeId } = shown
     const theirs = parseGeneration(request.headers[generationHeader])
     if (theirs !== generation()) {
@@ -231,7 +231,7 @@ export class PeerServer implements AsyncDisposable {
         nodeId,
         member === null
           ? 'it is not a member of the cluster'
-          : 'it does not have the key by which this node knows it',
+          : 'its key does not match its registered key',
       )
       const message = `Node ${nodeId} is not a member of this cluster.`
       return refusal(403, 'forbidden', message, { [notMemberHeader]: String(index()) })
@@ -239,7 +239,7 @@ export class PeerServer implements AsyncDisposable {
     if ((this.#held.get(nodeId)?.size ?? 0) >= peerBounds.requestsPerMember) {
       this.refused.busy += 1
       const most = peerBounds.requestsPerMember
-      return refusal(429, 'busy', `A member may have ${most} requests under way at once.`)
+      return refusal(429, 'busy', `A member may have at most ${most} concurrent requests.`)
     }
     return { caller: { nodeId, name: member.name }, shown }
   }
@@ -279,7 +279,7 @@ export class PeerServer implements AsyncDisposable {
       })
     } else if (route === `POST ${peerPaths.call}`) answer(response, await this.#call(request, caller))
     else if (route.startsWith(`GET ${peerPaths.stream}`)) await this.#stream(request, response)
-    else refuse(response, new HoldfastError('not-found', 'There is nothing here.'))
+    else refuse(response, new HoldfastError('not-found', 'There is no such route.'))
   }
 
   async #stream(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -287,7 +287,7 @@ export class PeerServer implements AsyncDisposable {
     const name = pathname.slice(peerPaths.stream.length)
     const { streams } = this.#options
     const bytes = Object.hasOwn(streams, name) ? await streams[name]?.(searchParams) : null
-    if (!bytes) throw new HoldfastError('not-found', 'This node does not have it.')
+    if (!bytes) throw new HoldfastError('not-found', 'This node does not have the requested data.')
     response.writeHead(200, { 'Content-Type': 'application/octet-stream' })
     response.setTimeout(peerBounds.streamStallMs, () => response.destroy())
     await pipeline(bytes, response)
@@ -295,7 +295,7 @@ export class PeerServer implements AsyncDisposable {
 
   async #call(request: IncomingMessage, caller: PeerCaller): Promise<unknown> {
     const parsed = callSchema.safeParse(parseJson(await readBody(request)))
-    if (!parsed.success) throw new HoldfastError('bad-request', 'A call is {"op", "payload"} as JSON.')
+    if (!parsed.success) throw new HoldfastError('bad-request', 'A call must be JSON: {"op", "payload"}.')
     const { op, payload } = parsed.data
     const { calls } = this.#options
     const call = Object.hasOwn(calls, op) ? calls[op] : undefined
@@ -337,8 +337,8 @@ export class PeerServer implements AsyncDisposable {
 
   #asRefusal(error: unknown, url: string): HoldfastError {
     if (error instanceof HoldfastError) return error
-    this.#options.logger.error({ err: error, url }, 'a request of another node failed')
-    return new HoldfastError('internal', 'The other node could not do this; its log says why.')
+    this.#options.logger.error({ err: error, url }, 'a peer request failed')
+    return new HoldfastError('internal', 'The request failed on the other node; see its log.')
   }
 
   #handshakeFailed(error: Error, socket: TLSSocket): void {
@@ -358,7 +358,7 @@ export class PeerServer implements AsyncDisposable {
     if (now - (this.#loggedAt.get(who) ?? Number.NEGATIVE_INFINITY) < peerBounds.refusalLogMs) return
     if (this.#loggedAt.size >= peerBounds.connections) this.#loggedAt.clear()
     this.#loggedAt.set(who, now)
-    this.#options.logger.warn({ who }, `the link between nodes refused a connection: ${why}`)
+    this.#options.logger.warn({ who }, `the peer server refused a connection: ${why}`)
   }
 }
 
@@ -386,7 +386,7 @@ async function listen(server: Server, host: string, port: number): Promise<void>
 async function withinTime(work: Promise<unknown>, op: string): Promise<unknown> {
   const late = new AbortController()
   const limit = sleep(peerBounds.operationMs, null, { signal: late.signal }).then(() => {
-    throw new HoldfastError('busy', `The operation '${op}' did not end in time; it may still be done.`)
+    throw new HoldfastError('busy', `The operation '${op}' timed out; it may still complete.`)
   })
   // The time-out is cancelled when the work has ended, which is not an error.
   limit.catch(ignore)
@@ -413,10 +413,10 @@ function readBody(request: IncomingMessage): Promise<string> {
     })
     request.on('end', () => {
       if (bytes <= peerBounds.bodyBytes) resolve(Buffer.concat(chunks).toString('utf8'))
-      else reject(new HoldfastError('too-large', `A call has at most ${peerBounds.bodyBytes} bytes.`))
+      else reject(new HoldfastError('too-large', `A request must not exceed ${peerBounds.bodyBytes} bytes.`))
     })
     request.on('error', reject)
-    request.on('close', () => reject(new HoldfastError('bad-request', 'The call ended in the middle.')))
+    request.on('close', () => reject(new HoldfastError('bad-request', 'The request was aborted.')))
   })
 }
 
@@ -431,7 +431,7 @@ function parseJson(text: string): unknown {
 function answer(response: ServerResponse, value: unknown): void {
   const body = Buffer.from(JSON.stringify({ value: value ?? null }))
   if (body.length > peerBounds.bodyBytes)
-    throw new HoldfastError('too-large', `An answer has at most ${peerBounds.bodyBytes} bytes.`)
+    throw new HoldfastError('too-large', `A response must not exceed ${peerBounds.bodyBytes} bytes.`)
   response.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': body.length })
   response.end(body)
 }

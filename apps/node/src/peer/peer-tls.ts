@@ -87,8 +87,8 @@ class WrongNodeError extends Error {
     const isOther = shown?.nodeId !== known.nodeId
     super(
       isOther
-        ? `node ${shown?.nodeId ?? 'without a name'} answers where ${known.nodeId} was expected`
-        : `it does not have the key by which this node knows it${known.peerKey === null ? ` (${shown?.distrusted})` : ''}`,
+        ? `node ${shown?.nodeId ?? 'without a name'} answered instead of ${known.nodeId}`
+        : `its key does not match its registered key${known.peerKey === null ? ` (${shown?.distrusted})` : ''}`,
     )
     this.name = 'WrongNodeError'
     this.code = isOther ? 'HOLDFAST_WRONG_NODE' : 'HOLDFAST_WRONG_KEY'
@@ -115,7 +115,7 @@ export function connectTo(known: PinnedNode, material: () => PeerMaterial) {
     })
     const end = (error: Error) => socket.destroy(error)
     const late = setTimeout(() => {
-      end(Object.assign(new Error('no connection in time'), { code: 'HOLDFAST_NO_CONNECTION' }))
+      end(Object.assign(new Error('connection timed out'), { code: 'HOLDFAST_NO_CONNECTION' }))
     }, peerBounds.connectMs)
     const failed = (error: Error) => {
       clearTimeout(late)

@@ -80,7 +80,7 @@ export class SnapshotMaker implements SnapshotSource, AsyncDisposable {
   async take(minRevision = 0): Promise<HeldSnapshot> {
     for (;;) {
       if (this.#abort.signal.aborted)
-        throw new HoldfastError('shutting-down', 'This node is shutting down; no snapshot is made.')
+        throw new HoldfastError('shutting-down', 'This node is shutting down; no snapshot was created.')
       const shared = this.#current !== null
       this.#current ??= this.#begin()
       const copy = this.#current
@@ -160,10 +160,10 @@ export class SnapshotMaker implements SnapshotSource, AsyncDisposable {
         },
         { timeoutMs: makeMs, signal: this.#abort.signal, onCopied: letGo },
       )
-      if (result.t !== 'made') throw new Error('the thread gave another answer')
+      if (result.t !== 'made') throw new Error('unexpected result from the snapshot thread')
       const { bytes, revision } = result.facts
       const tookMs = Math.round(performance.now() - startedAt)
-      logger.info({ bytes, revision, tookMs }, 'made a copy of the database')
+      logger.info({ bytes, revision, tookMs }, 'created a database snapshot')
       return result.facts
     } finally {
       letGo()
@@ -179,7 +179,7 @@ export class SnapshotMaker implements SnapshotSource, AsyncDisposable {
     if (freeBytes - kept >= neededBytes) return
     throw new HoldfastError(
       'disk-full',
-      `A copy of the database needs ${sizeText(neededBytes + kept)} free, and its disk has ${sizeText(freeBytes)}: free some space.`,
+      `A database snapshot needs ${sizeText(neededBytes + kept)} of free space, but the disk has ${sizeText(freeBytes)}: free some space.`,
     )
   }
 
@@ -200,7 +200,7 @@ export class SnapshotMaker implements SnapshotSource, AsyncDisposable {
       .then(() => {})
       .catch((error: Error) => {
         // The next start sweeps the folder.
-        this.#options.logger.warn({ err: error }, 'a snapshot that was sent could not be removed')
+        this.#options.logger.warn({ err: error }, 'could not delete a sent snapshot')
       })
       .finally(() => this.#removals.delete(removal))
     this.#removals.add(removal)
@@ -209,7 +209,7 @@ export class SnapshotMaker implements SnapshotSource, AsyncDisposable {
   #asRefusal(error: unknown): HoldfastError {
     if (error instanceof HoldfastError) return error
     if (this.#abort.signal.aborted)
-      return new HoldfastError('shutting-down', 'This node is shutting down; no snapshot is made.')
+      return new HoldfastError('shutting-down', 'This node is shutting down; no snapshot was created.')
     this.#options.logger.error({ err: error }, 'the database could not be copied')
     const { code, message } = error as NodeJS.ErrnoException
     if (code === 'ENOSPC')

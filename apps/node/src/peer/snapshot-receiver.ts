@@ -105,7 +105,7 @@ export async function downloadSnapshot(options: DownloadOptions): Promise<ReadyS
     await makeDurable(paths, steps)
     const ready = { ...facts, from: client.member.nodeId, receivedAt: (options.now ?? Date.now)() }
     await steps.write(paths.ready, `${JSON.stringify(ready)}\n`)
-    logger.info({ ...ready }, 'received a snapshot; the next start puts it in place')
+    logger.info({ ...ready }, 'received a snapshot; it will be installed at the next start')
     return ready
   } catch (error) {
     await clearIncoming(dataFolder, steps)
@@ -133,7 +133,7 @@ function factsOf({ headers }: PeerAnswer): SnapshotFacts {
     sha256: headers[snapshotHeaders.sha256],
   })
   if (parsed.success) return parsed.data
-  throw new SnapshotError('damaged', 'The other node does not say what its snapshot is of.')
+  throw new SnapshotError('damaged', 'The other node sent no valid snapshot metadata.')
 }
 
 function checkWanted(
@@ -143,12 +143,12 @@ function checkWanted(
   if (facts.generation !== generation)
     throw new SnapshotError(
       'wrong-log',
-      `The snapshot is of log ${facts.generation || '(none)'}, and this node follows ${generation}.`,
+      `The snapshot belongs to log ${facts.generation || '(none)'}, but this node follows ${generation}.`,
     )
   if (facts.revision < minimumRevision)
     throw new SnapshotError(
       'wrong-log',
-      `The snapshot ends at revision ${facts.revision}, and ${minimumRevision} is needed: copy it from a node that is more up to date.`,
+      `The snapshot ends at revision ${facts.revision}, but ${minimumRevision} is needed: copy it from a node that is more up to date.`,
     )
 }
 
@@ -158,7 +158,7 @@ async function checkRoom(folder: string, bytes: number, space: typeof diskSpace)
   if (freeBytes - kept >= bytes) return
   throw new SnapshotError(
     'no-room',
-    `The state of the other node needs ${sizeText(bytes + kept)} free, and this disk has ${sizeText(freeBytes)}: free some space.`,
+    `The snapshot needs ${sizeText(bytes + kept)} of free space, but this disk has ${sizeText(freeBytes)}: free some space.`,
   )
 }
 
@@ -186,7 +186,7 @@ async function download(
     await file.close()
   }
   if (bytes !== facts.bytes)
-    throw new SnapshotError('cut', `The snapshot has ${facts.bytes} bytes, and ${bytes} came: try again.`)
+    throw new SnapshotError('cut', `Received ${bytes} of ${facts.bytes} snapshot bytes: try again.`)
   if (hash.digest('hex') !== facts.sha256)
     throw new SnapshotError('wrong-hash', 'The snapshot does not match its hash: try again.')
 }
@@ -194,11 +194,11 @@ async function download(
 function asCut(error: unknown, nodeId: string, how: string): Error {
   const { code } = error as NodeJS.ErrnoException
   if (code === 'ENOSPC')
-    return new SnapshotError('no-room', 'The disk became full while the snapshot was received.', {
+    return new SnapshotError('no-room', 'The disk filled up during the snapshot transfer.', {
       cause: error,
     })
   if (error instanceof PeerError) return error
-  return new SnapshotError('cut', `The snapshot of node ${nodeId} was cut off after ${how}: try again.`, {
+  return new SnapshotError('cut', `The snapshot from ${nodeId} was interrupted after ${how}: try again.`, {
     cause: error,
   })
 }
@@ -221,7 +221,7 @@ async function checkDatabase(path: string, facts: SnapshotFacts, signal: AbortSi
     chain === facts.chain
   )
     return
-  throw new SnapshotError('wrong-log', 'The snapshot has another state than the other node reported.')
+  throw new SnapshotError('wrong-log', "The snapshot's state differs from the state that its sender reported.")
 }
 
 /** The check opened it as a database, which may leave empty files beside it. */

@@ -43,7 +43,7 @@ export async function sendSnapshot(
 ): Promise<void> {
   const readers = sending.get(source) ?? 0
   if (readers >= peerBounds.snapshotReaders)
-    throw new HoldfastError('busy', `This node sends ${readers} snapshots already; try again later.`)
+    throw new HoldfastError('busy', `This node is already sending ${readers} snapshots; try again later.`)
   sending.set(source, readers + 1)
   const progress = setInterval(() => {
     if (!response.headersSent && !response.destroyed) response.writeProcessing()
@@ -53,7 +53,7 @@ export async function sendSnapshot(
     clearInterval(progress)
     try {
       if (snapshot.generation !== generation)
-        throw new HoldfastError('conflict', 'The log of this node is of another generation than the node.')
+        throw new HoldfastError('conflict', "This node's log belongs to another cluster generation.")
       await send(snapshot, response, stallMs)
     } finally {
       snapshot.release()

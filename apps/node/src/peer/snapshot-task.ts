@@ -22,21 +22,21 @@ export function runSnapshotTask(
 ): Promise<SnapshotTaskOutcome> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) {
-      reject(new SnapshotTaskError('it was called off', 'ABORT_ERR'))
+      reject(new SnapshotTaskError('it was cancelled', 'ABORT_ERR'))
       return
     }
     const worker = new Worker(threadUrl('snapshot-thread', import.meta.url), {
       workerData: task,
       name: 'holdfast-snapshot',
     })
-    let failure = new SnapshotTaskError('its thread ended', '')
+    let failure = new SnapshotTaskError('its thread exited', '')
     let result: SnapshotTaskOutcome | null = null
     const end = (why: string, code: string) => {
       failure = new SnapshotTaskError(why, code)
       void worker.terminate()
     }
-    const abort = () => end('it was called off', 'ABORT_ERR')
-    const timer = setTimeout(() => end(`it took over ${timeoutMs} ms`, 'ETIMEDOUT'), timeoutMs)
+    const abort = () => end('it was cancelled', 'ABORT_ERR')
+    const timer = setTimeout(() => end(`it timed out after ${timeoutMs} ms`, 'ETIMEDOUT'), timeoutMs)
     signal.addEventListener('abort', abort)
     worker.on('message', (message: SnapshotTaskResult) => {
       if (message.t === 'failed') failure = new SnapshotTaskError(message.message, message.code)

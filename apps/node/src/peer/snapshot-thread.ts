@@ -83,7 +83,7 @@ async function copy(
           fdatasyncSync(file)
           flushedBytes = bytes
           if (walBytesOf(databaseFile) > bounds.walBytes)
-            throw new Error('so much is written meanwhile that the write-ahead log would grow too large')
+            throw new Error('concurrent writes would make the write-ahead log too large')
         }
         // A growing write-ahead log costs more than a faster copy.
         if (walBytesOf(databaseFile) > bounds.hurryWalBytes) return bounds.stepPages
@@ -124,7 +124,7 @@ function check(file: string): { facts: DatabaseFacts; problem: string | null } {
     const newer = (
       db.prepare('SELECT migration_name FROM _prisma_migrations').pluck().all() as string[]
     ).find((name) => !known.has(name))
-    const problem = newer === undefined ? null : `it is of a newer version (migration ${newer})`
+    const problem = newer === undefined ? null : `it is from a newer version (migration ${newer})`
     return { facts: positionOf(db), problem }
   } finally {
     db.close()

@@ -31,7 +31,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
   const has = (service: Service) => config.services.includes(service)
   const log = new BesideLog(link, {
     clock,
-    onGone: () => restart('the process that owns the log ended, or asks for it'),
+    onGone: () => restart('the log process exited or requested a restart'),
   })
   log.tellAlerts(alerts)
   const core = makeAuthority(host, log)

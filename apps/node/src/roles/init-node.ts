@@ -55,7 +55,7 @@ export async function initNode(
     if (setup.setUp)
       throw new HoldfastError(
         'already-set-up',
-        `${folder.path} holds the facility ${directory.setting('facility', '')} already: serve it, or choose an empty folder.`,
+        `${folder.path} already contains the facility ${directory.setting('facility', '')}: run holdfast serve, or choose an empty folder.`,
       )
     const { recoveryCodes } = await setup.create({
       facility,

@@ -86,7 +86,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const copies = copiesPart(shared, {
     renew: () => {
       leaveOriginal(folder)
-      restart('this copy leaves the member its place')
+      restart("this copy is giving up the original's cluster membership")
     },
     leave: restart,
     place: () => {

@@ -52,7 +52,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const { port, caFingerprint, setupCode } = await serving.start()
   const url = urlOf(config.host, port)
   process.on('SIGUSR2', () => void serving.setBack())
-  await manager.ready(`serves ${url}`)
+  await manager.ready(`serving ${url}`)
   return {
     url,
     port,
@@ -167,7 +167,7 @@ class Serving {
    */
   async setBack(): Promise<void> {
     if (this.stopping.signal.aborted) return
-    this.logger.error('this machine was set back to a snapshot; the node ends, and has to be started again')
+    this.logger.error('this machine was rolled back to a snapshot; the node is exiting and must be restarted')
     try {
       await this.node?.setBack?.()
       await this.stop()
@@ -178,7 +178,7 @@ class Serving {
   }
 
   private async stopToStart(reason: string): Promise<void> {
-    this.logger.info({ reason }, 'the node restarts')
+    this.logger.info({ reason }, 'the node is restarting')
     try {
       await new Promise((resolve) => setTimeout(resolve, restartDelayMs))
       // A state may arrive while the node is still starting.

@@ -79,7 +79,7 @@ export function single({
   const copies = copiesPart(shared, {
     renew: (by) => {
       beginNewIdentity(host, by)
-      restart('this copy becomes a node of its own')
+      restart('this copy is becoming a separate node')
     },
     leave: null,
   })

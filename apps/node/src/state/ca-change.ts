@@ -25,7 +25,7 @@ export const caChangeOf = (directory: Pick<Directory, 'setting'>): CaChange | nu
 export const beingReplaced = () =>
   new HoldfastError(
     'conflict',
-    'The CA is being replaced already: wait for the end of its overlap, or end it.',
+    'The CA is already being replaced: wait until the overlap ends, or end it now.',
   )
 
 /** What the state says of the facility's names and its CA. */

@@ -16,7 +16,7 @@ const listening: Refusal = ['forbidden', 'Only posters and managers may write in
 const notPinning: Refusal = ['forbidden', 'Only managers may pin messages in an announcement channel.']
 const notAuthor: Refusal = ['forbidden', 'Only its author may edit a message.']
 const notManager: Refusal = ['forbidden', 'Only its author or a manager of the channel may delete a message.']
-const closed: Refusal = ['not-found', 'This message is older than what you may read in its channel.']
+const closed: Refusal = ['not-found', 'This message is older than the history that you may read.']
 
 /** The rule for `read`, where only the person's number is at hand. */
 export const mayRead = (channel: ChannelRecord | undefined, personNo: number): boolean =>

@@ -33,16 +33,16 @@ export function admitFile(rules: FileRules, { name, size, personNo }: NewFile, s
   const { largestFileMb, personFilesGb, facilityFilesGb, refusedFileTypes } = rules
   const ending = name.toLowerCase().split('.').slice(1).at(-1)
   if (ending !== undefined && refusedFileTypes.split(' ').includes(ending))
-    refuse('forbidden', `Files of the type ${ending} are not taken here.`)
-  if (size > largestFileMb * mb) refuse('too-large', `A file can have ${largestFileMb} MB at most here.`)
+    refuse('forbidden', `Files of type ${ending} are not allowed.`)
+  if (size > largestFileMb * mb) refuse('too-large', `The file exceeds the limit of ${largestFileMb} MB.`)
   if (personFilesGb > 0 && sum(ownSql, personNo) + size > personFilesGb * gb)
     refuse(
       'too-many',
-      `Your files would take more than ${personFilesGb} GB together; delete some that are not needed any more.`,
+      `This file would exceed your file quota of ${personFilesGb} GB; delete files that you no longer need.`,
     )
   const all = () => sum('SELECT coalesce(sum(bytes), 0) FROM file_sum')
   if (facilityFilesGb > 0 && all() + size > facilityFilesGb * gb)
-    refuse('too-many', `The files of the facility would take more than ${facilityFilesGb} GB together.`)
+    refuse('too-many', `This file would exceed the facility's file quota of ${facilityFilesGb} GB.`)
 }
 
 /** What a file takes besides its content: a block, a row, and an inode, of which ext4 has one for every 16 KB. */
@@ -60,7 +60,7 @@ export function admitUpload(rules: FileRules, file: NewFile, sum: Sum): void {
   if (personFilesGb > 0 && sum(ownRoomSql, file.personNo) + file.size > personFilesGb * gb)
     throw new HoldfastError(
       'too-many',
-      `Your files would take more than ${personFilesGb} GB together, with ${overheadBytes / 1024} KB for keeping each; delete some that are not needed any more.`,
+      `This file would exceed your file quota of ${personFilesGb} GB (each file counts ${overheadBytes / 1024} KB extra); delete files that you no longer need.`,
     )
 }
 
@@ -76,7 +76,7 @@ export function admitComing(
   if (personFilesGb > 0 && sum(ownSql, personNo) + comingBytes > 2 * personFilesGb * gb)
     throw new HoldfastError(
       'too-many',
-      `Your unfinished uploads are far more than the ${personFilesGb} GB that your files may take; finish or cancel one, or wait a day.`,
+      `Your files and unfinished uploads would exceed twice your file quota of ${personFilesGb} GB; finish or cancel an upload, or wait 1 day.`,
     )
 }
 
@@ -94,7 +94,7 @@ export function channelFault(
       to,
     )
   if (channelFilesGb === 0 || used() + size <= channelFilesGb * gb) return null
-  return `The files of this channel would take more than ${channelFilesGb} GB together.`
+  return `These files would exceed the channel's file quota of ${channelFilesGb} GB.`
 }
 
 /** Messages of the channel from before this time lose their files. */

@@ -273,7 +273,7 @@ export class StateMachine {
       applying.at = before.at
       if (error instanceof HoldfastError) return { refused: [error.code, error.message] }
       const why = error instanceof Error ? error.message : String(error)
-      return { refused: ['internal', `The command ${name} is not what it should be: ${why}`] }
+      return { refused: ['internal', `The command ${name} is malformed: ${why}`] }
     }
   }
 

@@ -15,7 +15,7 @@ export const isProposedByNodes = (name: string): boolean => handlers[name]?.by =
 export function admitProposer(directory: Directory, name: string, actor: Actor): void {
   if (!presentRulesHold(directory)) return
   if (actor.id === systemActor.id) {
-    if (!isProposedByNodes(name)) refuse('forbidden', `No node proposes ${name} by itself.`)
+    if (!isProposedByNodes(name)) refuse('forbidden', `A node may not propose ${name} by itself.`)
   } else if (handlers[name]?.by !== 'stranger' && !directory.people.has(actor.id))
-    refuse('forbidden', `${name} is proposed by nobody whom this facility knows.`)
+    refuse('forbidden', `${name} was proposed by an unknown user.`)
 }

@@ -88,17 +88,17 @@ export function parseHeader(line: Buffer): SegmentHeader | string {
   }
   if (typeof value !== 'object' || value === null) return 'cannot be read'
   const { format, version, facility, firstSeq, previous } = value as Record<string, unknown>
-  if (format !== formatName) return 'does not name the format of an audit segment'
+  if (format !== formatName) return 'is not in the audit segment format'
   if (version !== formatVersion)
     return `has format version ${String(version)}; this program reads ${formatVersion}`
   if (typeof facility !== 'string' || typeof firstSeq !== 'number' || typeof previous !== 'string') {
     return 'lacks a field'
   }
-  if (!hexPattern.test(previous)) return 'was changed: the hash before the segment is none'
+  if (!hexPattern.test(previous)) return "was modified: the previous segment's hash is not valid"
   const header = { facility, firstSeq, previous: Buffer.from(previous, 'hex') }
   // Bytes are compared, not text: bytes that are not UTF-8 would read as the same replacement character.
   const written = Buffer.from(encodeHeader(header))
-  return written.subarray(0, -1).equals(line) ? header : 'was changed: its hash does not fit its text'
+  return written.subarray(0, -1).equals(line) ? header : 'was modified: its hash does not match its text'
 }
 
 const linePattern = /^([0-9a-f]{64}) (\{"seq":(\d{1,15}),.*)$/s

@@ -99,7 +99,7 @@ export class SegmentTail {
     this.#position = end.position
     if (complete) {
       if (end.tornBytes === 0) return 0
-      throw new AuditDamageError(`${path} is complete, and yet its last line is cut off`)
+      throw new AuditDamageError(`${path} is closed, but its last line is truncated`)
     }
     const file = await this.#options.openFile(path, constants.O_RDWR)
     this.#current = { name, file, sizeBytes: end.sizeBytes, events: end.events }
@@ -173,9 +173,9 @@ export class SegmentTail {
   /** @throws AuditDamageError when somebody else removed or changed the segment since the last write */
   async #checkAlone(current: Current): Promise<void> {
     const { nlink, size } = await current.file.stat()
-    if (nlink === 0) throw new AuditDamageError(`${current.name} was removed while the node wrote it`)
+    if (nlink === 0) throw new AuditDamageError(`${current.name} was deleted while it was being written`)
     if (size === current.sizeBytes) return
-    throw new AuditDamageError(`${current.name} has ${size} bytes, and the node wrote ${current.sizeBytes}`)
+    throw new AuditDamageError(`${current.name} has ${size} bytes, but the node wrote ${current.sizeBytes}`)
   }
 
   /** Drops what a failed attempt or a crash left behind the last event that is on disk. */

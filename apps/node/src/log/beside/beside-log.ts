@@ -33,7 +33,7 @@ export async function linkToLog({
   for (let told = ''; ; ) {
     const tried = await greet(dataDir, { t: 'hello', version, services })
     if (tried instanceof WebSocket) return tried
-    if (tried !== told) logger.info(`waits for the process of ${dataDir} that has the service log: ${tried}`)
+    if (tried !== told) logger.info(`waiting for the log process of ${dataDir}: ${tried}`)
     told = tried
     await sleep(againMs, undefined, { signal })
   }

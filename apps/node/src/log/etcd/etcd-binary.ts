@@ -8,7 +8,7 @@ import { EtcdBinaryError } from './errors.ts'
  * a word; 3.6 has another data format.
  */
 const minimumPatch = 13
-const accepted = `3.5.${minimumPatch} or newer of 3.5`
+const accepted = `3.5.${minimumPatch} or a later 3.5 release`
 const systemPath = '/usr/bin/etcd'
 /** How many folders above this module the program's own may lie: sources are five below it. */
 const maxRootDepth = 6
@@ -16,7 +16,7 @@ const maxRootDepth = 6
 const versionTimeoutMs = 10_000
 const maxVersionBytes = 65_536
 const remedy =
-  'install etcd-server of Debian 13, or download it by running npm start in the checkout or by repeating npm install --global'
+  "install Debian 13's etcd-server, or download it by running npm start in the checkout or by repeating npm install --global"
 
 export interface EtcdBinary {
   path: string
@@ -43,7 +43,7 @@ export function findEtcd(
     const binary = examine(configured)
     if ('version' in binary) return { path: configured, version: binary.version }
     throw new EtcdBinaryError(
-      `the configured etcd cannot be used: ${binary.problem}; give the path of etcd ${accepted}, or none to have it found`,
+      `the configured etcd cannot be used: ${binary.problem}; set the path to etcd ${accepted}, or unset it for automatic detection`,
     )
   }
   const problems: string[] = []
@@ -95,7 +95,7 @@ function examine(path: string): { version: string } | { problem: string } {
   })
   if (run.error) return { problem: `${path} cannot be run (${(run.error as NodeJS.ErrnoException).code})` }
   const [, version, minor, patch] = /^etcd Version: ((\d+\.\d+)\.(\d+))/m.exec(run.stdout) ?? []
-  if (version === undefined) return { problem: `${path} does not say its version as etcd does` }
+  if (version === undefined) return { problem: `${path} did not report an etcd version` }
   if (minor !== '3.5' || Number(patch) < minimumPatch) return { problem: `${path} is ${version}` }
   return { version }
 }

@@ -111,7 +111,7 @@ export class EtcdLog implements Log {
         reachesMajority(await this.client.members(false), this.status?.memberId ?? '', options.credentials()),
       restart: (leaderlessMs) =>
         this.process.startAgain(
-          `no leader for ${Math.round(leaderlessMs)} ms, although a majority can be reached`,
+          `no leader for ${Math.round(leaderlessMs)} ms, although a majority is reachable`,
         ),
     })
     this.reports = new NodeReports({
@@ -320,12 +320,12 @@ export class EtcdLog implements Log {
   private async takeOver(): Promise<void> {
     const { generation, adopts } = this.o
     if (adopts === 'nothing') {
-      this.restore('its Raft log was lost, and it has joined again')
+      this.restore('it rejoined after losing its Raft log')
       return
     }
     if (this.position?.generation === generation) return
     if (adopts === 'member') {
-      this.restore('this node has no state of this cluster yet')
+      this.restore('this node has no copy of the cluster state yet')
       return
     }
     // A state of an earlier cluster is what a recovery left of it.
@@ -358,8 +358,8 @@ export class EtcdLog implements Log {
       },
       ended: (reason, compactRevision) => {
         if (id !== this.watches) return
-        this.o.logger.debug({ reason, compactRevision }, 'the watch of the log ended')
-        if (compactRevision > 0) this.restore('the log no longer goes back to where this node stopped')
+        this.o.logger.debug({ reason, compactRevision }, 'the log watch ended')
+        if (compactRevision > 0) this.restore("the log was compacted past this node's position")
         else this.followAgain(watchAgainMs)
       },
     })
@@ -435,7 +435,7 @@ export class EtcdLog implements Log {
     this.restoreAsked = true
     this.unfollow()
     if (this.ownState === 'online') this.ownState = 'restoring'
-    const restoring = `This node copies its state from another one: ${reason}`
+    const restoring = `This node is copying its state from another node: ${reason}`
     this.waiters.end(restoring)
     this.block(restoring)
     this.o.onRestoreNeeded(reason)

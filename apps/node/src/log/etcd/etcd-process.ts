@@ -146,7 +146,7 @@ export class EtcdProcess {
       if (!this.stopping) this.again(why, performance.now() - this.startedAt)
     }
     child.on('error', (error) => end(`etcd cannot be started: ${error.message}`))
-    child.on('exit', (code, signal) => end(`etcd ended (${signal ?? `code ${code}`})${this.words.text}`))
+    child.on('exit', (code, signal) => end(`etcd exited (${signal ?? `code ${code}`})${this.words.text}`))
   }
 
   /** Lets etcd run for at most this long, without a restart: a member that is being removed still has to vote on its removal. */
@@ -172,7 +172,7 @@ export class EtcdProcess {
   /** Ends it at once, connections and all; it starts again by itself. */
   startAgain(why: string): void {
     if (this.child === null || this.stopping) return
-    this.o.logger.warn({ why }, 'etcd is restarted, because its connections to the others hang')
+    this.o.logger.warn({ why }, 'restarting etcd because its peer connections are stalled')
     this.isAsked = true
     this.child.kill('SIGKILL')
   }
@@ -269,6 +269,6 @@ export class EtcdProcess {
 
   private logged(line: string): void {
     this.words.hear(line.slice(0, lineCharacters))
-    this.o.logger.debug({ etcd: line.slice(0, lineCharacters) }, 'etcd says')
+    this.o.logger.debug({ etcd: line.slice(0, lineCharacters) }, 'etcd output')
   }
 }

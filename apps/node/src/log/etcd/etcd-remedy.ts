@@ -1,27 +1,27 @@
 /** What etcd says when it cannot run → what an operator does about it. */
 const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
-  [/no space left on device/i, 'The disk is full: make room on it.'],
+  [/no space left on device/i, 'The disk is full: free some space.'],
   [
     /address already in use/i,
     'Another program uses one of its ports: stop it, or change etcdPort or raftPort.',
   ],
   [
     /cannot be started/i,
-    'Its program is missing or cannot be run: install etcd again, or set etcdPath to where it is.',
+    'The etcd binary is missing or cannot be run: reinstall etcd, or set etcdPath.',
   ],
   [
     /permission denied/i,
-    'It may not read or write its files: give the data folder back to the user that runs Holdfast.',
+    'etcd cannot read or write its files: make the user that runs Holdfast the owner of the data folder.',
   ],
   [
     /permanently removed|has already been removed/i,
-    'This node was removed from the cluster: stop it and let it join again (holdfast cluster join).',
+    'This node was removed from the cluster: stop it and join it again (holdfast cluster join).',
   ],
 ]
 
 /** For every other cause, damaged files and a log that lacks its end among them. */
 const replace =
-  'Restart the node. If that does not help, its copy of the log is damaged: remove the node from the cluster, and let it join again with the folder that it has (holdfast cluster join): what only it took goes back to its senders.'
+  'Restart the node. If that does not help, its Raft log is damaged: remove the node from the cluster and join it again with its existing data folder (holdfast cluster join). Messages that only it holds return to their senders as undelivered.'
 
 /** @param said etcd's last words */
 export const remedyOf = (said: string): string =>

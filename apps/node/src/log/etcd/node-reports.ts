@@ -125,7 +125,7 @@ export class NodeReports {
     const jumped = offset - this.offset
     this.offset = offset
     if (Math.abs(jumped) < jumpMs) return now
-    this.logger.warn({ jumpedMs: Math.round(jumped) }, 'the clock of this machine was set')
+    this.logger.warn({ jumpedMs: Math.round(jumped) }, 'the system clock jumped')
     for (const report of this.heard.values()) {
       report.heardAt += jumped
       if (report.nodeId !== this.nodeId) report.skewMs -= jumped
@@ -160,7 +160,7 @@ export class NodeReports {
       await this.client.put(prefix + this.nodeId, JSON.stringify(this.compose()), reportMs * 2)
       this.onWritten(this.clock.monotonic() - startedAt)
     } catch (error) {
-      this.logger.debug({ err: error }, 'the report of this node was not written')
+      this.logger.debug({ err: error }, "could not write this node's status report")
     } finally {
       this.telling = false
     }

@@ -227,7 +227,7 @@ export class Proposals {
         if (flight.settled || flight.tries !== tries) return
         const code = error instanceof EtcdError ? error.code : null
         this.lastProblem = error instanceof Error ? error.message : String(error)
-        this.logger.debug({ err: error, batch: flight.no }, 'a batch was not written; it is written again')
+        this.logger.debug({ err: error, batch: flight.no }, 'could not write a batch; retrying')
         const pause = code === overloaded ? proposalBounds.overloadedMs : proposalBounds.againMs
         setTimeout(() => {
           if (!flight.settled && flight.tries === tries) this.write(flight)

@@ -46,7 +46,7 @@ export class TakeOver {
       this.saidAt = now
       this.logger.error(
         { reason },
-        'this node cannot take part yet: its database cannot be written; free some space on its disk, and it continues by itself',
+        'this node cannot participate yet: its database is not writable; free some disk space and it will resume automatically',
       )
     }
     this.timer = setTimeout(() => this.post(task), againMs)

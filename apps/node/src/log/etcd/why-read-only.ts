@@ -19,20 +19,20 @@ export interface Situation {
 /** Why a member takes no changes, for everybody who uses it; null: it does. What is technical stands in alerts and logs. */
 export function whyReadOnly(now: Situation): string | null {
   const cause = causeOf(now)
-  return cause === null ? null : `${cause} You can read, but not send or change anything, until it does.`
+  return cause === null ? null : `${cause} For now you can read, but not send or change anything.`
 }
 
 function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): string | null {
-  const stale = hasTakenPart ? '' : ' It has not since it started, so what it shows may be out of date.'
+  const stale = hasTakenPart ? '' : ' It has not synchronised since it started, so its data may be out of date.'
   const more = `${stale}${lost === null ? '' : ` ${lost}`}`
   // An etcd that starts without a majority does not answer either.
   if (leader === undefined)
     return fails
-      ? 'This node does not take part in the cluster, because its etcd does not run; an administrator has to look.'
-      : `This node does not take part in the cluster.${more}`
-  if (leader === null) return `This node cannot reach the others.${more}`
-  if (!hasEpoch) return 'This node does not take part in the cluster yet.'
+      ? 'This node is disconnected from the cluster because its etcd is not running; tell an administrator.'
+      : `This node is disconnected from the cluster.${more}`
+  if (leader === null) return `This node cannot reach the other nodes.${more}`
+  if (!hasEpoch) return 'This node is still connecting to the cluster.'
   if (oldestMs > stuckMs)
-    return `The cluster has not confirmed a change for ${Math.round(oldestMs / 1000)} s.`
+    return `The cluster has not committed a change for ${Math.round(oldestMs / 1000)} s.`
   return null
 }

@@ -75,18 +75,18 @@ export async function openCourier<Key extends Uint8Array>(
       if (isDeepStrictEqual(frame, lastFrame)) return
       yield frame
     }
-    throw new HoldfastError('bad-request', 'This file is not whole: copy it again.')
+    throw new HoldfastError('bad-request', 'This courier file is incomplete: copy it again.')
   }
   return { header, key, frames: frames(key) }
 }
 
-const foreign = () => new HoldfastError('bad-request', 'This file is of another facility, or was changed.')
+const foreign = () => new HoldfastError('bad-request', 'This courier file is from another facility or was modified.')
 
 function readHeader(text: string | undefined): CourierHeader {
   try {
     return headerSchema.parse(JSON.parse(text ?? ''))
   } catch {
-    throw new HoldfastError('bad-request', 'This is no file of holdfast courier export.')
+    throw new HoldfastError('bad-request', 'This is not a file from holdfast courier export.')
   }
 }
 

@@ -191,7 +191,7 @@ export class FollowLog implements Log {
     }, watchMs)
     // The index is 0 also while all records come again.
     if (at === 0) {
-      this.#o.logger.info('waits for the first copy from home')
+      this.#o.logger.info('waiting for the initial sync from the core')
       await new Promise<void>((resolve) => {
         this.#onFirst = resolve
       })
@@ -239,13 +239,13 @@ export class FollowLog implements Log {
     this.admit()
     if (name === 'session.create' && !this.#isLive)
       return void this.#sessions.open(payload as SessionPayload, settle)
-    throw noChanges('This edge node changes nothing by itself; ask again when its line to home is back.')
+    throw noChanges('The link to the core is down, so this change is not possible; try again later.')
   }
 
   /** @throws HoldfastError `no-quorum` while the line is cut */
   async readIndex(): Promise<void> {
     const answer = await this.#ask((n) => ({ t: 'ask', n }))
-    if (answer === null || isRefusal(answer)) throw noChanges('Home does not say what is newest.')
+    if (answer === null || isRefusal(answer)) throw noChanges('The core did not report its latest state.')
   }
 
   /** Asks for the session of a token that was shown here. @returns whether home has answered */
@@ -393,7 +393,7 @@ export class FollowLog implements Log {
   #refuse(reason: string): void {
     const refused = takesNothing(reason)
     if (this.#refused === refused) return
-    this.#o.logger.error(`home does not accept this edge node: ${reason}`)
+    this.#o.logger.error(`the core rejected this edge node: ${reason}`)
     this.#refused = refused
     void this.#store.ask('refuse', refused).catch(() => {})
     // Of a line that was there its end is told next.
@@ -408,7 +408,7 @@ export class FollowLog implements Log {
     this.#since = this.#o.clock.now()
     this.#onFirst?.()
     this.#onFirst = null
-    this.#o.logger.info({ home: this.#line.url, index: this.index }, 'follows home')
+    this.#o.logger.info({ home: this.#line.url, index: this.index }, 'replicating from the core')
     this.#o.onLine()
     this.peers.opened()
     void this.#sessions.end()
@@ -434,7 +434,7 @@ export class FollowLog implements Log {
     for (const answered of unanswered) answered(null)
     if (!wasLive || this.#isStopping) return
     this.#since = this.#o.clock.now()
-    this.#o.logger.warn({ home: this.#line.url }, 'the line to home is cut')
+    this.#o.logger.warn({ home: this.#line.url }, 'the link to the core is down')
     this.#o.onLine()
     this.peers.cut()
   }
@@ -468,10 +468,10 @@ const changesAccess = (effect: Effect): boolean =>
 const usedUp = () =>
   new HoldfastError(
     'busy',
-    'The line of this site to home has carried what it may in an hour; this works again within the next one.',
+    "This site's link to the core has used up its hourly quota; try again within 1 hour.",
     { retryAfterMs: watchMs },
   )
 
 /** What is written on the disk by then stays there, and can be carried home. */
 const takesNothing = (reason: string): string =>
-  `Home takes nothing from this site any more: ${reason}. Go on at another node; an administrator can carry home what waits here.`
+  `The core no longer accepts messages from this site: ${reason}. Use another node; an administrator can send the queued messages to the core by courier.`

@@ -24,7 +24,7 @@ const outbox = new Outbox(outboxDb)
 let hasGap = true
 
 function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
-  if (hasGap) throw new Error('what home sent before this was not stored')
+  if (hasGap) throw new Error('earlier data from the core was not stored')
   hasGap = true
   // On the disk before the state loses them.
   const lost = frames.flatMap((frame) => undoneBy(state, frame)).sort((a, b) => a.at - b.at)

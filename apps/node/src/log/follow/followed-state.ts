@@ -351,7 +351,7 @@ export class FollowedState implements RowReader {
       channelNo,
     )[0]
     if (channel === undefined)
-      throw new Error(`home sent entries of channel ${channelNo}, but not the channel`)
+      throw new Error(`the core sent entries for unknown channel ${channelNo}`)
     const texts: string[] = []
     for (const [i, entry] of list.entries()) {
       const text = this.#storeEntry({ channelNo, channelId: channel.id, seq: first + i, at }, entry)

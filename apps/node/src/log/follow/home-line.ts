@@ -161,7 +161,7 @@ export class HomeLine {
       if (this.#isStopped) return
       const isRefused = code === closeCodes.revoked
       if (isRefused) this.#o.onRefused(String(reason))
-      this.#o.logger.debug({ url: this.url, code, problem }, 'no line to home')
+      this.#o.logger.debug({ url: this.url, code, problem }, 'no link to the core')
       this.#o.onCut()
       const { firstWaitMs, longestWaitMs, refusedWaitMs } = lineBounds
       const waitMs = isRefused

@@ -88,7 +88,7 @@ export class LineStream extends Duplex {
   /** @throws Error when the other end sends more than it may */
   received(data: Buffer): void {
     this.#open += data.length
-    if (this.#open > aheadBytes) throw new Error('a stream of the line has more than it may')
+    if (this.#open > aheadBytes) throw new Error('a link stream exceeded its flow control window')
     this.#unread.push(data)
     this.#pass()
   }

@@ -106,9 +106,9 @@ export class LineStreams implements LineSource {
   }
 
   #receive(data: Buffer): void {
-    if (data.length < headBytes) throw new Error('a frame of a stream is too short')
+    if (data.length < headBytes) throw new Error('a stream frame is too short')
     const { text, files } = this.#said
-    if (text.length + files.length > mostSaid) throw new Error('what is said of the streams is not taken')
+    if (text.length + files.length > mostSaid) throw new Error('too many stream frames are queued')
     const [type, no, payload] = [data.readUInt8(0), data.readUInt32BE(1), data.subarray(headBytes)]
     // It may have been closed here meanwhile.
     const stream = this.#streams.get(no)

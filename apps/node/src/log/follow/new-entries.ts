@@ -99,7 +99,7 @@ export class NewEntries {
 }
 
 /** At a gateway: the client keeps the message, and sends it again when it can be stored. */
-const noLine = () => noChanges('This gateway has no connection to its node; nothing is lost.')
+const noLine = () => noChanges('This gateway has no connection to the core; nothing is lost.')
 
 const errorOf = ([, code, message, retryAfterMs]: Extract<Answer, { 3: unknown }>): HoldfastError =>
   new HoldfastError(code as ErrorCode, message, retryAfterMs === null ? {} : { retryAfterMs })

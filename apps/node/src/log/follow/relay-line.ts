@@ -49,7 +49,7 @@ export class RelayLine {
         this.#isLive = true
         this.#line.isGood()
         this.#refused = null
-        options.logger.info({ home: this.#line.url }, 'this relay is known at home')
+        options.logger.info({ home: this.#line.url }, 'this relay is connected to the core')
         this.peers.opened()
       },
       onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
@@ -57,7 +57,7 @@ export class RelayLine {
         this.#isLive = false
       },
       onRefused: (reason) => {
-        if (this.#refused === null) options.logger.error(`home does not accept this relay: ${reason}`)
+        if (this.#refused === null) options.logger.error(`the core rejected this relay: ${reason}`)
         this.#refused = reason
       },
     })

@@ -107,5 +107,5 @@ export class SiteSessions {
 const notHere = () =>
   new HoldfastError(
     'no-quorum',
-    'This site is cut off from home. Until the line is back, you can sign in here on an approved device with which you did so before.',
+    "This site's link to the core is down. Until it is back, you can sign in here only on an approved device that you have used here before.",
   )

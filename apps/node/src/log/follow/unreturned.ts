@@ -12,7 +12,7 @@ import { unreturnedFile } from './protocol.ts'
 export type Unreturned = Pick<NewEntry, 'personNo' | 'channelNo' | 'clientId' | 'command' | 'at'>
 
 export const unreturnedText = (messages: number): string =>
-  `home was restored and cannot take back ${messages} messages; they are in ${unreturnedFile}`
+  `the core was restored and cannot return ${messages} undelivered messages; they are in ${unreturnedFile}`
 
 /**
  * Ends when they are on the disk. After a crash a message may stand there twice, with the same id.

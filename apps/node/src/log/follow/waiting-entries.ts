@@ -240,7 +240,7 @@ export class WaitingEntries {
       }
     } catch (error) {
       // The thread has ended, or is started again; the entries are on the disk.
-      logger.debug({ err: error }, 'what waits for home is sent later')
+      logger.debug({ err: error }, 'queued entries will be sent to the core later')
     } finally {
       this.#isReplaying = false
     }

@@ -67,7 +67,7 @@ export async function prepareNode(options: {
 }): Promise<PreparedNode> {
   const { file, key, folder, isTrial = false, say = () => {} } = options
   const name = basename(file)
-  say('comparing the file with its SHA-256')
+  say("verifying the file's SHA-256")
   const head = await checkOuter(file)
   // A forger leaves the signature out.
   if (!head.about.signed && !options.allowUnsigned)
@@ -78,9 +78,9 @@ export async function prepareNode(options: {
   const manifest = await unpack(file, { head, key, folder, fileBytes })
   say('checking the database')
   const counts = checkCopy(join(folder, 'cluster.db'), { manifest, name })
-  if (places !== null) say('copying and checking the files of messages')
+  if (places !== null) say('copying and checking attached files')
   const { files, lostFiles } = await restoreFiles(places, { folder, key, isTrial })
-  say('taking it over')
+  say('adopting the restored data')
   const nodeName = options.nodeName ?? manifest.node.name
   const taken = await takeOver(folder, { manifest, nodeName, sha256: head.sha256 })
   await writeRestoredNote(folder, {
@@ -91,7 +91,7 @@ export async function prepareNode(options: {
   say('verifying the audit log')
   const audit = await verifyAudit({ folder: join(folder, 'audit'), database: join(folder, 'cluster.db') })
   if (!audit.ok)
-    throw new BackupError('unsound', `${name} holds an audit log that does not verify: ${audit.faults[0]}.`)
+    throw new BackupError('unsound', `The audit log in ${name} failed verification: ${audit.faults[0]}.`)
   return { head, manifest, ...counts, files, lostFiles, ...taken, nodeName, audit }
 }
 
@@ -124,7 +124,7 @@ function checkCopy(path: string, { manifest, name }: { manifest: Manifest; name:
     ]
     for (const [i, [what, value]] of Object.entries(found).entries())
       if (value !== said[i])
-        throw unsound(`the ${what} of its database is ${value}, and its manifest says ${said[i]}`)
+        throw unsound(`the ${what} of its database is ${value}, but its manifest says ${said[i]}`)
     checkDensity(db, machine, unsound)
     machine.leave()
     const messages = db.prepare('SELECT count(*) FROM message').pluck().get() as number
@@ -141,7 +141,7 @@ function migrateCopy(db: Database.Database, name: string): void {
     if (error instanceof MigrationError && error.fault === 'newer')
       throw new BackupError(
         'newer',
-        `${name} was made by a later version (it has the migration ${error.migration}): install that version, then restore.`,
+        `${name} was created by a newer version (it has the migration ${error.migration}): install that version, then restore.`,
         { cause: error },
       )
     throw error

@@ -42,7 +42,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<PreparedNo
     // A node that runs there is reported first: that is the more urgent news.
     if (existsSync(join(folder, 'cluster.db'))) acquireLock(folder).release()
     const what = names.includes('cluster.db')
-      ? 'holds a node'
+      ? 'already contains a node'
       : `is not empty (${names.slice(0, 3).join(', ')})`
     throw new RestoreRefusedError(`${folder} ${what}: restore into an empty folder.`)
   }

@@ -28,7 +28,7 @@ export function prepareBeside(
       workerData: request,
       name: 'holdfast-restore',
     })
-    let failure: Error | null = new Error('the thread that restores the backup ended')
+    let failure: Error | null = new Error('the restore thread exited')
     const abort = () => void worker.terminate()
     signal.addEventListener('abort', abort)
     worker.on('message', (message: FromRestoreThread) => {

@@ -84,12 +84,12 @@ const checkpoint: Handler<{ size: number; root: string; origin: string; node: st
   if (!Number.isSafeInteger(p.size) || p.size < 1 || p.size > applying.auditSeq)
     return refuse(
       'bad-request',
-      `A checkpoint covers between 1 and ${applying.auditSeq} events, not ${p.size}.`,
+      `A checkpoint must cover between 1 and ${applying.auditSeq} events, not ${p.size}.`,
     )
   if (newest !== undefined && p.size <= newest.size)
-    return refuse('conflict', `There is a checkpoint of ${newest.size} events already.`)
+    return refuse('conflict', `A checkpoint of ${newest.size} events already exists.`)
   if (!isOrigin(p.origin) || (newest !== undefined && readCheckpoint(newest.note).origin !== p.origin))
-    return refuse('bad-request', 'The checkpoint is of another audit log.')
+    return refuse('bad-request', 'The checkpoint belongs to another audit log.')
   const root = rootOf(p.root)
   const made: Checkpoint = { origin: p.origin, size: p.size, root }
   if (!isLineBy(made, p.line, logKey(p.origin, keyOf(applying, p.node))))
@@ -112,13 +112,13 @@ const cosign: Handler<{ size: number; node: string; line: string }> = (applying,
   const signed = readCheckpoint(row.note)
   const by = keyOf(applying, p.node)
   if (signed.lines.some((line) => isBy(line, logKey(signed.origin, by))))
-    return refuse('bad-request', `The node ${p.node} made this checkpoint itself.`)
+    return refuse('bad-request', `The node ${p.node} cannot co-sign its own checkpoint.`)
   if (!isLineBy(signed, p.line, by)) return refuse('bad-request', notSigned(p.node))
   const known = signed.lines.some((line) => isBy(line, by))
   const note = withLine(row.note, p.line)
   if (!known) {
     if (signed.lines.length >= maxLines || Buffer.byteLength(note) > maxNoteBytes)
-      return refuse('too-large', 'This checkpoint has as many signatures as it can hold.')
+      return refuse('too-large', 'This checkpoint has the maximum number of signatures.')
     applying.run('UPDATE checkpoint SET note = ? WHERE size = ?', note, p.size)
     applying.changed('checkpoint', String(p.size))
   }
@@ -131,7 +131,7 @@ const disputed: Handler<{ size: number; node: string; root: string }> = (applyin
   keyOf(applying, p.node)
   const root = rootOf(p.root)
   if (root.equals(row.root))
-    return refuse('bad-request', `The node ${p.node} has the root of the checkpoint.`)
+    return refuse('bad-request', `The root hash of the node ${p.node} matches the checkpoint.`)
   const disputes = disputesOf(applying)
   if (disputes.some((each) => each.node === p.node)) return
   storeDisputes(applying, [...disputes, { node: p.node, size: p.size, root: p.root, at: applying.at }])
@@ -185,12 +185,12 @@ function keyOf(applying: Applying, node: string): VerifierKey {
   const row = applying.get<{ auditKey: string | null }>('SELECT auditKey FROM node WHERE id = ?', node)
   if (row === undefined) return refuse('not-found', `There is no node ${node} in this facility.`)
   const parsed = row.auditKey === null ? null : parseKey(row.auditKey)
-  return parsed ?? refuse('bad-request', `The node ${node} has published no key for checkpoints.`)
+  return parsed ?? refuse('bad-request', `The node ${node} has not published a checkpoint key.`)
 }
 
 function rootOf(text: string): Buffer {
   const root = decodeBase64(text)
-  return root?.length === hashBytes ? root : refuse('bad-request', 'A root has 32 bytes in base64.')
+  return root?.length === hashBytes ? root : refuse('bad-request', 'A root hash must be 32 bytes in base64.')
 }
 
 /** Looks at the one checkpoint that has just become old. */
@@ -204,7 +204,7 @@ function thinOut(applying: Applying): void {
     applying.run('DELETE FROM checkpoint WHERE size = ?', old.size)
 }
 
-const notSigned = (node: string) => `The line is not a signature of the node ${node} under this checkpoint.`
+const notSigned = (node: string) => `The checkpoint signature of the node ${node} is not valid.`
 
 export const auditHandlers = {
   'audit.key': { apply: key, by: 'node' },

@@ -36,9 +36,9 @@ export interface SessionPayload {
 export type ShownFactor = FactorProof['kind'] | 'session'
 
 export const wrongPassword = 'Name or password is wrong.'
-export const unknownPasskey = 'Nobody here has this passkey any more; sign in another way.'
+export const unknownPasskey = 'This passkey is no longer registered; sign in another way.'
 export const codeNeeded =
-  'Enter the code of your app as well. A client of version 0.1 cannot send it and must be updated.'
+  'Also enter the code from your authenticator app. A 0.1 client cannot send it and must be updated.'
 
 /** Sessions that one person may have; the oldest goes when another comes. */
 const maxSessionsPerPerson = 100
@@ -122,7 +122,7 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
 
 const endSession: Handler<{ id: string; reason: string }> = (applying, { id, reason }, actor) => {
   const session = applying.directory.sessions.get(id)
-  if (session === undefined) return refuse('not-found', 'This session has ended already.')
+  if (session === undefined) return refuse('not-found', 'This session has already ended.')
   removeSession(applying, id)
   applying.audit(actor, {
     action: 'auth.session-ended',
@@ -288,7 +288,7 @@ export interface FacilityPayload {
 }
 
 const createFacility: Handler<FacilityPayload> = (applying, p, actor) => {
-  if (applying.directory.people.size > 0) refuse('already-set-up', 'This node is set up already.')
+  if (applying.directory.people.size > 0) refuse('already-set-up', 'This node is already set up.')
   for (const [key, value] of Object.entries({ ...p.settings, facility: p.facility })) {
     applying.run(
       'INSERT INTO setting (key, value, updatedAt) VALUES (?, ?, ?)',

@@ -36,7 +36,7 @@ type Change = Omit<BackupSettingsInput, 'version'> & { recipient?: string }
 const configure: Handler<{ version: number; change: Change }> = (applying, p, actor) => {
   const current = applying.directory.settings.get(backupSettingKeys.settings)
   if ((current?.version ?? 0) !== p.version)
-    refuse('conflict', 'Somebody changed the settings of backups meanwhile; look at them again.')
+    refuse('conflict', 'Someone else changed the backup settings; reload them and try again.')
   const before = (current?.value ?? {}) as Record<string, unknown>
   // The schedule counts from here on where no backup was made yet.
   const since = p.change.schedule === undefined ? {} : { scheduledAt: applying.at }
@@ -149,7 +149,7 @@ export interface RestoredPayload {
  */
 const restored: Handler<RestoredPayload> = (applying, p, actor) => {
   if (applying.directory.nodes.has(p.node.id))
-    refuse('conflict', 'A backup is restored under a node id of its own.')
+    refuse('conflict', 'A backup must be restored under a new node id.')
   const { removed, sessions } = takeOver(applying, p.node)
   storeSetting(applying, backupSettingKeys.made, {})
   beginBranch(applying.db, { id: p.node.id, at: applying.at })

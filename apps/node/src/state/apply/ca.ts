@@ -23,7 +23,7 @@ const replace: Handler<ReplacePayload> = (applying, p, actor) => {
   const { certificate, bridge, former, domain } = p
   const isText = (text: unknown) => typeof text === 'string' && text !== '' && text.length <= maxPemCharacters
   if (![certificate, bridge, former, domain].every(isText) || !isLife(p.lifeMs))
-    refuse('bad-request', 'A CA comes with its certificates, a domain and an overlap in ms.')
+    refuse('bad-request', 'A new CA needs its certificates, a domain and an overlap in ms.')
   const now = nowOf(applying)
   if ((caChangeOf(applying.directory)?.endsAt ?? 0) > now) throw beingReplaced()
   const formerDomain = applying.directory.setting<string | null>('domain', null)
@@ -41,7 +41,7 @@ const end: Handler<{ lifeMs: number }> = (applying, p, actor) => {
   const current = caChangeOf(applying.directory)
   const now = nowOf(applying)
   if (current === null || current.endsAt <= now) return refuse('conflict', 'No CA is being replaced.')
-  if (!isLife(p.lifeMs)) refuse('bad-request', 'An overlap has a length in ms.')
+  if (!isLife(p.lifeMs)) refuse('bad-request', 'The overlap must be a duration in ms.')
   const endsAt = endOf(applying, p.lifeMs)
   storeSetting(applying, caSetting, { ...current, endsAt } satisfies CaChange)
   applying.audit(actor, {
@@ -57,7 +57,7 @@ const isLife = (ms: unknown) => Number.isSafeInteger(ms) && (ms as number) >= 0
 const trusted: Handler<{ session: string; ca: string }> = (applying, p) => {
   if (!applying.directory.sessions.has(p.session)) refuse('not-found', 'This session has ended.')
   if (typeof p.ca !== 'string' || !idPattern.test(p.ca))
-    refuse('bad-request', 'A CA is named by the SHA-256 of its key in hex.')
+    refuse('bad-request', 'A CA id must be the SHA-256 of its key in hex.')
   applying.run('UPDATE session SET trusts = ? WHERE id = ?', p.ca, p.session)
   applying.changed('session', p.session)
 }

@@ -18,13 +18,13 @@ const channelOf = (applying: Applying, id: string): ChannelRecord =>
 export function groupLike(applying: Applying, id: string): ChannelRecord {
   const channel = channelOf(applying, id)
   if (channel.kind === 'direct')
-    refuse('conflict', 'A direct channel belongs to its two people; nothing about it can be changed.')
+    refuse('conflict', 'A direct conversation between 2 people cannot be changed.')
   return channel
 }
 
 function nextNo(applying: Applying): number {
   const no = applying.get<{ no: number }>('SELECT coalesce(max(no), 0) + 1 AS no FROM channel')?.no ?? 1
-  if (no > maxChannelNo) refuse('too-many', `A facility can have ${maxChannelNo} channels and has them all.`)
+  if (no > maxChannelNo) refuse('too-many', `The facility has reached the limit of ${maxChannelNo} channels.`)
   return no
 }
 
@@ -93,7 +93,7 @@ function insertGroup(applying: Applying, channelId: string, groupId: string): vo
 
 function nameFree(applying: Applying, name: string, exceptId?: string): void {
   const row = applying.get<{ id: string }>('SELECT id FROM channel WHERE name = ?', name)
-  if (row !== undefined && row.id !== exceptId) refuse('name-taken', `There is a channel ${name} already.`)
+  if (row !== undefined && row.id !== exceptId) refuse('name-taken', `A channel named ${name} already exists.`)
 }
 
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {
@@ -177,7 +177,7 @@ const update: Handler<ChannelChange> = (applying, p, actor) => {
 const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   if ((channel.archivedAt !== null) === p.archived)
-    refuse('conflict', p.archived ? 'The channel is archived already.' : 'The channel is not archived.')
+    refuse('conflict', p.archived ? 'The channel is already archived.' : 'The channel is not archived.')
   applying.run('UPDATE channel SET archivedAt = ? WHERE id = ?', p.archived ? applying.at : null, p.id)
   applying.changed('channel', p.id)
   applying.audit(actor, {

@@ -49,29 +49,29 @@ const addNode: Handler<NodeAdd> = (applying, p, actor) => {
     'SELECT id, expiresAt, usedAt, usedBy FROM invitation WHERE hash = ?',
     p.invitation,
   )
-  if (row === undefined) return refuse('wrong-code', 'The invitation is not known here; make a new one.')
+  if (row === undefined) return refuse('wrong-code', 'The invitation is unknown; create a new one.')
   const { nodes } = applying.directory
   const known = nodes.get(p.id)
   const asksAgain = row.usedBy === p.id && isAwaited(known)
   if (row.usedAt !== null && !asksAgain)
-    refuse('wrong-code', 'The invitation was used already; make a new one.')
-  if (row.expiresAt < applying.at) refuse('wrong-code', 'The invitation is too old; make a new one.')
+    refuse('wrong-code', 'The invitation was already used; create a new one.')
+  if (row.expiresAt < applying.at) refuse('wrong-code', 'The invitation has expired; create a new one.')
   if (known !== undefined) {
     const { name, address, raftPort } = known
     if (asksAgain && name === p.name && address === p.address && raftPort === p.raftPort) return
     refuse(
       'conflict',
-      `This node is a member already, as ${name}; to have it join again, first take it out: holdfast cluster remove ${name}`,
+      `This node is already a member, as ${name}; remove it before it joins again: holdfast cluster remove ${name}`,
     )
   }
   for (const node of nodes.values()) {
     if (node.name === p.name)
       refuse(
         'name-taken',
-        `A node is called ${p.name} already; give this one another name, or take that one out first: holdfast cluster remove ${p.name}.`,
+        `A node named ${p.name} already exists; choose another name, or remove that node first: holdfast cluster remove ${p.name}.`,
       )
     if (node.address === p.address && node.raftPort === p.raftPort)
-      refuse('conflict', `The node ${node.name} is at ${p.address} already; give this one its own address.`)
+      refuse('conflict', `The node ${node.name} already uses ${p.address}; choose another address.`)
   }
   applying.run('UPDATE invitation SET usedAt = ?, usedBy = ? WHERE id = ?', applying.at, p.id, row.id)
   applying.run(
@@ -141,13 +141,13 @@ const keyPattern = /^[\da-f]{64}$/
 const pinKey: Handler<{ id: string; key: string }> = (applying, p, actor) => {
   const node = nodeOf(applying, p.id)
   if (typeof p.key !== 'string' || !keyPattern.test(p.key))
-    refuse('bad-request', 'The key of a node is pinned by its SHA-256 in hex.')
+    refuse('bad-request', 'A node key pin must be the SHA-256 of the key in hex.')
   if (node.peerKey === p.key) return
   const isReliedOn = applying.directory.nodes.size > 1 && !isAwaited(node)
   if (node.peerKey !== null && isReliedOn)
     refuse(
       'conflict',
-      `${node.name} is known by another key; remove it, and let it join again with an empty folder: holdfast cluster remove ${node.name}`,
+      `${node.name} is registered with a different key; remove it, then join it again with an empty data folder: holdfast cluster remove ${node.name}`,
     )
   applying.run('UPDATE node SET peerKey = ? WHERE id = ?', p.key, p.id)
   applying.changed('node', p.id)
@@ -173,10 +173,10 @@ const removeNode: Handler<{ id: string; reason: string }> = (applying, p, actor)
 
 /** Its life counts from the log's own time, which may be ahead of a clock. */
 const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = (applying, p, actor) => {
-  if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', 'The life of an invitation is a number of ms.')
+  if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', "An invitation's lifetime must be in ms.")
   const by = applying.directory.people.get(actor.id)
   if (presentRulesHold(applying.directory) && by?.role !== 'owner')
-    refuse('forbidden', 'Only an owner lets another node in.')
+    refuse('forbidden', 'Only an owner can invite a node.')
   const grantId = grantOf(applying, actor)
   const expiresAt = applying.at + p.lifeMs
   const open = applying.get<{ n: number }>(

@@ -38,7 +38,7 @@ const enrol: Handler<EnrolPayload> = (applying, p, actor) => {
   const person = personOf(applying, p.personId)
   demandSession(applying, p.session)
   if (applying.directory.devicesByThumbprint.has(p.thumbprint))
-    refuse('conflict', 'A device with this key is enrolled already.')
+    refuse('conflict', 'A device with this key is already enrolled.')
   const mine = [...applying.directory.devices.values()].filter(
     (d) => d.personId === p.personId && d.status !== 'revoked',
   )
@@ -91,13 +91,13 @@ function tellOfDevice(
 function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor): void {
   const { people } = applying.directory
   const [by, holder] = [people.get(actor.id), people.get(device.personId)]
-  if (by === undefined || holder === undefined) refuse('forbidden', 'Only people approve devices.')
+  if (by === undefined || holder === undefined) refuse('forbidden', 'Only a person can approve devices.')
   const mayApprove = ({ role, status }: PersonRecord) =>
     status === 'active' && allowed('devices.approve', role) && mayDecideDeviceOf(role, holder.role)
   if (!mayApprove(by))
     refuse('forbidden', `You may not approve a device of ${holder.name}, whose role is ${holder.role}.`)
   if (by.id === holder.id && [...people.values()].some((other) => other.id !== by.id && mayApprove(other)))
-    refuse('forbidden', 'Nobody approves their own device; ask an owner or a security officer.')
+    refuse('forbidden', 'You cannot approve your own device; ask an owner or a security officer.')
 }
 
 const approve: Handler<{ id: string; certificate: IssuedCertificate }> = (applying, p, actor) => {
@@ -131,7 +131,7 @@ function demandRank({ directory: { people } }: Applying, { personId }: DeviceRec
 const revoke: Handler<{ id: string; reason: string }> = (applying, p, actor) => {
   const device = deviceOf(applying, p.id)
   demandRank(applying, device, actor)
-  if (device.status === 'revoked') refuse('conflict', `The device ${device.name} is revoked already.`)
+  if (device.status === 'revoked') refuse('conflict', `The device ${device.name} is already revoked.`)
   revokeDevice(applying, device, { actor, reason: p.reason })
 }
 

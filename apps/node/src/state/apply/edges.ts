@@ -31,16 +31,16 @@ const edgeOf = (applying: Applying, id: string): EdgeRecord => applying.director
 /** One that has not joined yet can be invited again, under the same name. */
 const invite: Handler<InvitePayload> = (applying, p, actor) => {
   const { people, edges, channels, groups } = applying.directory
-  if (people.get(actor.id)?.role !== 'owner') refuse('forbidden', 'Only an owner invites an edge node.')
-  if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', 'The life of an invitation is a number of ms.')
+  if (people.get(actor.id)?.role !== 'owner') refuse('forbidden', 'Only an owner can invite an edge node.')
+  if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', "An invitation's lifetime must be in ms.")
   for (const id of p.channels ?? []) if (!channels.has(id)) refuse('not-found', 'There is no such channel.')
   for (const id of p.groups ?? []) if (!groups.has(id)) refuse('not-found', 'There is no such group.')
   const grantId = grantOf(applying, actor)
   const before = [...edges.values()].find(({ name }) => name === p.name)
   if (before !== undefined && before.key !== null)
-    refuse('name-taken', `There is an edge node ${p.name} already; to replace it, remove it first.`)
+    refuse('name-taken', `An edge node named ${p.name} already exists; to replace it, remove it first.`)
   if (before !== undefined) forget(applying, before.id)
-  else if (edges.size >= maxEdges) refuse('too-many', `A facility can have ${maxEdges} edge nodes.`)
+  else if (edges.size >= maxEdges) refuse('too-many', `The limit of ${maxEdges} edge nodes is reached.`)
   const expiresAt = applying.at + p.lifeMs
   applying.run(
     'INSERT INTO edge (id, no, name, channels, groups, days, hash, createdBy, createdAt, expiresAt, isRelay, isGateway, grantId) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
@@ -84,13 +84,13 @@ const join: Handler<{ hash: string; key: string; version: string; names?: string
   p,
   actor,
 ) => {
-  if (!keyPattern.test(p.key)) refuse('bad-request', 'The key of an edge node is named by its thumbprint.')
+  if (!keyPattern.test(p.key)) refuse('bad-request', "The edge node's key must be given as a thumbprint.")
   const row = applying.get<{ id: string }>('SELECT id FROM edge WHERE hash = ?', p.hash)
-  if (row === undefined) return refuse('wrong-code', 'The invitation is not known here; make a new one.')
+  if (row === undefined) return refuse('wrong-code', 'The invitation is unknown; create a new one.')
   const edge = edgeOf(applying, row.id)
   if (edge.key === p.key) return edge.id
-  if (edge.key !== null) refuse('wrong-code', 'The invitation was used already; make a new one.')
-  if (edge.expiresAt < applying.at) refuse('wrong-code', 'The invitation is too old; make a new one.')
+  if (edge.key !== null) refuse('wrong-code', 'The invitation was already used; create a new one.')
+  if (edge.expiresAt < applying.at) refuse('wrong-code', 'The invitation has expired; create a new one.')
   applying.run(
     'UPDATE edge SET key = ?, version = ?, joinedAt = ?, names = ? WHERE id = ?',
     p.key,
@@ -140,7 +140,7 @@ const shown: Handler<{ edge: string; session: string }> = (applying, p) => {
 const line: Handler<{ id: string; line: LineSettings }> = (applying, p, actor) => {
   const { name } = edgeOf(applying, p.id)
   const settings =
-    lineSettings.safeParse(p.line).data ?? refuse('bad-request', 'This is no setting of a line.')
+    lineSettings.safeParse(p.line).data ?? refuse('bad-request', 'The link settings are not valid.')
   applying.run('UPDATE edge SET line = ? WHERE id = ?', JSON.stringify(settings), p.id)
   applying.changed('edge', p.id)
   applying.audit(actor, { action: 'edge.line', target: p.id, detail: { name, ...settings } })
@@ -161,7 +161,7 @@ interface RemovePayload {
  */
 const remove: Handler<RemovePayload> = (applying, p, actor) => {
   const { since: told = null } = p
-  if (told !== null && !Number.isSafeInteger(told)) refuse('bad-request', 'A time is a number of ms.')
+  if (told !== null && !Number.isSafeInteger(told)) refuse('bad-request', 'The time must be a number of ms.')
   const edge = applying.directory.edges.get(p.id)
   if (edge !== undefined) {
     forget(applying, p.id)

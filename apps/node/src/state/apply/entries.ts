@@ -105,7 +105,7 @@ export function storedBefore(
   if (channelNoOf(row.key) !== channelNo || entryKinds[row.kind] !== kind) {
     return refuse(
       'conflict',
-      `The id ${clientId} was used before for something else; give each frame an id of its own.`,
+      `The id ${clientId} was already used for a different request; give each frame a unique id.`,
     )
   }
   return { seq: seqOf(row.key), duplicate: true }

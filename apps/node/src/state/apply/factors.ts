@@ -42,7 +42,7 @@ type NewFactor = Omit<FactorRow, 'personId' | 'spent' | 'createdAt' | 'usedAt'>
 function ownFactor(applying: Applying, id: string, actor: Actor): FactorRow {
   const factor = applying.get<FactorRow>('SELECT * FROM factor WHERE id = ?', id)
   if (factor === undefined || factor.personId !== actor.id)
-    return refuse('not-found', 'You have no such factor.')
+    return refuse('not-found', 'You have no such second factor.')
   return factor
 }
 
@@ -55,9 +55,9 @@ const add: Handler<NewFactor & { keepSession: string }> = (applying, p, actor) =
     person.id,
   )
   if (known.length >= maxFactors)
-    refuse('too-many', `A person has ${maxFactors} factors at most; remove one first.`)
+    refuse('too-many', `You can have at most ${maxFactors} second factors; remove one first.`)
   if (p.credentialId !== null && applying.get('SELECT id FROM factor WHERE credentialId = ?', p.credentialId))
-    refuse('conflict', 'This passkey is known already.')
+    refuse('conflict', 'This passkey is already registered.')
   applying.run(
     'INSERT INTO factor (id, personId, kind, name, key, credentialId, relyingParty, counter, drift, createdAt) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     p.id,
@@ -108,7 +108,7 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
   const spent: number[] = canResync ? [...JSON.parse(factor.spent), factor.counter].slice(-maxSpent) : []
   const isInSequence = (p.counter > factor.counter || isUncounted) && Math.abs(off) <= codeWindow
   if (spent.includes(p.counter) || !(isInSequence || isResync))
-    refuse('wrong-credentials', 'This was shown before; wait for the next code, or try again.')
+    refuse('wrong-credentials', 'This code or passkey response was already used; wait for the next code, or try again.')
   applying.run(
     'UPDATE factor SET counter = ?, drift = ?, spent = ?, usedAt = ? WHERE id = ?',
     p.counter,
@@ -130,7 +130,7 @@ const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
   const factor = ownFactor(applying, id, actor)
   applying.run('DELETE FROM factor WHERE id = ?', id)
   if (!hasWayIn(applying, actor.id))
-    refuse('conflict', 'Without this passkey you could not sign in any more: set a password first.')
+    refuse('conflict', 'You could not sign in without this passkey; set a password first.')
   const person = personOf(applying, actor.id)
   const left = applying.all<{ kind: FactorKind }>('SELECT kind FROM factor WHERE personId = ?', actor.id)
   const isNeeded =
@@ -140,7 +140,7 @@ const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
       person,
       left.map(({ kind }) => kind),
     ) !== null
-  if (isNeeded) refuse('conflict', 'The facility asks this of you: add another one before you remove it.')
+  if (isNeeded) refuse('conflict', 'Facility policy requires this second factor; add another one first.')
   applying.changed('person', actor.id)
   applying.audit(actor, {
     action: 'factor.removed',
@@ -156,11 +156,11 @@ const reset: Handler<{ id: string }> = (applying, { id }, actor) => {
   mayChange(applying, actor, person)
   const { people } = applying.directory
   const role = people.get(actor.id)?.role ?? 'member'
-  if (id === actor.id) refuse('forbidden', 'Remove your own factors in your account.')
+  if (id === actor.id) refuse('forbidden', 'Remove your own second factors under My account.')
   if (person.factors.length === 0) refuse('conflict', `${person.name} has no second factor.`)
   const { factorResetBy: asked } = person
   if (asked === actor.id && needsApprovalToReset(role))
-    refuse('conflict', 'You asked for it already; somebody else has to approve it.')
+    refuse('conflict', 'You already requested this reset; someone else must approve it.')
   const isDone = asked !== null || !needsApprovalToReset(role)
   if (isDone) {
     applying.run('DELETE FROM factor WHERE personId = ?', id)
@@ -190,7 +190,7 @@ const dropPassword: Handler<{ keepSession: string }> = (applying, { keepSession 
   if (codesLeft(applying, person.id) === 0)
     refuse(
       'conflict',
-      'Make recovery codes first: without a password they are the way in when the passkey is lost.',
+      'Create recovery codes first: without a password, you need them if you lose your passkey.',
     )
   applying.run(
     'UPDATE person SET passwordHash = NULL, mustChange = 0, updatedAt = ? WHERE id = ?',
@@ -239,7 +239,7 @@ const useRecoveryCode: Handler<{ codeHash: string }> = (applying, { codeHash }, 
     codeHash,
     actor.id,
   )
-  if (used.changes === 0) refuse('wrong-credentials', 'This recovery code is wrong or was used before.')
+  if (used.changes === 0) refuse('wrong-credentials', 'This recovery code is wrong or was already used.')
   applying.audit(actor, {
     action: 'factor.recovery-code-used',
     target: actor.id,

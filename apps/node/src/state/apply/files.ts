@@ -81,7 +81,7 @@ export function useFiles(
   }
   const views = [...new Set(ids)].map((id): FileView => {
     const { size, name, type, preview, held } =
-      take(id) ?? refuse('not-found', 'A file of this message is not there any more; upload it again.')
+      take(id) ?? refuse('not-found', 'An attached file is no longer available; upload it again.')
     return {
       id,
       name,
@@ -221,7 +221,7 @@ const add: Handler<NewFile> = (applying, { id, size, digest, name, type, preview
 const decide: Handler<{ id: string; isReleased: boolean }> = (applying, { id, isReleased }, actor) => {
   const file = applying.get<FileRow>(fileSql, id)
   if (file === undefined || file.held === null)
-    return refuse('not-found', 'This file is not held back any more.')
+    return refuse('not-found', 'This file is no longer quarantined.')
   for (const { key } of applying.all<{ key: number }>(usesSql, id)) {
     const files =
       applying.get<{ files: string }>('SELECT files FROM message WHERE key = ?', key)?.files ?? '[]'

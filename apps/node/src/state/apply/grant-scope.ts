@@ -54,7 +54,7 @@ export function demandStaffScope(
   if (account.kind !== 'person') outOfScope('This grant covers people, not service accounts.')
   const covered: readonly Role[] = [...limits.roles, 'member']
   if (!account.roles.every((role) => role !== 'owner' && covered.includes(role)))
-    outOfScope(`This grant can give and take away only these roles: ${covered.join(', ')}.`)
+    outOfScope(`This grant can assign and remove only these roles: ${covered.join(', ')}.`)
 }
 
 export function demandRetentionScope(

@@ -41,10 +41,10 @@ function demandOwner(applying: Applying, actor: Actor, what: string): void {
 }
 
 const create: Handler<GrantPayload> = (applying, p, actor) => {
-  demandOwner(applying, actor, 'Only an owner grants anything.')
-  if (actor.grant !== undefined) refuse('forbidden', 'A grant makes no other.')
+  demandOwner(applying, actor, 'Only an owner can create grants.')
+  if (actor.grant !== undefined) refuse('forbidden', 'A grant cannot create another grant.')
   if (![p.uses, p.lifeMs].every((each) => Number.isSafeInteger(each) && each > 0))
-    refuse('bad-request', 'A grant has a number of uses and a life in ms.')
+    refuse('bad-request', 'A grant needs a number of uses and a lifetime in ms.')
   const open = applying.get<{ n: number }>(
     'SELECT count(*) AS n FROM "grant" WHERE used < uses AND expiresAt >= ?',
     applying.at,
@@ -84,7 +84,7 @@ const use: Handler<{ id: string }> = (applying, { id }, actor) => {
     return refuse('wrong-code', 'This grant was revoked.')
   if (grant.expiresAt < applying.at) refuse('wrong-code', 'This grant has expired.')
   if (grant.used >= grant.uses) refuse('wrong-code', 'This grant has been used up.')
-  demandOwner(applying, actor, 'The person who gave this grant is no owner any more.')
+  demandOwner(applying, actor, 'The person who created this grant is no longer an owner.')
   applying.run('UPDATE "grant" SET used = used + 1, usedAt = ? WHERE id = ?', applying.at, id)
   applying.audit(actor, {
     action: 'grant.used',

@@ -32,7 +32,7 @@ function demandRuler({ directory }: Applying, groupId: string, actor: Actor): vo
   if (hasRule && !(by && allowed('settings.update', by.role)))
     refuse(
       'forbidden',
-      'The facility demands a second factor of this group; only those who make such rules take somebody out of it.',
+      'Facility policy requires a second factor for this group; only someone who may change the policy can remove its members.',
     )
 }
 
@@ -42,7 +42,7 @@ const groupOf = (applying: Applying, id: string) =>
 function groupNameFree(applying: Applying, name: string, exceptId?: string): void {
   for (const group of applying.directory.groups.values()) {
     if (group.name === name && group.id !== exceptId)
-      refuse('name-taken', `There is a group ${name} already.`)
+      refuse('name-taken', `A group named ${name} already exists.`)
   }
 }
 

@@ -49,7 +49,7 @@ function participant(
   edge: number | undefined,
 ): Participant {
   if (edge !== undefined && !directory.edgesByNo.has(edge))
-    refuse('forbidden', 'The edge node that this came through was removed.')
+    refuse('forbidden', 'The edge node that forwarded this message was removed.')
   return admit(action, directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo))
 }
 
@@ -58,7 +58,7 @@ export function applyMessage(applying: Applying, command: MessageCommand): numbe
   const [, , , clientId, body, priority, reply, files = null, writtenAt = null, edge] = command
   const { channel, person } = participant(applying, 'send', command, edge)
   if (reply !== null && (reply < 1 || reply > channel.head))
-    refuse('not-found', `Entry ${reply}, which the message answers, does not exist in this channel.`)
+    refuse('not-found', `Cannot reply to entry ${reply}: it does not exist in this channel.`)
   if (files !== null) {
     const [, channelNo, personNo] = command
     const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })

@@ -151,17 +151,17 @@ function endWaysIn(
 const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => {
   const person = applying.directory.people.get(id)
   if (person === undefined || person.pastClosedAt === null)
-    return refuse('conflict', 'Nobody has set the password of this person since they were last known.')
+    return refuse('conflict', 'This account does not need confirmation after a password reset.')
   demandConfirmer(applying, person, actor)
   if (person.mustChange)
     refuse(
       'conflict',
-      `${person.name} has to choose a password first: somebody else may know the present one.`,
+      `${person.name} must choose a new password first, because someone else may know the current one.`,
     )
   if (person.updatedAt !== updatedAt)
     refuse(
       'conflict',
-      `The account has changed meanwhile; ask ${person.name} again about the present password.`,
+      `The account has changed; ask ${person.name} again whether they chose the current password.`,
     )
   changeHands(applying, person, person.pastClosedAt)
   openPast(applying, person)
@@ -170,13 +170,13 @@ const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => 
 
 function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor): void {
   const all = confirmers(applying, person, null)
-  if (!all.some((each) => each.id === id)) refuse('forbidden', `You may not confirm who ${person.name} is.`)
+  if (!all.some((each) => each.id === id)) refuse('forbidden', `You may not confirm ${person.name}'s identity.`)
   const isOwner = (who: string | null) => applying.directory.people.get(who ?? '')?.role === 'owner'
   // A security officer can enter the account of every role below an owner's, and would be their own second person.
   if (!isOwner(id) && !isOwner(person.pastClosedBy))
-    refuse('forbidden', `An owner has to confirm who ${person.name} is, since no owner has set the password.`)
+    refuse('forbidden', `An owner must confirm ${person.name}'s identity, because no owner set the password.`)
   if (person.pastClosedBy === id && all.length > 1)
-    refuse('forbidden', 'You set the password; somebody else has to confirm who has it.')
+    refuse('forbidden', "You set the password, so someone else must confirm this person's identity.")
 }
 
 export const pastHandlers = {

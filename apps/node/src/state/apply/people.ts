@@ -47,7 +47,7 @@ function keepAnOwner(applying: Applying, person: PersonRecord): void {
   for (const other of applying.directory.people.values()) {
     if (other.id !== person.id && other.role === 'owner' && other.status === 'active') return
   }
-  refuse('conflict', `${person.name} is the last active owner; make somebody else an owner first.`)
+  refuse('conflict', `${person.name} is the last active owner; give someone else the owner role first.`)
 }
 
 /** Refuses a change of a person above the actor's own role. Checked again here: roles may have changed since the request. */
@@ -66,7 +66,7 @@ export function demandUnusedName(
   const hashes = [nameHash(p.name), p.look ?? '']
   const isFormer = db.get('SELECT 1 FROM former_name WHERE hash IN (?, ?)', ...hashes) !== undefined
   if (isFormer || db.get('SELECT 1 FROM person WHERE name = ?', p.name) !== undefined)
-    refuse('name-taken', `The name ${p.name} is taken; names are never used twice.`)
+    refuse('name-taken', `The name ${p.name} is taken; names cannot be reused.`)
 }
 
 export function insertPerson(applying: Applying, p: PersonAddPayload): void {
@@ -129,7 +129,7 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
   mayChange(applying, actor, person)
   demandStaffScope(applying, actor, { kind: person.kind, roles: [person.role, p.role] })
-  refuseProgram(person, 'It is a member, and can do what its tokens are for.')
+  refuseProgram(person, 'Its role is always member, and its tokens determine its permissions.')
   const by = applying.directory.people.get(actor.id)
   if (by && !mayGrant(by.role, p.role)) refuse('forbidden', `You may not grant the role ${p.role}.`)
   if (p.role !== 'owner') {
@@ -159,7 +159,7 @@ function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
 const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   mayChange(applying, actor, person)
-  if (person.status !== 'active') refuse('conflict', `${person.name} is suspended already.`)
+  if (person.status !== 'active') refuse('conflict', `${person.name} is already suspended.`)
   keepAnOwner(applying, person)
   dropGivenPowers(applying, person)
   applying.run("UPDATE person SET status = 'suspended', updatedAt = ? WHERE id = ?", applying.at, id)
@@ -281,7 +281,7 @@ function demandSpeaker(by: PersonRecord | undefined, service: string): void {
   if (by === undefined || !maySpeakForServices(by.role))
     refuse(
       'forbidden',
-      `Only owners and security officers set the password of a service, such as ${service}. Ask one of them to set it.`,
+      `Only owners and security officers can set the password of a service account such as ${service}. Ask one of them.`,
     )
 }
 
@@ -292,7 +292,7 @@ const setPassword: Handler<{
   keepSession: string | null
 }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
-  refuseProgram(person, 'Make another token instead of a password.')
+  refuseProgram(person, 'Create a new token instead of a password.')
   demandSession(applying, p.keepSession)
   const mustChange =
     actor.id === p.id ? p.mustChange : setByAnother(applying, { person, actor, asked: p.mustChange })

@@ -18,11 +18,11 @@ const memberStates = ({ directory }: Applying, rotation: Pick<Rotation, 'nodes'>
 
 const begin: Handler<{ id: string; urgent: boolean }> = (applying, p, actor) => {
   if (typeof p.id !== 'string' || !idPattern.test(p.id))
-    refuse('bad-request', 'An authority is named by the SHA-256 of its key in hex.')
+    refuse('bad-request', 'A CA id must be the SHA-256 of its key in hex.')
   const current = rotationOf(applying.directory)
   // Its key may be lost with the node that made it; once somebody has it, it goes on.
   if (current?.state === 'running' && memberStates(applying, current).some((state) => state !== 'waiting'))
-    refuse('conflict', 'The authority between the nodes is being replaced already.')
+    refuse('conflict', 'The cluster CA is already being rotated.')
   storeSetting(applying, rotationSetting, {
     id: p.id,
     no: (current?.no ?? 0) + 1,
@@ -44,13 +44,13 @@ const step: Handler<{ id: string; node: string; event: RotationEvent }> = (apply
   const events = rotationTransitions[stateIn(rotation, p.node)]
   const state = Object.hasOwn(events, p.event) ? events[p.event] : null
   if (state === null)
-    return refuse('conflict', `A node that is ${stateIn(rotation, p.node)} takes no '${p.event}'.`)
+    return refuse('conflict', `Event '${p.event}' is not valid in state ${stateIn(rotation, p.node)}.`)
   // One at a time, and only when nobody shows a certificate of the old authority any more.
   if (
     p.event === 'ask' &&
     memberStates(applying, rotation).some((each) => each === 'waiting' || each === 'asked')
   )
-    refuse('conflict', 'Another node has to come first.')
+    refuse('conflict', 'Another node must complete its rotation step first.')
   storeSetting(applying, rotationSetting, {
     ...rotation,
     nodes: { ...rotation.nodes, [p.node]: state },
@@ -66,7 +66,7 @@ const end: Handler<{ id: string }> = (applying, p, actor) => {
   const rotation = current(applying, p.id)
   if (rotation.state === 'done') return
   const open = memberStates(applying, rotation).some((state) => state !== 'switched' && state !== 'away')
-  if (open) refuse('conflict', 'Not every node has the new authority yet.')
+  if (open) refuse('conflict', 'Not every node has the new cluster CA yet.')
   storeSetting(applying, rotationSetting, { ...rotation, state: 'done' } satisfies Rotation)
   const { nodes } = applying.directory
   const away = [...nodes.values()].filter(({ id }) => stateIn(rotation, id) === 'away')
@@ -80,7 +80,7 @@ const end: Handler<{ id: string }> = (applying, p, actor) => {
 function current(applying: Applying, id: string): Rotation {
   const rotation = rotationOf(applying.directory)
   if (rotation === null || rotation.id !== id)
-    return refuse('conflict', 'This authority has been replaced meanwhile.')
+    return refuse('conflict', 'This cluster CA has since been replaced.')
   return rotation
 }
 

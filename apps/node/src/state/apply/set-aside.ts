@@ -36,12 +36,12 @@ interface KeepPayload {
 
 const keep: Handler<KeepPayload> = (applying, { node, messages, most }, actor) => {
   if (messages.length > setAsideRows)
-    refuse('too-many', `One command sets aside ${setAsideRows} messages at most.`)
+    refuse('too-many', `A command can return at most ${setAsideRows} undelivered messages.`)
   const kept = messages.filter((message) => keepOne(applying, node, message))
   if (kept.length === 0) return 0
   const beyond = 'SELECT 1 FROM set_aside WHERE personId = ? AND node = ? LIMIT 1 OFFSET ?'
   if (most !== undefined && kept.some(({ from }) => applying.get(beyond, from, node, most) !== undefined))
-    refuse('too-many', `${most} messages from ${node} are set aside for this person already.`)
+    refuse('too-many', `This person already has ${most} undelivered messages from ${node}.`)
   applying.audit(actor, {
     action: 'message.set-aside',
     target: node,

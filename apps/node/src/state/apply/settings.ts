@@ -14,7 +14,7 @@ const update: Handler<{ version: number; policy: Record<string, unknown>; facili
   ])
   const current = applying.directory.settings.get('policy')
   if (current !== undefined && current.version !== p.version)
-    refuse('conflict', 'Somebody changed the settings meanwhile; look at them again.')
+    refuse('conflict', 'Someone else changed the settings; reload them and try again.')
   const before = (current?.value ?? {}) as Record<string, unknown>
   const after = { ...before, ...p.policy }
   storeSetting(applying, 'policy', after)

@@ -9,7 +9,7 @@ const aheadMs = 5 * 60_000
 
 const mustBeTime = (...times: number[]): void => {
   if (!times.every((ms) => Number.isSafeInteger(ms) && ms >= 0))
-    refuse('bad-request', 'A time is a whole number of ms.')
+    refuse('bad-request', 'The time must be a whole number of ms.')
 }
 
 /** A node says what its clocks say; proposed by a timer, so not worth an event. */

@@ -32,12 +32,12 @@ export interface PushCa {
 function demandSpeaker(applying: Applying, actor: Actor): void {
   const by = applying.directory.people.get(actor.id)
   if (by === undefined || !maySpeakForServices(by.role))
-    refuse('forbidden', 'Only owners and security officers make tokens for programs.')
+    refuse('forbidden', 'Only owners and security officers can create tokens for programs.')
 }
 
 function programOf(applying: Applying, id: string): PersonRecord {
   const person = personOf(applying, id)
-  return person.can === null ? refuse('conflict', `${person.name} has no tokens: it signs in.`) : person
+  return person.can === null ? refuse('conflict', `${person.name} is not a program with tokens.`) : person
 }
 
 const tokensOf = ({ directory }: Applying, { id }: Pick<PersonRecord, 'id'>) =>
@@ -46,7 +46,7 @@ const tokensOf = ({ directory }: Applying, { id }: Pick<PersonRecord, 'id'>) =>
 /** @returns when it ends, ms since 1970; null: never */
 function insertToken(applying: Applying, personId: string, { id, hash, lifeMs }: NewToken): number | null {
   if (lifeMs !== null && !(Number.isSafeInteger(lifeMs) && lifeMs > 0))
-    refuse('bad-request', 'A token has a life in ms, or no end.')
+    refuse('bad-request', "A token's lifetime must be a positive number of ms, or unlimited.")
   const expiresAt = lifeMs === null ? null : applying.at + lifeMs
   applying.run(
     "INSERT INTO session (id, personId, tokenHash, userAgent, remote, createdAt, expiresAt) VALUES (?, ?, ?, '', '', ?, ?)",

@@ -11,12 +11,12 @@ const action = 'settings.topology-changed'
 const arrange: Handler<Drawing & { version: number }> = (applying, p, actor) => {
   const current = applying.directory.settings.get(drawingSetting)
   if ((current?.version ?? 0) !== p.version)
-    refuse('conflict', 'Somebody changed the drawing meanwhile; look at it again.')
+    refuse('conflict', 'Someone else changed the diagram; reload it and try again.')
   const places = Object.entries(p.places)
   if (places.length > maxPlaces || Object.keys(p.networks).length > maxPlaces)
-    refuse('too-many', `A drawing has ${maxPlaces} places at most.`)
+    refuse('too-many', `A diagram can have at most ${maxPlaces} positions and network names.`)
   if (!places.flatMap(([, place]) => place).every(isShare))
-    refuse('bad-request', 'A place is given as two numbers from 0 to 1.')
+    refuse('bad-request', 'A position must be 2 numbers from 0 to 1.')
   storeSetting(applying, drawingSetting, { places: p.places, networks: p.networks })
   applying.audit(actor, {
     action,
@@ -28,7 +28,7 @@ const arrange: Handler<Drawing & { version: number }> = (applying, p, actor) => 
 const setPicture: Handler<{ picture: TopologyPicture | null }> = (applying, { picture }, actor) => {
   const bytes = picture === null ? null : Buffer.from(picture.data, 'base64')
   if (bytes !== null && bytes.length > pictureBytes)
-    refuse('too-large', `The picture can have ${pictureBytes / 1024} KB.`)
+    refuse('too-large', `The image must not exceed ${pictureBytes / 1024} KB.`)
   storeSetting(applying, pictureSetting, picture)
   const detail =
     bytes === null

@@ -21,13 +21,13 @@ const maxReasonChars = 500
 
 const begin: Handler<Begin> = (applying, p, actor) => {
   const { directory } = applying
-  if (isUnderWay(rolloutOf(directory))) refuse('conflict', 'An update of the cluster is under way already.')
+  if (isUnderWay(rolloutOf(directory))) refuse('conflict', 'A rolling update is already in progress.')
   const nodes = p.nodes.map((id) => {
-    const node = directory.nodes.get(id) ?? refuse('conflict', 'A node has left the cluster meanwhile.')
+    const node = directory.nodes.get(id) ?? refuse('conflict', 'A node has since left the cluster.')
     return { id, name: node.name, state: 'waiting' as const, reason: null }
   })
   if (new Set(p.nodes).size !== directory.nodes.size)
-    refuse('conflict', 'The nodes of the cluster have changed meanwhile; start again.')
+    refuse('conflict', "The cluster's members have changed; start the update again.")
   storeSetting(applying, rolloutSetting, {
     ...p,
     nodes,
@@ -57,9 +57,9 @@ interface Step {
 const step: Handler<Step> = (applying, p, actor) => {
   const rollout = current(applying, p.id)
   const node =
-    rollout.nodes.find(({ id }) => id === p.node) ?? refuse('not-found', 'This node is not part of it.')
+    rollout.nodes.find(({ id }) => id === p.node) ?? refuse('not-found', 'This node is not in the update.')
   const state = rolloutTransitions[node.state][p.event]
-  if (state === null) return refuse('conflict', `A node that is ${node.state} takes no '${p.event}'.`)
+  if (state === null) return refuse('conflict', `Event '${p.event}' is not valid in state ${node.state}.`)
   // The cluster loses one node at a time.
   if (
     p.event === 'ask' &&
@@ -102,7 +102,7 @@ const wait: Handler<{ id: string; waits: string | null }> = (applying, p) => {
 function current(applying: Applying, id: string): Rollout {
   const rollout = rolloutOf(applying.directory)
   if (!isUnderWay(rollout) || rollout.id !== id)
-    return refuse('conflict', 'This update of the cluster is not under way any more.')
+    return refuse('conflict', 'This rolling update is no longer in progress.')
   return rollout
 }
 

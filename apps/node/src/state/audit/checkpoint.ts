@@ -98,12 +98,12 @@ export function cosignCheckpoint(
  */
 export function parseCheckpoint(text: string): Checkpoint {
   const [origin = '', size = '', root = '', end, ...more] = text.split('\n')
-  if (end !== '' || more.length > 0) throw new SyntaxError('a checkpoint has three lines')
-  if (!isOrigin(origin)) throw new SyntaxError('a checkpoint whose first line names no audit log')
+  if (end !== '' || more.length > 0) throw new SyntaxError('a checkpoint must have 3 lines')
+  if (!isOrigin(origin)) throw new SyntaxError('line 1 of the checkpoint is not an audit log name')
   if (!sizePattern.test(size) || !Number.isSafeInteger(Number(size)))
-    throw new SyntaxError('a checkpoint whose second line is no size')
+    throw new SyntaxError('line 2 of the checkpoint is not a size')
   const bytes = decodeBase64(root)
-  if (bytes?.length !== hashBytes) throw new SyntaxError('a checkpoint whose third line is no root')
+  if (bytes?.length !== hashBytes) throw new SyntaxError('line 3 of the checkpoint is not a root hash')
   return { origin, size: Number(size), root: bytes }
 }
 

@@ -86,7 +86,7 @@ export class Frontier {
       frontier.#roots.length === ones &&
       frontier.#roots.every((root) => root.length === hashBytes) &&
       frontier.serialize() === text
-    if (!fits) throw new SyntaxError('not the frontier of a tree')
+    if (!fits) throw new SyntaxError('not a Merkle tree frontier')
     return frontier
   }
 }
@@ -115,7 +115,7 @@ export function inclusionRanges(index: number, size: number): LeafRange[] {
 
 /** The ranges whose roots prove that the tree of `to` leaves continues that of `from`; none for 0 and for equal sizes. */
 export function consistencyRanges(from: number, to: number): LeafRange[] {
-  if (!isWithin(from, 0, to)) throw new RangeError(`a tree of ${to} leaves cannot continue one of ${from}`)
+  if (!isWithin(from, 0, to)) throw new RangeError(`a tree of ${to} leaves cannot extend one of ${from}`)
   if (from === 0 || from === to) return []
   const ranges: LeafRange[] = []
   let start = 0
@@ -169,7 +169,7 @@ export class RangeRoots {
   roots(): Buffer[] {
     return this.#ranges.map(([start, end], i) => {
       const tree = this.#trees[i]
-      if (tree?.size !== end - start) throw new RangeError(`leaves ${start} to ${end - 1} are not all there`)
+      if (tree?.size !== end - start) throw new RangeError(`leaves ${start} to ${end - 1} are incomplete`)
       return tree.root()
     })
   }

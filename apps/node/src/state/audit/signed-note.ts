@@ -114,17 +114,17 @@ export function parseSignatureLine(line: string): SignatureLine | null {
  */
 export function parseNote(note: string): Note {
   if (note.length > maxNoteBytes || Buffer.byteLength(note) > maxNoteBytes)
-    throw new SyntaxError(`a note of more than ${maxNoteBytes} bytes`)
+    throw new SyntaxError(`the note exceeds ${maxNoteBytes} bytes`)
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is refused
   if (/[\u0000-\u0009\u000b-\u001f]/.test(note) || !note.isWellFormed())
-    throw new SyntaxError('a note with control characters or broken text')
+    throw new SyntaxError('the note contains control characters or invalid Unicode')
   const end = note.lastIndexOf('\n\n')
-  if (end < 0 || !note.endsWith('\n')) throw new SyntaxError('a note without signatures')
+  if (end < 0 || !note.endsWith('\n')) throw new SyntaxError('the note has no signatures')
   const written = note.slice(end + 2, -1).split('\n')
-  if (written.length > maxLines) throw new SyntaxError(`a note with more than ${maxLines} signatures`)
+  if (written.length > maxLines) throw new SyntaxError(`the note has more than ${maxLines} signatures`)
   const lines = written.map((line) => {
     const parsed = parseSignatureLine(line)
-    if (parsed === null) throw new SyntaxError('a note with a line that is no signature')
+    if (parsed === null) throw new SyntaxError('the note has an invalid signature line')
     return parsed
   })
   return { text: note.slice(0, end + 1), lines }
