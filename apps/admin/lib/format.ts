@@ -58,7 +58,3 @@ export const formatTimeWithSeconds = (at: number) => timeWithSeconds.format(at)
 /** A hash or fingerprint cut to its beginning, for places where the whole does not fit. */
 export const shortHash = (hash: string, characters = 12) =>
   hash.length > characters ? `${hash.slice(0, characters)}…` : hash
-
-/** One thing or many: count(1, 'device'), count(4, 'person', 'people'). */
-export const count = (value: number, one: string, many = `${one}s`) =>
-  `${formatNumber(value)} ${value === 1 ? one : many}`

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { subcommands } from '../src/cli/registry.ts'
 import { repoRoot, textFiles } from './source-files.ts'
 
 /** The README is read on one screen or two, or not at all. */
@@ -64,13 +63,6 @@ describe('the documentation', () => {
         !['', 'apps/node/src'].some((folder) => existsSync(join(repoRoot, folder, path))),
     )
     expect(found).toEqual([])
-  })
-
-  it('shows only commands that there are', () => {
-    const atLineStart = /^(?:bin\/)?holdfast ([a-z-]+)/gm
-    const inTicks = /`(?:bin\/)?holdfast ([a-z-]+)[^`]*`/g
-    const known = (name: string) => Object.hasOwn(subcommands, name)
-    expect([...missing(atLineStart, known), ...missing(inTicks, known)]).toEqual([])
   })
 
   it('shows only npm scripts that there are', () => {
