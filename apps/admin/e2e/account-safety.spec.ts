@@ -16,14 +16,14 @@ test('a sign-in from another browser is told, until it was read', async ({
   await signIn(elsewhere, node, person)
   await elsewhere.close()
   await page.goto(node.url)
-  await page.getByRole('button', { name: 'Notices, 1 new' }).click()
-  const notices = page.getByRole('list', { name: 'Notices about your account' })
+  await page.getByRole('button', { name: 'Notifications, 1 new' }).click()
+  const notices = page.getByRole('list', { name: 'Account notifications' })
   await expect(notices.getByRole('listitem')).toHaveCount(1)
   await expect(notices).toContainText('New sign-in')
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Sessions and password' }).click()
   await expect(page.getByRole('tab', { name: 'My account' })).toHaveAttribute('aria-selected', 'true')
-  await expect(page.getByRole('button', { name: 'Notices', exact: true })).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Notifications', exact: true })).toBeVisible()
 })
 
 test('where only approved devices are admitted, another browser can enrol itself, and goes on once it is approved', async ({
@@ -42,7 +42,7 @@ test('where only approved devices are admitted, another browser can enrol itself
   )
   await page.goto(`${node.url}/devices`)
   await approveDevice(page, 'Desk of the owner')
-  await expect(page.getByText('Desk of the owner is approved')).toBeVisible()
+  await expect(page.getByText('Desk of the owner approved')).toBeVisible()
   const helper = await addPerson(node, { role: 'helpdesk' })
   await asOwner(node, (call) => call('settings.update', { version: 1, deviceRequired: true }))
 
@@ -51,7 +51,7 @@ test('where only approved devices are admitted, another browser can enrol itself
   const theirs = await other.newPage()
   await theirs.goto(`${node.url}/people`)
   await expect(
-    theirs.getByRole('heading', { name: 'This facility admits only approved devices' }),
+    theirs.getByRole('heading', { name: 'This facility allows only approved devices' }),
   ).toBeVisible()
   await expectAccessible(theirs)
   await theirs.getByRole('button', { name: 'Enrol this browser' }).click()

@@ -14,7 +14,7 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   await page.getByLabel('Set-up code').fill(node.setupCode ?? '')
   await page.getByRole('button', { name: 'Continue' }).click()
   const chooser = page.locator('input[type=file]').first()
-  const typed = page.getByRole('textbox', { name: 'Recovery key' })
+  const typed = page.getByRole('textbox', { name: 'Backup key' })
   // Nothing but the head is read before the restore, so a head without the word is enough for the warning.
   const unsigned = (await readFile(backup, 'latin1')).replace('"signed":true', '"singed":true')
   await chooser.setInputFiles({
@@ -25,7 +25,7 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   await expect(page.getByText('This backup is not signed')).toBeVisible()
   await typed.fill(key)
   await expect(page.getByRole('button', { name: 'Restore' })).toBeDisabled()
-  await page.getByLabel('I know where it was kept, and trust it').check()
+  await page.getByLabel('I know where this backup was stored, and I trust it').check()
   await expect(page.getByRole('button', { name: 'Restore' })).toBeEnabled()
 
   await chooser.setInputFiles(backup)
@@ -33,7 +33,7 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   await expect(page.getByText('North Harbour')).toBeVisible()
   await typed.fill('AGE-SECRET-KEY-1')
   await page.getByRole('button', { name: 'Restore' }).click()
-  await expect(page.getByText(/recovery key is mistyped|no recovery key/)).toBeVisible()
+  await expect(page.getByText(/backup key is mistyped|no backup key/)).toBeVisible()
   await expectAccessible(page)
   await typed.fill(key)
   await page.getByRole('button', { name: 'Restore' }).click()
@@ -43,7 +43,7 @@ async function restoreOnNewNode(browser: Browser, { backup, key }: { backup: str
   await context.close()
 }
 
-test('a recovery key is made in the browser, and backups are made for it', async ({
+test('a backup key is created in the browser, and backups are encrypted with it', async ({
   page,
   context,
   browser,
@@ -51,36 +51,36 @@ test('a recovery key is made in the browser, and backups are made for it', async
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(`${node.url}/settings?tab=backups`)
-  await expect(page.getByText('No backup can be made yet')).toBeVisible()
-  await expect(page.getByRole('button', { name: 'Make a backup now' })).toHaveCount(0)
+  await expect(page.getByText('Backups are not set up')).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Back up now' })).toHaveCount(0)
 
   // Whatever the page sends is looked at: the secret must not be in it.
   const sent: string[] = []
   page.on('request', (request) => sent.push(`${request.url()} ${request.postData() ?? ''}`))
-  await page.getByRole('button', { name: 'Make the recovery key' }).click()
+  await page.getByRole('button', { name: 'Create backup key' }).click()
   const secret = page.getByText(/^AGE-SECRET-KEY-1/).first()
   await expect(secret).toBeVisible()
   const text = (await secret.textContent()) ?? ''
   const downloading = page.waitForEvent('download')
-  await page.getByRole('button', { name: 'Download the key file' }).click()
+  await page.getByRole('button', { name: 'Download key file' }).click()
   const file = await readFile(await (await downloading).path(), 'utf8')
   expect(file).toContain(text.trim())
   await expect(page.getByRole('button', { name: 'Use this key' })).toBeDisabled()
   await expectAccessible(page)
-  await page.getByLabel('I have printed or saved it').check()
+  await page.getByLabel('I have printed or saved the key').check()
   await page.getByRole('button', { name: 'Use this key' }).click()
   await expect(page.getByText(/^AGE-SECRET-KEY-1/)).toHaveCount(0)
   await expect(page.getByText(/^age1/).first()).toBeVisible()
   expect(sent.filter((each) => each.includes('AGE-SECRET-KEY'))).toEqual([])
 
-  await page.getByRole('button', { name: 'Make a backup now' }).click()
+  await page.getByRole('button', { name: 'Back up now' }).click()
   const table = page.getByRole('grid', { name: 'Backups' })
   // It has the lowest priority: on a busy machine it takes its time.
   await expect(table.getByText('.hfbackup')).toBeVisible({ timeout: 120_000 })
   await expect(table.getByText('never')).toBeVisible()
 
   await test.step('it is downloaded, and then known to be elsewhere', async () => {
-    await expect(page.getByText('No backup is known to be outside this node')).toBeVisible()
+    await expect(page.getByText('No known backup copy outside this node')).toBeVisible()
     await table.getByRole('button', { name: 'Kebab toggle' }).click()
     const saving = page.waitForEvent('download')
     await page.getByRole('menuitem', { name: 'Download' }).click()
@@ -91,14 +91,14 @@ test('a recovery key is made in the browser, and backups are made for it', async
     await restoreOnNewNode(browser, { backup: await saved.path(), key: text.trim() })
   })
 
-  await page.getByLabel('every day').check()
+  await page.getByLabel('Daily').check()
   await page.getByLabel('Time of day').fill('25:00')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Write a time such as 02:30.')).toBeVisible()
+  await expect(page.getByText('Must be a time such as 02:30.')).toBeVisible()
   await page.getByLabel('Time of day').fill('03:15')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('The schedule is saved')).toBeVisible()
-  await expect(page.getByText('This node makes the next one')).toBeVisible()
+  await expect(page.getByText('Schedule saved')).toBeVisible()
+  await expect(page.getByText('Next backup on this node')).toBeVisible()
   await page.reload()
   await expect(page.getByLabel('Time of day')).toHaveValue('03:15')
   await expectAccessible(page)
@@ -106,7 +106,7 @@ test('a recovery key is made in the browser, and backups are made for it', async
   await table.getByRole('button', { name: 'Kebab toggle' }).click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete' }).click()
-  await expect(page.getByText('No backup yet')).toBeVisible()
+  await expect(page.getByText('No backups yet')).toBeVisible()
 
   await page.goto(`${node.url}/`)
   await expect(page.getByText('Newest backup')).toBeVisible()

@@ -10,7 +10,7 @@ test('a channel is made with people, gets a topic and a retention, is archived a
   await signIn(context, node)
   await page.goto(`${node.url}/channels`)
   const name = `radio-${process.pid}`
-  await page.getByRole('button', { name: 'Create a channel' }).first().click()
+  await page.getByRole('button', { name: 'Create channel' }).first().click()
   await page.getByRole('textbox', { name: 'Name' }).fill(name)
   await page.getByRole('radio', { name: 'Announcement' }).check()
   await page.getByRole('combobox', { name: 'People' }).fill(person.name)
@@ -28,7 +28,7 @@ test('a channel is made with people, gets a topic and a retention, is archived a
   await expect(detail.getByText(`Petra ${process.pid}`)).toBeVisible()
   await expectAccessible(page)
   await detail.getByRole('combobox', { name: `Role of Petra ${process.pid}` }).selectOption('poster')
-  await expect(detail.getByRole('link', { name: 'Role in a channel changed' })).toBeVisible()
+  await expect(detail.getByRole('link', { name: 'Channel role changed' })).toBeVisible()
 
   await detail.getByRole('button', { name: 'Edit…' }).click()
   await page.getByRole('textbox', { name: 'Topic' }).fill('Orders of the day')
@@ -42,7 +42,7 @@ test('a channel is made with people, gets a topic and a retention, is archived a
   await detail.getByRole('button', { name: 'Archive…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Archive' }).click()
   await expect(detail.getByRole('button', { name: 'Unarchive' })).toBeVisible()
-  await page.getByRole('button', { name: 'Close the detail' }).click()
+  await page.getByRole('button', { name: 'Close details' }).click()
   await expect(page.getByRole('button', { name, exact: true })).toHaveCount(0)
   await page.locator('label', { hasText: 'Show archived' }).click()
   await page.getByRole('button', { name, exact: true }).click()

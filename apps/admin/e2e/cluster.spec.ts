@@ -13,12 +13,12 @@ const members = (page: Page) => page.getByRole('grid', { name: 'Members' })
 const memberRow = (page: Page, name: string) => members(page).getByRole('row').filter({ hasText: name })
 
 async function makeCluster(page: Page): Promise<void> {
-  await page.getByRole('button', { name: 'Make this a cluster' }).click()
+  await page.getByRole('button', { name: 'Create cluster' }).click()
   const dialog = page.getByRole('dialog')
   await dialog.getByLabel('A host name or another address').check()
   await dialog.getByRole('textbox', { name: 'Host name or address' }).fill(clusterAddress)
-  await dialog.getByRole('button', { name: 'Make this a cluster' }).click()
-  await expect(page.getByRole('heading', { name: 'Working, but without a spare' })).toBeVisible({
+  await dialog.getByRole('button', { name: 'Create cluster' }).click()
+  await expect(page.getByRole('heading', { name: 'No fault tolerance' })).toBeVisible({
     timeout: growTimeoutMs,
   })
 }
@@ -27,7 +27,7 @@ async function openAddDialog(page: Page) {
   await page.getByRole('button', { name: 'Add node', exact: true }).click()
   const dialog = page.getByRole('dialog')
   // Nodes of other tests may be found on this machine; this one is named by its address.
-  const other = dialog.getByLabel('Another one, by its address')
+  const other = dialog.getByLabel('Another node, by address')
   if (await other.isVisible()) await other.check()
   return dialog
 }
@@ -35,23 +35,23 @@ async function openAddDialog(page: Page) {
 async function addByCode(page: Page, added: TestNode, name: string): Promise<void> {
   const dialog = await openAddDialog(page)
   await dialog.getByLabel('Address').fill(`${clusterAddress}:${added.port}`)
-  await dialog.getByLabel('Name of the new node').fill(name)
-  await dialog.getByLabel('Code on its screen').fill('AAAA-AAAA')
-  await dialog.getByRole('button', { name: 'Add the node' }).click()
-  await expect(dialog.getByLabel('Code on its screen')).toHaveAttribute('aria-invalid', 'true')
+  await dialog.getByLabel('Node name').fill(name)
+  await dialog.getByLabel('Set-up code').fill('AAAA-AAAA')
+  await dialog.getByRole('button', { name: 'Add node' }).click()
+  await expect(dialog.getByLabel('Set-up code')).toHaveAttribute('aria-invalid', 'true')
   await expectAccessible(page)
 
-  await dialog.getByLabel('Code on its screen').fill(added.setupCode ?? '')
-  await dialog.getByRole('button', { name: 'Add the node' }).click()
-  await expect(dialog.getByText(`${name} is a member`)).toBeVisible({ timeout: growTimeoutMs })
+  await dialog.getByLabel('Set-up code').fill(added.setupCode ?? '')
+  await dialog.getByRole('button', { name: 'Add node' }).click()
+  await expect(dialog.getByText(`${name} has joined the cluster`)).toBeVisible({ timeout: growTimeoutMs })
   await dialog.getByRole('button', { name: 'Close' }).last().click()
 }
 
 async function invite(page: Page): Promise<string> {
   await page.getByRole('button', { name: 'Invite by code' }).click()
   const dialog = page.getByRole('dialog')
-  await dialog.getByLabel('Good for').selectOption({ label: '15 minutes' })
-  await dialog.getByRole('button', { name: 'Make the code' }).click()
+  await dialog.getByLabel('Valid for').selectOption({ label: '15 minutes' })
+  await dialog.getByRole('button', { name: 'Create code' }).click()
   const code = dialog.getByText(/^HF1-/)
   await expect(code).toBeVisible()
   const text = (await code.textContent()) ?? ''
@@ -71,7 +71,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
 
   await test.step('a single node says what a cluster gives, and becomes one', async () => {
     await page.goto(`${first.url}/cluster`)
-    await expect(page.getByRole('heading', { name: `${nodeName} works alone` })).toBeVisible()
+    await expect(page.getByRole('heading', { name: `${nodeName} is a single node` })).toBeVisible()
     await expectAccessible(page)
     await makeCluster(page)
     await expect(memberRow(page, nodeName).getByText('leader')).toBeVisible()
@@ -81,18 +81,18 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await addByCode(page, second, 'server-room-2')
     await expect(members(page).getByText('Online')).toHaveCount(2, { timeout: growTimeoutMs })
     // It is there a moment before it votes.
-    await expect(page.getByText('2 of 2 there')).toBeVisible({ timeout: growTimeoutMs })
+    await expect(page.getByText('2 of 2 available')).toBeVisible({ timeout: growTimeoutMs })
   })
 
   await test.step('two nodes are updated only by somebody who knows that nobody can write meanwhile', async () => {
     await page.goto(`${first.url}/settings?tab=updates`)
     await page.locator('input[type=file]').setInputFiles(vendor.bundle)
     await page.getByRole('button', { name: 'Upload and check' }).click()
-    await expect(page.getByText('A cluster of two can spare no node')).toBeVisible()
+    await expect(page.getByText('A cluster of 2 is read-only while either node restarts')).toBeVisible()
     await page.getByRole('button', { name: 'Install 0.2.0 on 2 nodes' }).click()
     const dialog = page.getByRole('dialog')
     await expect(dialog.getByRole('button', { name: 'Install' })).toBeDisabled()
-    await dialog.getByLabel('Nobody can write while a node restarts').check()
+    await dialog.getByLabel('writes pause while a node restarts').check()
     await expect(dialog.getByRole('button', { name: 'Install' })).toBeEnabled()
     await expectAccessible(page)
     await dialog.getByRole('button', { name: 'Cancel' }).click()
@@ -107,12 +107,12 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expectAccessible(joining)
     await joining.getByLabel('Set-up code').fill(third.setupCode ?? '')
     await joining.getByRole('button', { name: 'Continue' }).click()
-    await joining.getByRole('button', { name: 'Join the cluster' }).click()
-    await expect(joining.getByText('Paste the whole code that a member of the cluster made.')).toBeVisible()
+    await joining.getByRole('button', { name: 'Join cluster' }).click()
+    await expect(joining.getByText('Paste the complete join code from a cluster member.')).toBeVisible()
     await expectAccessible(joining)
     await joining.getByLabel('Join code').fill(code)
-    await joining.getByLabel('Name of this node').fill('server-room-3')
-    await joining.getByRole('button', { name: 'Join the cluster' }).click()
+    await joining.getByLabel('Node name').fill('server-room-3')
+    await joining.getByRole('button', { name: 'Join cluster' }).click()
     await expect(joining).toHaveURL(/\/login$/, { timeout: growTimeoutMs })
 
     // The people of the facility are there.
@@ -131,8 +131,8 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
 
   await test.step('three healthy members, and what the removal of one would mean', async () => {
     await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
-    await expect(page.getByText('All 3 voters are there')).toBeVisible()
-    await expect(page.getByRole('img', { name: /^Members: .*leads\.$/ })).toBeVisible()
+    await expect(page.getByText('All 3 voters are available')).toBeVisible()
+    await expect(page.getByRole('img', { name: /^Members: .*Leader: server-room-\d\.$/ })).toBeVisible()
     const used = page
       .getByRole('grid', { name: 'Invitations' })
       .getByRole('row')
@@ -142,8 +142,8 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await memberRow(page, 'server-room-2').getByRole('button', { name: 'Kebab toggle' }).click()
     await page.getByRole('menuitem', { name: 'Remove…' }).click()
     const dialog = page.getByRole('dialog')
-    await expect(dialog.getByRole('row', { name: 'Needed to write 2 2' })).toBeVisible()
-    await expect(dialog.getByRole('row', { name: 'May fail 1 0' })).toBeVisible()
+    await expect(dialog.getByRole('row', { name: 'Quorum 2 2' })).toBeVisible()
+    await expect(dialog.getByRole('row', { name: 'Failures tolerated 1 0' })).toBeVisible()
     // The ring around the field that has the focus is not cut off.
     const room = await dialog.getByRole('textbox').evaluate((field) => {
       const body = field.closest('.pf-v6-c-modal-box__body')
@@ -164,24 +164,24 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await page.locator('input[type=file]').setInputFiles(vendor.bundle)
     await page.getByRole('button', { name: 'Upload and check' }).click()
     await expect(page.getByText('Holdfast 0.2.0, signed by the vendor')).toBeVisible()
-    await expect(page.getByText('quorum: 2 of 3 nodes stay')).toBeVisible()
+    await expect(page.getByText('quorum: 2 of 3 nodes stay available')).toBeVisible()
     await page.getByRole('button', { name: 'Install 0.2.0 on 3 nodes' }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Install' }).click()
-    await expect(page.getByText('One node after the other goes to 0.2.0')).toBeVisible()
-    await expect(page.getByText('Is being updated; clients go on at the others')).toHaveCount(1, {
+    await expect(page.getByText('Updating to 0.2.0, one node at a time')).toBeVisible()
+    await expect(page.getByText('Updating; clients fail over to the other nodes')).toHaveCount(1, {
       timeout: growTimeoutMs,
     })
-    await expect(page.getByText('Waits', { exact: true })).toHaveCount(2)
+    await expect(page.getByText('Pending', { exact: true })).toHaveCount(2)
     await expectAccessible(page)
     await page.getByRole('button', { name: 'Stop after this node' }).click()
-    await expect(page.getByText('comes to its end; no other follows')).toBeVisible()
+    await expect(page.getByText('The update will stop after the current node')).toBeVisible()
     await page.goto(`${first.url}/cluster`)
   })
 
   await test.step('without quorum every page says that nothing new is accepted', async () => {
     await second.stop()
     await third.stop()
-    await expect(page.getByRole('heading', { name: 'Read-only: nothing new is accepted' })).toBeVisible({
+    await expect(page.getByRole('heading', { name: 'Read-only: the cluster rejects writes' })).toBeVisible({
       timeout: growTimeoutMs,
     })
     await expect(page.getByRole('button', { name: 'Add node', exact: true })).toBeHidden()
@@ -192,35 +192,35 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   })
 
   await test.step('the survivors are compared, and one goes on alone once its name is typed', async () => {
-    await page.getByRole('link', { name: 'See the cluster' }).click()
-    await page.getByRole('button', { name: 'Go on with this node alone…' }).click()
+    await page.getByRole('link', { name: 'View cluster' }).click()
+    await page.getByRole('button', { name: 'Recover from loss of quorum…' }).click()
     const dialog = page.getByRole('dialog')
-    const survivors = dialog.getByRole('grid', { name: 'What is left' })
+    const survivors = dialog.getByRole('grid', { name: 'Cluster members' })
     await expect(
       survivors.getByRole('row').filter({ hasText: 'server-room-2' }).getByText('No'),
     ).toBeVisible()
     await expectAccessible(page)
-    await dialog.getByRole('button', { name: 'The unreachable ones never come back' }).click()
+    await dialog.getByRole('button', { name: 'Confirm the nodes are permanently lost' }).click()
     await expectAccessible(page)
-    await dialog.getByRole('button', { name: 'Accept the loss' }).click()
-    const go = dialog.getByRole('button', { name: 'Go on as the only member' })
+    await dialog.getByRole('button', { name: 'Accept data loss' }).click()
+    const go = dialog.getByRole('button', { name: 'Recover as the only member' })
     await dialog.getByRole('textbox').fill(`${facility} East`)
     await expect(go).toBeDisabled()
     await dialog.getByRole('textbox').fill(facility)
     await go.click()
-    await expect(page.getByRole('heading', { name: 'Working, but without a spare' })).toBeVisible({
+    await expect(page.getByRole('heading', { name: 'No fault tolerance' })).toBeVisible({
       timeout: growTimeoutMs,
     })
     await expect(page.getByText(/^Read-only:/)).toBeHidden()
     await page.goto(`${first.url}/audit`)
-    await expect(page.getByText(/recovered|went on alone/i).first()).toBeVisible()
+    await expect(page.getByText('Cluster recovered from 1 node').first()).toBeVisible()
   })
 
   await test.step('who may not see the cluster is not shown it', async () => {
     await context.clearCookies()
     await signIn(context, first, member)
     await page.goto(`${first.url}/cluster`)
-    await expect(page.getByRole('heading', { name: 'Your role does not include this page' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'You do not have access to this page' })).toBeVisible()
     await expect(page.getByRole('link', { name: 'Cluster' })).toBeHidden()
   })
 })

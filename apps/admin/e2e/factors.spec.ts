@@ -17,18 +17,18 @@ function appCode(secret: string, ahead = 0): string {
 
 /** Adds an app on the account page. @returns its secret */
 async function addApp(page: Page): Promise<string> {
-  await page.getByRole('button', { name: 'Add an app for codes' }).click()
-  const dialog = page.getByRole('dialog', { name: 'Codes from an app' })
+  await page.getByRole('button', { name: 'Add an authenticator app' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Add an authenticator app' })
   const secret = ((await dialog.locator('.hf-code-wrap').textContent()) ?? '').replaceAll(' ', '')
   await expect(dialog.getByText(/The node’s time is \d\d:\d\d:\d\d/)).toBeVisible()
   await expectAccessible(page)
-  const code = dialog.getByRole('textbox', { name: 'Code that the app shows' })
+  const code = dialog.getByRole('textbox', { name: 'Code from the app' })
   await code.fill('000000')
-  await dialog.getByRole('button', { name: 'Turn on' }).click()
-  await expect(dialog.getByText('This is not the code that the app should show now.')).toBeVisible()
+  await dialog.getByRole('button', { name: 'Add app' }).click()
+  await expect(dialog.getByText('The code is incorrect.')).toBeVisible()
   await code.fill(appCode(secret))
-  await dialog.getByRole('button', { name: 'Turn on' }).click()
-  await expect(page.getByText('Codes are on')).toBeVisible()
+  await dialog.getByRole('button', { name: 'Add app' }).click()
+  await expect(page.getByText('Authenticator app added')).toBeVisible()
   return secret
 }
 
@@ -52,11 +52,11 @@ test('after an app was added, signing in asks for its code, and takes each once'
   await context.clearCookies()
   await page.goto(`${node.url}/login`)
   await enterPassword(page, person)
-  await expect(page.getByRole('heading', { name: 'Your second factor' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'Two-factor authentication' })).toBeVisible()
   await expect(page.getByText(/The node’s time is/)).toBeVisible()
   await expectAccessible(page)
   const next = appCode(secret, 1)
-  const code = page.getByRole('textbox', { name: 'Code of your app' })
+  const code = page.getByRole('textbox', { name: 'Authenticator code' })
   await code.fill(next)
   await page.getByRole('button', { name: 'Sign in', exact: true }).click()
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
@@ -67,7 +67,7 @@ test('after an app was added, signing in asks for its code, and takes each once'
   await code.fill(next)
   await page.getByRole('button', { name: 'Sign in', exact: true }).click()
   await expect(page.getByRole('main').getByRole('alert')).toContainText(
-    'The code is wrong or was used before',
+    'The code is incorrect or was already used',
   )
   await expect(code).toHaveValue('')
   await expect(code).toBeFocused()
@@ -116,16 +116,16 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   const dialog = page.getByRole('dialog', { name: 'Add a passkey' })
   await dialog.getByRole('textbox', { name: 'Name' }).fill('Laptop')
   await expectAccessible(page)
-  await dialog.getByRole('button', { name: 'Make the passkey' }).click()
-  await expect(page.getByText(`It signs you in at ${site}.`)).toBeVisible()
+  await dialog.getByRole('button', { name: 'Create passkey' }).click()
+  await expect(page.getByText(`You can use it to sign in at ${site}.`)).toBeVisible()
   await expect(page.getByRole('grid', { name: 'Second factors' })).toContainText('Laptop')
 
   await page.getByRole('button', { name: 'Use passkeys only' }).click()
-  await page.getByRole('button', { name: 'Remove the password' }).click()
-  await expect(page.getByText('You sign in with a passkey alone and have no password.')).toBeVisible()
+  await page.getByRole('button', { name: 'Remove password' }).click()
+  await expect(page.getByText('You sign in with a passkey only and have no password.')).toBeVisible()
   await page.getByRole('button', { name: 'Remove Laptop' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()
-  await expect(page.getByText('Without this passkey you could not sign in any more')).toBeVisible()
+  await expect(page.getByText('You could not sign in without this passkey')).toBeVisible()
 
   const other = await context.newPage()
   await takeAlong(device, other)
@@ -137,13 +137,15 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   // Without DNS there is only the address, for which browsers have no passkeys.
   await other.goto(at('127.0.0.1', '/login'))
   await other.getByRole('button', { name: 'Sign in with a passkey' }).click()
-  await expect(other.getByText(`Passkeys do not work at 127.0.0.1: open this node by its name`)).toBeVisible()
+  await expect(
+    other.getByText('Passkeys do not work at 127.0.0.1. Open this node by its host name'),
+  ).toBeVisible()
   await other.getByRole('button', { name: 'Use a recovery code' }).click()
   await other.getByRole('textbox', { name: 'Login name' }).fill(owner.name)
   await other.getByRole('textbox', { name: 'Recovery code' }).fill(node.recoveryCodes[0] ?? '')
   await other.getByRole('textbox', { name: 'New password', exact: true }).fill('a lantern under nine waves')
-  await other.getByRole('textbox', { name: 'New password again' }).fill('a lantern under nine waves')
-  await other.getByRole('button', { name: 'Set the password and sign in' }).click()
+  await other.getByRole('textbox', { name: 'Confirm password' }).fill('a lantern under nine waves')
+  await other.getByRole('button', { name: 'Set password and sign in' }).click()
   await expect(overview(other)).toBeVisible()
 })
 
@@ -155,8 +157,8 @@ test('regression: a passkey of home signs in at an edge node and through a relay
   await page.goto(`https://${site}:${home.port}/login?next=/settings%3Ftab%3Daccount`)
   await enterPassword(page, await addPerson(home))
   await page.getByRole('button', { name: 'Add a passkey' }).click()
-  await page.getByRole('button', { name: 'Make the passkey' }).click()
-  await expect(page.getByText(`It signs you in at ${site}.`)).toBeVisible()
+  await page.getByRole('button', { name: 'Create passkey' }).click()
+  await expect(page.getByText(`You can use it to sign in at ${site}.`)).toBeVisible()
 
   for (const invited of [{ name: 'pier' }, { name: 'gate', isRelay: true }]) {
     const { name } = invited
@@ -180,8 +182,8 @@ test('a terminal signs in with a passkey that is shown in a browser', async ({ b
   await page.goto(at('/login?next=/settings%3Ftab%3Daccount'))
   await enterPassword(page, owner)
   await page.getByRole('button', { name: 'Add a passkey' }).click()
-  await page.getByRole('dialog').getByRole('button', { name: 'Make the passkey' }).click()
-  await expect(page.getByText(`It signs you in at ${site}.`)).toBeVisible()
+  await page.getByRole('dialog').getByRole('button', { name: 'Create passkey' }).click()
+  await expect(page.getByText(`You can use it to sign in at ${site}.`)).toBeVisible()
 
   const terminal = spawn(
     holdfast,
@@ -192,16 +194,16 @@ test('a terminal signs in with a passkey that is shown in a browser', async ({ b
   terminal.stderr.on('data', (chunk) => (told += chunk))
   terminal.stdout.on('data', (chunk) => (printed += chunk))
   const ended = new Promise((done) => terminal.on('close', done))
-  await expect(() => expect(told).toMatch(/type the code \S+ there/)).toPass()
-  const [, address = '', code = ''] = /Open (\S+) in a browser, type the code (\S+) there/.exec(told) ?? []
+  await expect(() => expect(told).toMatch(/enter the code \S+, and use your passkey/)).toPass()
+  const [, address = '', code = ''] = /Open (\S+) in a browser, enter the code (\S+), and/.exec(told) ?? []
   expect(address).toBe(at('/terminal'))
   await page.goto(address)
   await expectAccessible(page)
   await page.getByRole('textbox', { name: 'Code' }).fill(code)
   await page.getByRole('button', { name: 'Continue' }).click()
-  await expect(page.getByText(/holdfast-cli\/\S+ at \S+ asks for your passkey/)).toBeVisible()
+  await expect(page.getByText(/holdfast-cli\/\S+ at \S+ is requesting your passkey/)).toBeVisible()
   await expectAccessible(page)
-  await page.getByRole('button', { name: 'Show your passkey' }).click()
+  await page.getByRole('button', { name: 'Use your passkey' }).click()
   await expect(page.getByText('Your passkey was accepted')).toBeVisible()
   expect([await ended, told]).toEqual([0, expect.any(String)])
   expect(JSON.parse(printed)).toMatchObject({ person: { name: owner.name } })
@@ -216,29 +218,29 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   const person = await addPerson(node, { role: 'operator' })
   await signIn(context, node, person)
   await page.goto(node.url)
-  await expect(page.getByText('A second factor prevents it')).toBeVisible()
+  await expect(page.getByText('Add a second factor to protect it')).toBeVisible()
   await page.getByRole('button', { name: 'Not now' }).click()
   await page.reload()
   await expect(overview(page)).toBeVisible()
-  await expect(page.getByText('A second factor prevents it')).toBeHidden()
+  await expect(page.getByText('Add a second factor to protect it')).toBeHidden()
 
   await using owners = await browser.newContext()
   await signIn(owners, node)
   const settings = await owners.newPage()
   await settings.goto(`${node.url}/settings`)
-  await settings.getByRole('combobox', { name: 'Operator' }).selectOption('a second factor')
+  await settings.getByRole('combobox', { name: 'Operator' }).selectOption('Any second factor')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
-  await expect(settings.getByText('The rules are saved')).toBeVisible()
+  await expect(settings.getByText('Facility policy saved')).toBeVisible()
   // The node begins people's time a moment after the rule is stored, and a page asks by itself only now and then.
   await expect(async () => {
     await page.reload()
     await expect(overview(page)).toBeVisible()
-    expect(await page.getByText(/Add a second factor to your account by/).count()).toBe(1)
+    expect(await page.getByText(/Add a second factor by/).count()).toBe(1)
   }).toPass()
 
-  await settings.getByRole('spinbutton', { name: 'Time to add it' }).fill('0')
+  await settings.getByRole('spinbutton', { name: 'Grace period' }).fill('0')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
-  await expect(page.getByRole('heading', { name: 'Add a second factor to go on' })).toBeVisible({
+  await expect(page.getByRole('heading', { name: 'Add a second factor to continue' })).toBeVisible({
     timeout: 60_000,
   })
   await expectAccessible(page)
@@ -262,11 +264,11 @@ test('regression: messages connect without a reload when a factor was added afte
   )
   await page.goto(`https://${site}:${node.port}/login?next=/messages%3Fid%3D${channel.id}`)
   await enterPassword(page, person)
-  await expect(page.getByRole('heading', { name: 'Add a second factor to go on' })).toBeVisible({
+  await expect(page.getByRole('heading', { name: 'Add a second factor to continue' })).toBeVisible({
     timeout: 60_000,
   })
   await page.getByRole('button', { name: 'Add a passkey' }).click()
-  await page.getByRole('button', { name: 'Make the passkey' }).click()
+  await page.getByRole('button', { name: 'Create passkey' }).click()
   await expect(page.getByRole('textbox', { name: `Message ${channel.name}` })).toBeVisible()
   await write(page, channel.name, 'Back again')
 })
@@ -279,20 +281,20 @@ test('the helpdesk resets a factor with the approval of a second person', async 
   const own = await context.newPage()
   await own.goto(`${node.url}/settings?tab=account`)
   await addApp(own)
-  for (const title of ['Ask for approval', 'Reset']) {
+  for (const title of ['Request approval', 'Reset']) {
     const helper = await addPerson(node, { role: 'helpdesk' })
     await using desk = await browser.newContext()
     await signIn(desk, node, helper)
     const page = await desk.newPage()
     await page.goto(`${node.url}/people?id=${person.id}`)
     await page.getByRole('button', { name: 'Reset second factor…' }).click()
-    const dialog = page.getByRole('dialog', { name: 'Reset the second factor of Lost Phone?' })
+    const dialog = page.getByRole('dialog', { name: 'Reset the second factor for Lost Phone?' })
     await expectAccessible(page)
     await dialog.getByRole('button', { name: title }).click()
     await expect(dialog).toBeHidden()
   }
   await signIn(context, node, person)
   await own.goto(node.url)
-  await own.getByRole('button', { name: /Notices, \d new/ }).click()
+  await own.getByRole('button', { name: /Notifications, \d new/ }).click()
   await expect(own.getByText('Your second factors were removed')).toBeVisible()
 })

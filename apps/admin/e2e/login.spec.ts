@@ -52,9 +52,9 @@ test('a wrong password is said, cleared and can be typed again at once', async (
   await page.getByRole('button', { name: 'Sign in', exact: true }).click()
   await expect(page.getByText('Must not be empty.')).toHaveCount(2)
   await enter(page, person.name, 'not the password')
-  await expect(page.getByRole('main').getByRole('alert')).toContainText('The name or password is wrong')
+  await expect(page.getByRole('main').getByRole('alert')).toContainText('Incorrect login name or password')
   await expect(page.getByRole('main').getByRole('alert')).toContainText(
-    'Check both, and whether Caps Lock is on.',
+    'Check your login name and password, and that Caps Lock is off.',
   )
   await expect(page.getByRole('textbox', { name: 'Password', exact: true })).toHaveValue('')
   await expect(page.getByRole('textbox', { name: 'Password', exact: true })).toBeFocused()
@@ -91,11 +91,11 @@ test('a person whose password was set by somebody else chooses a new one first',
   await expect(page.getByRole('heading', { name: 'Choose your password' })).toBeVisible()
   await expectAccessible(page)
   await page.getByRole('textbox', { name: 'New password', exact: true }).fill('a lantern under nine waves')
-  await page.getByRole('textbox', { name: 'New password again' }).fill('a lantern under ten waves')
-  await page.getByRole('button', { name: 'Save the password' }).click()
-  await expect(page.getByText('The two passwords differ.')).toBeVisible()
-  await page.getByRole('textbox', { name: 'New password again' }).fill('a lantern under nine waves')
-  await page.getByRole('button', { name: 'Save the password' }).click()
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill('a lantern under ten waves')
+  await page.getByRole('button', { name: 'Save password' }).click()
+  await expect(page.getByText('The passwords do not match.')).toBeVisible()
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill('a lantern under nine waves')
+  await page.getByRole('button', { name: 'Save password' }).click()
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
 })
 
@@ -119,7 +119,7 @@ test('signing out ends the session', async ({ page, context, node }) => {
   const person = await addPerson(node)
   await signIn(context, node, person)
   await page.goto(`${node.url}/settings`)
-  await page.getByRole('button', { name: `Account of ${person.name}` }).click()
+  await page.getByRole('button', { name: `Account menu for ${person.name}` }).click()
   await page.getByRole('menuitem', { name: 'Sign out' }).click()
   await expect(page).toHaveURL(/\/login/)
   await page.goto(`${node.url}/settings`)

@@ -14,10 +14,10 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   await expect(ana.page.getByText('The north gate')).toBeVisible()
 
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).pressSequentially('The gate ')
-  await expect(ben.page.getByText('Ana Keller is writing…')).toBeVisible()
+  await expect(ben.page.getByText('Ana Keller is typing…')).toBeVisible()
   await write(ana.page, channel.name, 'The gate is stuck.')
   await expect(message(ben.page, 'The gate is stuck.')).toBeVisible()
-  await expect(ben.page.getByText('Ana Keller is writing…')).toBeHidden()
+  await expect(ben.page.getByText('Ana Keller is typing…')).toBeHidden()
   await expect(
     ben.page.locator('[aria-live="polite"]', { hasText: 'Ana Keller: The gate is stuck.' }),
   ).toBeAttached()
@@ -27,7 +27,7 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   const receipt = ana.page.getByRole('button', { name: 'Read by 1 of 2' })
   await expect(receipt).toBeVisible()
   await receipt.click()
-  await expect(ana.page.getByRole('dialog', { name: 'Who has this message' })).toContainText(
+  await expect(ana.page.getByRole('dialog', { name: 'Delivery and read receipts' })).toContainText(
     'Not delivered yet (1)',
   )
   await ana.page.keyboard.press('Escape')
@@ -186,7 +186,7 @@ test('a direct conversation begins from the menu and from Presence, an open chan
   const open = await addChannel(node, { kind: 'open', members: [] })
   await ana.page.goto(`${node.url}/messages`)
   await ana.page.getByRole('button', { name: 'New conversation' }).click()
-  await ana.page.getByRole('menuitem', { name: 'Write to a person…' }).click()
+  await ana.page.getByRole('menuitem', { name: 'Send a direct message…' }).click()
   await ana.page.getByRole('combobox', { name: 'Person' }).fill(zoe.displayName)
   // Inside the dialog, which hides everything else from screen readers.
   await ana.page
@@ -228,11 +228,11 @@ test('what is written while the node is away is sent when it is back', async ({ 
   await openChannel(ana.page, node, channel)
   await write(ana.page, channel.name, 'Before the cut.')
   await node.stop()
-  await expect(ana.page.getByText(/Not connected for .*; trying again/)).toBeVisible()
+  await expect(ana.page.getByText(/Not connected for .*; retrying/)).toBeVisible()
   const box = ana.page.getByRole('textbox', { name: `Message ${channel.name}` })
   await box.fill('Written in the dark.')
   await box.press('Enter')
-  const onDevice = ana.page.getByText('On this device, until the connection is back')
+  const onDevice = ana.page.getByText('Queued on this device until the connection is restored')
   await expect(onDevice).toBeVisible()
   await expectAccessible(ana.page)
   await node.start()
@@ -246,9 +246,10 @@ test('what is written while the node is away is sent when it is back', async ({ 
 test('this browser becomes a device with a key that cannot be taken out of it', async ({ browser, node }) => {
   const ana = await addTalker(browser, node, 'Ana Keller')
   await ana.page.goto(`${node.url}/messages`)
-  await expect(ana.page.getByText('not enrolled')).toBeVisible()
   await ana.page.getByRole('button', { name: 'This browser' }).click()
   await ana.page.getByRole('textbox', { name: 'Name of this browser' }).fill('Desk of Ana')
+  // The form shows that the device status has loaded. The hint appears only when a device is required.
+  await expect(ana.page.getByText('not enrolled')).toHaveCount(0)
   await ana.page.getByRole('button', { name: 'Enrol this browser' }).click()
   const dialog = ana.page.getByRole('dialog', { name: 'This browser as a device' })
   await expect(dialog).toContainText('Desk of Ana')
@@ -286,7 +287,7 @@ test('messages can be used by everybody, in both themes and on a narrow screen',
   await page.setViewportSize({ width: 400, height: 800 })
   await expect(page.getByRole('navigation', { name: 'Channels' })).toBeHidden()
   await expectAccessible(page)
-  await page.getByRole('button', { name: 'Back to the channels' }).click()
+  await page.getByRole('button', { name: 'Back to channels' }).click()
   await expect(page.getByRole('navigation', { name: 'Channels' })).toBeVisible()
   const wider = await page.evaluate(() => document.documentElement.scrollWidth > window.innerWidth)
   expect(wider, 'the page is wider than the screen').toBe(false)

@@ -6,11 +6,11 @@ test('the overview tells what the node is and follows it live', async ({ page, c
   await signIn(context, node)
   await page.goto(node.url)
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'This node' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'This node', exact: true })).toBeVisible()
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
-  for (const chart of ['Messages per second', 'Time to acknowledge', 'Connected', 'Memory of the daemon'])
+  for (const chart of ['Messages per second', 'Time to store', 'Connections', 'Memory use'])
     await expect(page.getByRole('img', { name: new RegExp(`^${chart}`) })).toBeVisible()
-  await expect(page.getByRole('img', { name: /^Memory.*resident: now \d+(\.\d)? MB/ })).toBeVisible()
+  await expect(page.getByRole('img', { name: /^Memory.*used by Holdfast: now \d+(\.\d)? MB/ })).toBeVisible()
 
   const index = page.locator('dt', { hasText: 'Log index' }).locator('xpath=following-sibling::dd')
   const before = Number(((await index.textContent()) ?? '').replaceAll(',', ''))
@@ -63,18 +63,18 @@ test('a node that stops is said to be unreachable, and the page goes on when it 
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
 
   await node.stop()
-  await expect(page.getByText(/The node has not answered for/)).toBeVisible()
+  await expect(page.getByText(/The node has not responded for/)).toBeVisible()
   await expect(page.getByText(/^Stale for/)).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'No news from the node' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeVisible()
   // Regression: the banner scrolled away with the page.
   await page.getByRole('heading', { level: 2 }).last().scrollIntoViewIfNeeded()
-  await expect(page.getByText(/The node has not answered for/)).toBeInViewport({ ratio: 1 })
+  await expect(page.getByText(/The node has not responded for/)).toBeInViewport({ ratio: 1 })
   await expectAccessible(page)
 
   await node.start()
-  await expect(page.getByText(/The node has not answered for/)).toBeHidden()
+  await expect(page.getByText(/The node has not responded for/)).toBeHidden()
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'No news from the node' })).toBeHidden()
+  await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeHidden()
 })
 
 test('a node that is away names the others, which have the same page', async ({ page, context }) => {

@@ -24,7 +24,7 @@ test('who comes and goes is seen live, can be found and counted', async ({
   await expect(row.getByText('Browser', { exact: true })).toHaveCount(1)
   await ana.page.getByRole('link', { name: 'Messages' }).click()
   await expect(
-    ana.page.getByRole('heading', { name: /Choose a channel|You are in no channel/ }),
+    ana.page.getByRole('heading', { name: /Choose a channel|You are not in any channels/ }),
   ).toBeVisible()
   await expect(row.getByText('Browser', { exact: true })).toHaveCount(1)
   await expect(row).toContainText('Online')
@@ -36,7 +36,7 @@ test('who comes and goes is seen live, can be found and counted', async ({
   await expect(row).toContainText('now')
   await expectAccessible(page)
   await page.getByRole('button', { name: /^Offline \d+/ }).click()
-  await expect(page.getByText('Nothing matches')).toBeVisible()
+  await expect(page.getByText('No results')).toBeVisible()
 
   await ana.page.close()
   await expect(row).toContainText('Offline')

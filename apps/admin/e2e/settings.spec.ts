@@ -7,10 +7,10 @@ import { owner, startNode } from './node.ts'
 test('every tab can be read in both themes', async ({ page, context, node }) => {
   await signIn(context, node)
   for (const [tab, heading] of [
-    ['facility', 'Signing in'],
+    ['facility', 'Sign-in'],
     ['node', 'Network interfaces'],
-    ['certificates', 'Trusting it'],
-    ['account', 'Where you are signed in'],
+    ['certificates', 'Trust the CA'],
+    ['account', 'Active sessions'],
   ]) {
     await page.goto(`${node.url}/settings?tab=${tab}`)
     await expect(page.getByRole('heading', { name: heading })).toBeVisible()
@@ -25,7 +25,7 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(`${node.url}/settings`)
-  const lockOut = page.getByLabel('Wait after')
+  const lockOut = page.getByLabel('Lock after')
   await expect(page.getByRole('button', { name: 'Save' })).toBeDisabled()
   await lockOut.fill('1')
   await page.getByRole('button', { name: 'Save' }).click()
@@ -36,7 +36,7 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   await page.getByLabel('Days to keep messages').fill('90')
   await page.getByLabel('Name').fill('South Harbour')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('The rules are saved')).toBeVisible()
+  await expect(page.getByText('Facility policy saved')).toBeVisible()
   await expect(page.getByRole('banner')).toContainText('South Harbour')
   await page.reload()
   await expect(lockOut).toHaveValue('7')
@@ -55,17 +55,15 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   })
   expect(version).not.toBeNull()
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByRole('main').getByRole('alert')).toContainText(
-    'Somebody else changed this meanwhile',
-  )
+  await expect(page.getByRole('main').getByRole('alert')).toContainText('Someone else has changed this')
   // Regression: the reason stood out of sight, and what had been typed was thrown away.
   const load = page.getByRole('button', { name: 'Load their changes' })
   await expect(load).toBeInViewport({ ratio: 1 })
   await load.click()
-  await expect(page.getByLabel('A session lasts')).toHaveValue('12')
+  await expect(page.getByLabel('Session lifetime')).toHaveValue('12')
   await expect(lockOut).toHaveValue('8')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('The rules are saved')).toBeVisible()
+  await expect(page.getByText('Facility policy saved')).toBeVisible()
 })
 
 test('discovery shows each interface with a reason and takes static peers', async ({ page, context }) => {
@@ -78,10 +76,10 @@ test('discovery shows each interface with a reason and takes static peers', asyn
   const peers = page.getByLabel('Static peers')
   await peers.fill('node-2.example:7443\n10.9.8.7')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Entry 2: write host:port, for example')).toBeVisible()
+  await expect(page.getByText('Entry 2: must be host:port, for example')).toBeVisible()
   await peers.fill('10.9.8.7:7443\nnode-2.example:7443')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Discovery is saved')).toBeVisible()
+  await expect(page.getByText('Discovery settings saved')).toBeVisible()
   await page.reload()
   await expect(peers).toHaveValue('10.9.8.7:7443\nnode-2.example:7443')
 })
@@ -110,8 +108,8 @@ test('a member sees their account and the certificates, nothing else', async ({ 
 test('who may not change the rules can read them', async ({ page, context, node }) => {
   await signIn(context, node, await addPerson(node, { role: 'operator' }))
   await page.goto(`${node.url}/settings`)
-  await expect(page.getByText('an owner or a security officer changes them')).toBeVisible()
-  await expect(page.getByLabel('Wait after')).toBeDisabled()
+  await expect(page.getByText('Only an owner or security officer can change these settings')).toBeVisible()
+  await expect(page.getByLabel('Lock after')).toBeDisabled()
   await expect(page.getByRole('button', { name: 'Save' })).toHaveCount(0)
 })
 
@@ -131,19 +129,19 @@ test('one’s own sessions are listed and ended, and a new password ends the oth
   await page.getByRole('button', { name: /^End the session of/ }).click()
   const dialog = page.getByRole('dialog', { name: 'End this session?' })
   await expectAccessible(page)
-  await dialog.getByRole('button', { name: 'End the session' }).click()
+  await dialog.getByRole('button', { name: 'End session' }).click()
   await expect(rows).toHaveCount(1)
   expect((await elsewhere.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
 
   await signIn(elsewhere, node, person)
   await page.getByRole('textbox', { name: 'Current password' }).fill('not this one')
   await page.getByRole('textbox', { name: 'New password', exact: true }).fill('seven herons by the weir')
-  await page.getByRole('textbox', { name: 'New password again' }).fill('seven herons by the weir')
-  await page.getByRole('button', { name: 'Change the password' }).click()
-  await expect(page.getByText('This is not your current password.')).toBeVisible()
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill('seven herons by the weir')
+  await page.getByRole('button', { name: 'Change password' }).click()
+  await expect(page.getByText('The current password is incorrect.')).toBeVisible()
   await page.getByRole('textbox', { name: 'Current password' }).fill(person.password)
-  await page.getByRole('button', { name: 'Change the password' }).click()
-  await expect(page.getByText('Your password is changed')).toBeVisible()
+  await page.getByRole('button', { name: 'Change password' }).click()
+  await expect(page.getByText('Password changed')).toBeVisible()
   expect((await elsewhere.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
   expect((await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(200)
   await elsewhere.close()
@@ -156,13 +154,13 @@ test('an owner makes new recovery codes with their password, sees them once and 
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(`${node.url}/settings?tab=account`)
-  const card = page.locator('form', { has: page.getByRole('button', { name: 'Make new recovery codes' }) })
+  const card = page.locator('form', { has: page.getByRole('button', { name: 'Create new recovery codes' }) })
   const make = async (password: string) => {
     await card.getByRole('textbox', { name: 'Your password' }).fill(password)
-    await card.getByRole('button', { name: 'Make new recovery codes' }).click()
+    await card.getByRole('button', { name: 'Create new recovery codes' }).click()
   }
   await make('not the password')
-  await expect(page.getByText('This is not your password.')).toBeVisible()
+  await expect(page.getByText('The password is incorrect.')).toBeVisible()
   await make(owner.password)
   const codes = page.getByRole('list', { name: 'Recovery codes' }).getByRole('listitem')
   await expect(codes).toHaveCount(10)
@@ -178,7 +176,7 @@ test('an owner makes new recovery codes with their password, sees them once and 
   await test.step('only the sheet is printed, all of it on the paper', async () => {
     await page.emulateMedia({ media: 'print' })
     await expect(page.getByRole('navigation').first()).not.toBeVisible()
-    await expect(page.getByRole('heading', { name: 'Where you are signed in' })).not.toBeVisible()
+    await expect(page.getByRole('heading', { name: 'Active sessions' })).not.toBeVisible()
     for (const each of [codes.first(), codes.last(), page.getByText(node.caFingerprint)])
       await expect(each).toBeInViewport({ ratio: 1 })
     await page.emulateMedia({ media: 'screen' })
@@ -188,7 +186,7 @@ test('an owner makes new recovery codes with their password, sees them once and 
 
   await page.getByRole('button', { name: 'I have printed or saved them' }).click()
   await expect(codes).toHaveCount(0)
-  await expect(page.getByRole('button', { name: 'Make new recovery codes' })).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Create new recovery codes' })).toBeVisible()
 
   await page.context().clearCookies()
   await page.goto(`${node.url}/login`)
@@ -196,7 +194,7 @@ test('an owner makes new recovery codes with their password, sees them once and 
   await page.getByRole('textbox', { name: 'Login name' }).fill(owner.name)
   await page.getByLabel('Recovery code').fill(shown[7] ?? '')
   await page.getByRole('textbox', { name: 'New password', exact: true }).fill('another four random words')
-  await page.getByRole('textbox', { name: 'New password again' }).fill('another four random words')
-  await page.getByRole('button', { name: 'Set the password and sign in' }).click()
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill('another four random words')
+  await page.getByRole('button', { name: 'Set password and sign in' }).click()
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
 })

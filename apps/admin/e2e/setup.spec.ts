@@ -13,15 +13,17 @@ async function enterCode(page: Page, code: string) {
 
 async function enterFacility(page: Page) {
   await page.getByRole('textbox', { name: 'Facility' }).fill('Saint Brendan’s')
-  await page.getByLabel('Name of this node').fill('tower-1')
-  await expect(page.getByText(/This node becomes https:\/\/tower-1\.saint-brendans\.internal:/)).toBeVisible()
+  await page.getByLabel('Node name').fill('tower-1')
+  await expect(
+    page.getByText(/This node’s address will be https:\/\/tower-1\.saint-brendans\.internal:/),
+  ).toBeVisible()
   await page.getByRole('button', { name: 'Continue' }).click()
 }
 
 async function enterOwner(page: Page, secret = password) {
   await page.getByLabel('Login name').fill('brendan')
   await page.getByRole('textbox', { name: 'Password', exact: true }).fill(secret)
-  await page.getByRole('textbox', { name: 'Password again' }).fill(secret)
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill(secret)
   await page.getByRole('button', { name: 'Set up the node' }).click()
 }
 
@@ -44,7 +46,7 @@ test('first boot: from the code on the console to the overview', { tag: '@quick'
   const ca = await (await page.request.get(`${node.url}/ca.pem`)).text()
   const caFingerprint = new X509Certificate(ca).fingerprint256
   await expect(page.getByText(caFingerprint)).toBeVisible()
-  await expect(page.getByText(/^CA fingerprint/)).toContainText(caFingerprint.slice(0, 23))
+  await expect(page.locator('footer').getByText(/^CA fingerprint/)).toContainText(caFingerprint.slice(0, 23))
   // Regression: the page stayed where the step before had been scrolled to, with the title out of sight.
   await expect.poll(() => page.evaluate(() => window.scrollY)).toBe(0)
   const shown = await codes.allTextContents()
@@ -62,7 +64,7 @@ test('first boot: from the code on the console to the overview', { tag: '@quick'
   await expect(codes).toHaveText(shown)
 
   await page.getByRole('button', { name: 'Open the overview' }).click()
-  await expect(page.getByText('Save the kit first')).toBeVisible()
+  await expect(page.getByText('Save the recovery kit, then tick this box')).toBeVisible()
   await page.getByLabel('I have printed or saved').check()
   await page.getByRole('button', { name: 'Open the overview' }).click()
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
@@ -81,15 +83,17 @@ test('first boot: from the code on the console to the overview', { tag: '@quick'
       await page.getByRole('textbox', { name: 'Login name' }).fill('brendan')
       await page.getByLabel('Recovery code').fill(shown[3]?.toLowerCase() ?? '')
       await page.getByRole('textbox', { name: 'New password', exact: true }).fill('another four random words')
-      await page.getByRole('textbox', { name: 'New password again' }).fill('another four random words')
-      await page.getByRole('button', { name: 'Set the password and sign in' }).click()
+      await page.getByRole('textbox', { name: 'Confirm password' }).fill('another four random words')
+      await page.getByRole('button', { name: 'Set password and sign in' }).click()
     }
     await recover()
     await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
     await page.context().clearCookies()
     await page.goto(`${node.url}/login`)
     await recover()
-    await expect(page.getByRole('main').getByRole('alert')).toContainText('The name or the code is wrong')
+    await expect(page.getByRole('main').getByRole('alert')).toContainText(
+      'Incorrect login name or recovery code',
+    )
   })
 })
 
@@ -99,9 +103,7 @@ test('what is wrong is said at the step where it is corrected, and a reload goes
   await using node = await startNode({ isSetUp: false })
   await page.goto(`${node.url}/setup`)
   await page.getByRole('button', { name: 'Continue' }).click()
-  await expect(
-    page.getByText('Enter the eight letters and digits that the node’s console shows.'),
-  ).toBeVisible()
+  await expect(page.getByText('Enter the 8 letters and digits shown on the node’s console.')).toBeVisible()
 
   // Regression: a wrong code was noticed only at the end of the wizard.
   await enterCode(page, 'AAAA-AAAA')
@@ -113,7 +115,7 @@ test('what is wrong is said at the step where it is corrected, and a reload goes
   await expect(page.getByLabel('Login name')).toBeVisible()
 
   await enterOwner(page, 'short')
-  await expect(page.getByText(/has 5 characters and needs 10/)).toBeVisible()
+  await expect(page.getByText(/has 5 characters; the minimum is 10/)).toBeVisible()
 
   // A draft may hold the code of a node that was set up again since: the wizard leads back to it and keeps the rest.
   await page.evaluate(() => {
@@ -130,9 +132,9 @@ test('what is wrong is said at the step where it is corrected, and a reload goes
 
   // Long enough for the browser, but the facility's own name: the node refuses it.
   await page.getByRole('textbox', { name: 'Password', exact: true }).fill('Saint Brendan’s')
-  await page.getByRole('textbox', { name: 'Password again' }).fill('Saint Brendan’s')
+  await page.getByRole('textbox', { name: 'Confirm password' }).fill('Saint Brendan’s')
   await page.getByRole('button', { name: 'Set up the node' }).click()
-  await expect(page.getByText(/password is your name or that of the facility/)).toBeVisible()
+  await expect(page.getByText(/password is your name or the facility name/)).toBeVisible()
   await expect(page.getByRole('textbox', { name: 'Password', exact: true })).toHaveAttribute(
     'aria-invalid',
     'true',

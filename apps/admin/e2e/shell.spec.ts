@@ -20,7 +20,7 @@ test.describe('theme', () => {
     await page.unroute('**/*.js')
 
     await page.reload()
-    await page.getByRole('button', { name: 'Theme of the operating system' }).click()
+    await page.getByRole('button', { name: 'System theme' }).click()
     await expect(page.locator('html')).not.toHaveClass(/pf-v6-theme-dark/)
     await page.emulateMedia({ colorScheme: 'dark' })
     await expect(page.locator('html')).toHaveClass(/pf-v6-theme-dark/)
@@ -76,7 +76,7 @@ test.describe('navigation', () => {
   }) => {
     await signIn(context, node, await addPerson(node, { role: 'auditor' }))
     await page.goto(`${node.url}/devices`)
-    await expect(page.getByRole('heading', { name: 'Your role does not include this page' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'You do not have access to this page' })).toBeVisible()
     await context.clearCookies()
     await signIn(context, node, await addPerson(node))
     await page.goto(node.url)
@@ -97,7 +97,9 @@ test.describe('navigation', () => {
       files.push({ url: answer.url(), bytes: Number(headers['content-length']), isPacked })
     })
     await page.goto(`${node.url}/messages`)
-    await expect(page.getByRole('heading', { name: /Choose a channel|You are in no channel/ })).toBeVisible()
+    await expect(
+      page.getByRole('heading', { name: /Choose a channel|You are not in any channels/ }),
+    ).toBeVisible()
     expect(files.filter(({ bytes, isPacked }) => !isPacked && bytes > 1024)).toEqual([])
     expect(files.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(700_000)
   })
@@ -105,7 +107,7 @@ test.describe('navigation', () => {
   test('an address without a page says so', async ({ page, node }) => {
     const answer = await page.goto(`${node.url}/no/such/page`)
     expect(answer?.status()).toBe(404)
-    await expect(page.getByRole('heading', { name: 'There is no page at this address' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'Page not found' })).toBeVisible()
     // It stands in a frame as every other page does.
     await expect(page.getByRole('banner').getByText('Holdfast')).toBeVisible()
     await expectAccessible(page)
@@ -117,7 +119,7 @@ test.describe('navigation', () => {
     await expect(page.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
     await page.route('**/_next/static/chunks/**', (route) => route.fulfill({ status: 404 }))
     await navigation(page).getByRole('link', { name: 'Audit' }).click()
-    await expect(page.getByRole('heading', { name: 'This page is older than the node' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'This page is out of date' })).toBeVisible()
     await expectAccessible(page)
     await page.unroute('**/_next/static/chunks/**')
     await page.getByRole('button', { name: 'Reload' }).click()
@@ -132,7 +134,7 @@ test.describe('keyboard', () => {
     const advice = page.getByRole('main').getByRole('link', { name: 'Add it now' })
     await expect(advice).toBeVisible()
     await page.keyboard.press('Tab')
-    const skip = page.getByRole('link', { name: 'Skip to the page' })
+    const skip = page.getByRole('link', { name: 'Skip to content' })
     await expect(skip).toBeFocused()
     await page.keyboard.press('Enter')
     await page.keyboard.press('Tab')
@@ -153,7 +155,7 @@ test.describe('keyboard', () => {
     const { name } = await addPerson(node)
     await signIn(context, node)
     await page.goto(`${node.url}/channels`)
-    await page.getByRole('button', { name: 'Create a channel' }).first().press('Enter')
+    await page.getByRole('button', { name: 'Create channel' }).first().press('Enter')
     await expect(page.getByRole('dialog').getByRole('textbox', { name: 'Name' })).toBeFocused()
     await page.keyboard.press('Escape')
     await page.goto(`${node.url}/people`)

@@ -37,7 +37,7 @@ test('an operator sees what takes the room, and no names of what others send eac
   await expect(detail).toContainText('Ben Osei')
   await expect(page.getByText(notes.name)).toHaveCount(0)
   await expectAccessible(page)
-  await detail.getByRole('button', { name: 'Close the detail' }).click()
+  await detail.getByRole('button', { name: 'Close details' }).click()
 
   for (const [tab, shown] of [
     ['Channels', channel.name],
@@ -75,21 +75,21 @@ test('a file that may hold malware is held back until somebody releases it', asy
   await ana.page.locator('input[type=file][multiple]').setInputFiles([tool])
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('Try this')
   await ana.page.getByRole('button', { name: 'Send', exact: true }).click()
-  await expect(message(ana.page, 'Try this')).toContainText('held back: it may hold malware')
+  await expect(message(ana.page, 'Try this')).toContainText('quarantined: may contain malware')
   await expect(message(ana.page, 'Try this').getByRole('button', { name: /^tool\.txt/ })).toHaveCount(0)
   await expectAccessible(ana.page)
 
   await signIn(context, node)
   await page.goto(`${node.url}/stored-files`)
-  await expect(page.getByRole('heading', { name: '1 file held back' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: '1 quarantined file' })).toBeVisible()
   await expectAccessible(page)
   await page
-    .getByRole('grid', { name: 'Files held back' })
+    .getByRole('grid', { name: 'Quarantined files' })
     .getByRole('button', { name: 'Kebab toggle' })
     .click()
   await page.getByRole('menuitem', { name: 'Release…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Release' }).click()
-  await expect(page.getByRole('heading', { name: '1 file held back' })).toHaveCount(0)
+  await expect(page.getByRole('heading', { name: '1 quarantined file' })).toHaveCount(0)
   await ana.page.reload()
   await message(ana.page, 'Try this')
     .getByRole('button', { name: /^tool\.txt/ })

@@ -40,7 +40,7 @@ test('an operator puts the nodes into place on a plan, by the keyboard alone', a
   await page.getByRole('button', { name: 'Arrange' }).press('Enter')
   await expect(networkName).toHaveValue('Pier')
   const sent = page.waitForRequest('**/trpc/topology.arrange*')
-  await page.getByRole('button', { name: 'Let it arrange itself' }).press('Enter')
+  await page.getByRole('button', { name: 'Use automatic layout' }).press('Enter')
   expect((await sent).postData()).toContain('"places":{}')
   await expect(networkName).toHaveCount(0)
   // As at a site whose line is cut: what was true before is not shown as if it still were.

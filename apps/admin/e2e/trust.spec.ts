@@ -10,7 +10,7 @@ import { startNode } from './node.ts'
 
 test('people learn without signing in how their system trusts the facility', async ({ page, node }) => {
   await page.goto(`${node.url}/login`)
-  await page.getByRole('link', { name: 'Does the browser warn about this page?' }).click()
+  await page.getByRole('link', { name: 'Seeing a certificate warning?' }).click()
   await expect(page.getByRole('heading', { name: 'Trust North Harbour' })).toBeVisible()
   await expect(page.getByText(node.caFingerprint)).toBeVisible()
   await expect(page.getByRole('img', { name: 'The address of this page' })).toBeVisible()
@@ -102,24 +102,26 @@ test('an owner replaces the CA, and sees whose browser has not shown yet that it
     await page.getByRole('button', { name: 'Replace the CA…' }).click()
     await expect(page.getByRole('textbox', { name: 'Domain' })).toHaveValue('north-harbour.internal')
     await page.getByRole('textbox', { name: 'Domain' }).fill('harbour')
-    await page.getByRole('button', { name: 'Replace it' }).click()
-    await expect(page.getByText('Write a domain such as kaldvik.internal.')).toBeVisible()
+    await page.getByRole('button', { name: 'Replace CA' }).click()
+    await expect(page.getByText('Must be a domain such as kaldvik.internal.')).toBeVisible()
     await page.getByRole('textbox', { name: 'Domain' }).fill('harbour.internal')
     await expectAccessible(page)
-    await page.getByRole('button', { name: 'Replace it' }).click()
-    const rows = page.getByRole('grid', { name: 'Who still needs the CA before' }).locator('tbody tr')
+    await page.getByRole('button', { name: 'Replace CA' }).click()
+    const rows = page
+      .getByRole('grid', { name: 'Clients that still need the previous CA' })
+      .locator('tbody tr')
     await expect(rows).toHaveText([/Wanda Warden/])
     await expectAccessible(page)
 
     await page.reload()
-    await page.getByRole('link', { name: 'Show me how' }).click()
+    await page.getByRole('link', { name: 'Show instructions' }).click()
     const check = page.getByRole('link', { name: `https://trust.harbour.internal:${node.port}` })
     await expectAccessible(page)
     await check.click()
-    await expect(page.getByText('You are done if the browser did not warn you')).toBeVisible()
+    await expect(page.getByText('If the browser showed no warning, you are done')).toBeVisible()
     await page.goto(`${node.url}/settings?tab=certificates`)
-    await expect(page.getByText('Nobody is left')).toBeVisible()
-    await expect(page.getByRole('link', { name: 'Show me how' })).toHaveCount(0)
+    await expect(page.getByText('No clients need the previous CA')).toBeVisible()
+    await expect(page.getByRole('link', { name: 'Show instructions' })).toHaveCount(0)
   } finally {
     await browser.close()
   }

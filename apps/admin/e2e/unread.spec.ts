@@ -65,8 +65,8 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
     Object.assign(window, { Notification: Object.assign(show, allowed), shown })
   })
   await page.goto(`${node.url}/messages`)
-  await page.getByRole('button', { name: 'Show desktop notices' }).click()
-  await expect(page.getByRole('button', { name: 'Stop desktop notices' })).toBeVisible()
+  await page.getByRole('button', { name: 'Turn on desktop notifications' }).click()
+  await expect(page.getByRole('button', { name: 'Turn off desktop notifications' })).toBeVisible()
 
   await page.getByRole('link', { name: 'Settings' }).click()
   await expect(page).toHaveTitle('Settings · Holdfast')
@@ -126,7 +126,7 @@ test('what is being written outlives another page, a reload and the session, and
   await page.keyboard.press('Enter')
   await expect(box(page, channel.name)).toHaveValue('Half a sentence')
 
-  await page.getByRole('button', { name: /^Account of/ }).click()
+  await page.getByRole('button', { name: /^Account menu for/ }).click()
   await page.getByRole('menuitem', { name: 'Sign out' }).click()
   await expect(page).toHaveURL(/\/login/)
   expect(await page.evaluate(() => sessionStorage.getItem('holdfast-unsent'))).toBeNull()

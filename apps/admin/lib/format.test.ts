@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { count, formatAge, formatDuration, formatMs, shortHash } from './format.ts'
+import { formatAge, formatDuration, formatMs, shortHash } from './format.ts'
 
 test.each([
   [0, '0 s'],
@@ -25,6 +25,4 @@ test('short things stay whole', () => {
   expect(formatMs(1250)).toBe('1.3 s')
   expect(shortHash('abcd', 4)).toBe('abcd')
   expect(shortHash('abcde', 4)).toBe('abcd…')
-  expect(count(1, 'person', 'people')).toBe('1 person')
-  expect(count(1200, 'person', 'people')).toBe('1,200 people')
 })

@@ -36,7 +36,7 @@ test('of a list the entry is named', async () => {
     ...rest,
     staticPeers: ['node-2.example:7443', '10.9.8.7'],
   })
-  expect(staticPeers).toMatch(/^Entry 2: write host:port, for example/)
+  expect(staticPeers).toMatch(/^Entry 2: must be host:port, for example/)
 })
 
 test('what is right comes as the API takes it', async () => {

@@ -80,11 +80,11 @@ describe('the verdict on a cluster', () => {
     ])
     expect(verdictOf(lost).title).toContain('Read-only')
     const fragile = cluster([member('a'), member('b'), member('c', { state: 'unreachable' })])
-    expect(verdictOf(fragile)).toMatchObject({ look: 'danger', title: '1 voter is missing' })
+    expect(verdictOf(fragile)).toMatchObject({ look: 'danger', title: '1 voter is unavailable' })
     const diverged = cluster([member('a'), member('b'), member('c', { state: 'diverged' })])
-    expect(verdictOf(diverged).title).toContain('another state')
+    expect(verdictOf(diverged).title).toBe('State diverged on c')
     const undecided = cluster([member('a', { self: true }), member('b', { chainAgrees: false })])
-    expect(verdictOf(undecided)).toMatchObject({ look: 'danger', title: 'b and a hold different states' })
+    expect(verdictOf(undecided)).toMatchObject({ look: 'danger', title: 'b and a have different states' })
   })
 
   it('regression: does not call a member busy that died while it joined', () => {
@@ -94,7 +94,7 @@ describe('the verdict on a cluster', () => {
       return { title: verdictOf(view).title, faults: faultsOf(view, late).length }
     }
     expect(joining(true)).toEqual({ title: 'd is catching up', faults: 0 })
-    expect(joining(false)).toEqual({ title: 'd has not come yet', faults: 1 })
+    expect(joining(false)).toEqual({ title: 'Waiting for d to connect', faults: 1 })
   })
 
   it('names every fault of a member once', () => {
@@ -152,7 +152,7 @@ describe('the address of a new node', () => {
 
   it('is refused with a word when it is none, whatever it is', () => {
     for (const text of ['', 'a b', '10.0.0.2:99999', '[fd00::2', 'x'.repeat(300)])
-      expect(placeSchema.safeParse(text).error?.issues[0]?.message).toMatch(/^write an address such as/)
+      expect(placeSchema.safeParse(text).error?.issues[0]?.message).toMatch(/^Enter an address such as/)
     fc.assert(
       fc.property(fc.string({ maxLength: 60 }), (text) => {
         expect(placeSchema.safeParse(text).error?.issues.length ?? 1).toBe(1)

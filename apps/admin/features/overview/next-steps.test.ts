@@ -19,12 +19,12 @@ const titles = (known: Partial<Parameters<typeof nextSteps>[0]>) =>
 
 test('a new facility is told what it lacks, and one that lacks nothing is told nothing', () => {
   expect(titles({ status: fresh, backups: { settings, last: [] } })).toEqual([
-    'Make a recovery key',
+    'Create a backup key',
     'Add people',
     'Create a channel',
   ])
   const keyed = { ...settings, recipient: 'age1' }
-  expect(titles({ backups: { settings: keyed, last: [] } })).toEqual(['Make the first backup'])
+  expect(titles({ backups: { settings: keyed, last: [] } })).toEqual(['Create the first backup'])
   expect(titles({ backups: { settings: keyed, last: [made] } })).toEqual([])
 })
 
