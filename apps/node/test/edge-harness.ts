@@ -65,7 +65,9 @@ export async function bodiesAt(node: TestNode, person: Person, channel: string):
 export async function expectMerged(home: TestNode, { node }: TestEdge, channel: string): Promise<void> {
   await eventually(
     'the line is back',
-    async () => node.log.lastIndexOf('follows home') > node.log.lastIndexOf('is cut'),
+    async () =>
+      node.log.lastIndexOf('replicating from the core') >
+      node.log.lastIndexOf('the link to the core is down'),
   )
   const there = await eventually('the owner signs in at the site', () =>
     node.signIn(ownerName).catch(() => null),

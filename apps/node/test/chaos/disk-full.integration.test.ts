@@ -97,7 +97,7 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
     more = page.more
   }
   expect(stored).toEqual(acknowledged)
-  expect(node.log).not.toMatch(/died|fatal/)
+  expect(node.log).not.toMatch(/died|crashed|fatal/)
   await node.restart()
   expect((await node.status()).messages).toBe(acknowledged.length)
   await node.stop()
@@ -123,8 +123,8 @@ test('files are refused well before messages are, for want of bytes or of inodes
     Number((await ask(node, owner, path, { method: 'HEAD' }))?.headers['upload-offset'])
   await patch(node, owner, path, { from: 0, body: content.subarray(0, mib) })
   const shortages = [
-    { fill: () => volume.fill(11 * mib), reason: 'the rest of its disk is kept for messages' },
-    { fill: () => volume.fillFiles(390), reason: 'the last inodes of its disk are kept for messages' },
+    { fill: () => volume.fill(11 * mib), reason: 'the remaining space is reserved for messages' },
+    { fill: () => volume.fillFiles(390), reason: 'the remaining inodes are reserved for messages' },
   ]
   for (const { fill, reason } of shortages) {
     fill()

@@ -93,7 +93,9 @@ test(
     await follower.kill('SIGKILL')
     rmSync(join(follower.dataDir, 'etcd'), { recursive: true })
     const { stdout } = await holdfast(['doctor', '--data', follower.dataDir])
-    expect(stdout).toContain('wal, is gone.\n         Start the node: it joins its cluster again by itself')
+    expect(stdout).toContain(
+      'wal, is missing.\n         Start the node. It rejoins its cluster automatically',
+    )
     await follower.startAgain()
     await allThere()
     expect(await cluster.view(leader)).toMatchObject({ leader: before.leader, term: before.term })

@@ -79,7 +79,7 @@ test('a port that is none', async () => {
 
 test('a privileged port without the privilege to use it', async () => {
   const finished = await start(freshFolder(), ['--port', '443'], { unprivileged: true })
-  expect(oneLine(finished)).toMatch(/Port 443 needs a privilege .* 1024 or above/)
+  expect(oneLine(finished)).toMatch(/Port 443 is a privileged port: .* 1024 or above/)
 })
 
 test('an address that is not of this machine', async () => {
@@ -116,7 +116,7 @@ test('a database of a newer version', async () => {
     "INSERT INTO _prisma_migrations (id, checksum, migration_name, finished_at, applied_steps_count) VALUES ('x', 'x', '99990101000000_later', 'now', 1)",
   )
   expect(oneLine(await start(folder))).toMatch(
-    /made by a newer Holdfast .*: install that version or restore a backup/,
+    /written by a newer version of Holdfast .*: install that version or restore a backup/,
   )
 })
 
@@ -124,7 +124,7 @@ test('a migration with another text', async () => {
   const folder = freshFolder()
   changeBooks(folder, "UPDATE _prisma_migrations SET checksum = 'other'")
   expect(oneLine(await start(folder))).toMatch(
-    /another text of migration .*: install the version that wrote it/,
+    /a version of migration .* that differs from the installed one: install the version that wrote it/,
   )
 })
 
@@ -169,7 +169,7 @@ test('regression: without node.db a single node is itself again, and a member do
 test('a data folder that is in use', async () => {
   await using node = await startNode()
   const line = oneLine(await start(node.dataDir))
-  expect(line).toContain(`${node.dataDir} is in use by another Holdfast, process ${node.pid}`)
+  expect(line).toContain(`${node.dataDir} is in use by another Holdfast instance, process ${node.pid}`)
   expect((await node.http().call('/healthz')).status).toBe(200)
 })
 
@@ -186,7 +186,9 @@ test('init on a folder that holds a facility', async () => {
   writeFileSync(passwordFile, testPassword)
   const names = ['--facility', 'Other', '--node', 'other', '--admin', 'other']
   const done = await holdfast(['init', '--data', folder, ...names, '--admin-password-file', passwordFile])
-  expect(oneLine(done)).toMatch(/holds the facility Testbed already: serve it, or choose an empty folder/)
+  expect(oneLine(done)).toMatch(
+    /already contains the facility Testbed: run holdfast serve, or choose an empty folder/,
+  )
 })
 
 function keyFiles(folder: string): string[] {

@@ -53,7 +53,7 @@ test(
     expect(disputes).toMatchObject([{ node: nodeId, name: 'node2' }])
     const verdict = await cluster.api(second).audit.verifyAgainst.mutate({ checkpoint: signed.note })
     expect(verdict.ok).toBe(false)
-    expect(verdict.faults.join('\n')).toContain('are not those that were signed')
+    expect(verdict.faults.join('\n')).toContain('do not match the signed events')
     expect((await cluster.api(first).audit.verify.mutate()).ok).toBe(true)
 
     // It signs no more, and the others go on without it.

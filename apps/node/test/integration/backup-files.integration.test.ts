@@ -45,7 +45,7 @@ test('regression: a backup survives new keys, deletions and a crash; verify fail
   expect(hashesIn(folder)).toEqual(before)
 
   const verify = (...flags: string[]) => holdfast(['backup', 'verify', backup, '--no-record', ...flags])
-  expect(done(await verify('--key-file', keyFile))).toContain('came with 3 files')
+  expect(done(await verify('--key-file', keyFile))).toContain('Restored with 3 files')
   rmSync(join(filesFolder(backup), preview))
   const lacking = await verify('--key-file', keyFile, '--json')
   expect(lacking).toMatchObject({

@@ -66,7 +66,7 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
       restore.upload.mutate({ code, size, offset: 0, data: bytes.toString('base64') })
     const part = { size, offset: 0, data: 'AAAA' }
     await expect(restore.upload.mutate({ ...part, code: 'AAAA-AAAA' })).rejects.toThrow('code is wrong')
-    await expect(restore.upload.mutate({ ...part, code, size: 2 ** 47 })).rejects.toThrow('use a larger disk')
+    await expect(restore.upload.mutate({ ...part, code, size: 2 ** 47 })).rejects.toThrow('Use a larger disk')
 
     // Damaged on its way: its ends are well, the rest is not.
     await give(Buffer.concat([backup.subarray(0, 5000), Buffer.alloc(1000), backup.subarray(6000)]))
@@ -78,7 +78,7 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     const facts = { facility: 'Testbed', nodeName: 'node1', bytes: size, signed: true }
     expect(await restore.look.mutate({ code })).toMatchObject(facts)
     const another = (await newRecoveryKey()).secret
-    await expect(restore.begin.mutate({ code, key: another })).rejects.toThrow('another recovery key')
+    await expect(restore.begin.mutate({ code, key: another })).rejects.toThrow('Wrong backup key')
     expect((await setup.state.query()).setUp).toBe(false)
     await restore.begin.mutate({ code, key: key.secret })
     // The power fails when all is ready: the next start puts the restored node into place.
@@ -113,7 +113,7 @@ test('a node that is restored without files says of each that it is missing, unt
   const restore = await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile], {
     env,
   })
-  expect(done(restore)).toContain('The backup came without its 1 file.')
+  expect(done(restore)).toContain('Restored without its 1 file.')
   await using restored = await startNode({ setUp: false, dataDir, env })
   // The clock of the new machine is ahead: nothing is deleted by it.
   const { certain } = await (await restored.signIn(ownerName)).api.time.read.query()
@@ -171,7 +171,7 @@ test('a schedule makes up what was missed, and its failure is an alert', async (
   const keyless = (await api.backups.status.query()).settings
   await expect(
     api.backups.configure.mutate({ version: keyless.version, schedule: { kind: 'hours', every: 1 } }),
-  ).rejects.toThrow('no recovery key')
+  ).rejects.toThrow('no backup key')
   await withKey(node)
   const { version } = (await api.backups.status.query()).settings
   await api.backups.configure.mutate({ version, schedule: { kind: 'hours', every: 1 }, keep: 2 })

@@ -22,7 +22,7 @@ test('a program that calls too much waits where it has to, and its calls succeed
   expect((await ada.api.auth.me.query()).name).toBe(ada.name)
   const metrics = await node.metrics()
   expect(metrics).toMatch(/^holdfast_budget_exceeded_total\{budget="calls"\} [1-9]/m)
-  expect(node.log).toMatch(/a budget is used up/)
+  expect(node.log).toMatch(/rate limit or quota exceeded/)
 })
 
 test('a person who sends without end is read on as the budget allows: nothing is refused, lost or out of order', async () => {

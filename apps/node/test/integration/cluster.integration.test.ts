@@ -38,7 +38,8 @@ async function say(node: TestNode, channel: string, texts: readonly string[]) {
 }
 
 /** How often a node has taken the state of another one. */
-const restores = (node: TestNode): number => node.log.split('received the state of another node').length - 1
+const restores = (node: TestNode): number =>
+  node.log.split('received a snapshot from another node').length - 1
 
 /** Waits until a node says why it serves nobody, and tries every way in. */
 async function servesNobody(node: TestNode, why: RegExp): Promise<void> {
@@ -85,7 +86,7 @@ test(
     }
     await expect(cluster.first.api().cluster.admit.mutate(candidate)).rejects.toMatchObject({
       code: 'busy',
-      message: expect.stringContaining('states of the nodes differ'),
+      message: expect.stringContaining('states have diverged'),
     })
     const wrong = members.find((member) => !member.self)
     const reader = await twin.connect(cluster.first.owner)
@@ -177,7 +178,7 @@ test(
     })
     await cluster.settled()
     expect((await bodies(third, channel))[0]).toBe('before')
-    expect(third.log).toMatch(/differs from that of the others/)
+    expect(third.log).toMatch(/diverged from the other nodes/)
     // By the time anybody looks it is over: the audit log keeps it.
     await eventually('it is in the audit log', async () => {
       const { rows } = await cluster
@@ -272,7 +273,7 @@ test(
     await eventually('it says what to do', async () => {
       const { alerts } = await cluster.api(third).overview.status.query()
       expect(JSON.stringify(alerts)).not.toContain('its own words')
-      return alerts.some(({ code, message }) => code === 'etcd' && message.includes('let it join again'))
+      return alerts.some(({ code, message }) => code === 'etcd' && message.includes('join it again'))
     })
     await third.stop()
     rmSync(settings as string)
@@ -307,7 +308,7 @@ test(
       await eventually('both are named', async () => {
         await say(asked, channel, ['how slow is it?'])
         const { pace } = await cluster.view(asked)
-        return /^Messages take \d+ ms: node\d and node\d confirm slowly\.$/.test(pace?.slow ?? '')
+        return /^Storing a message takes \d+ ms: node\d and node\d respond slowly\.$/.test(pace?.slow ?? '')
       })
     } finally {
       stop = true

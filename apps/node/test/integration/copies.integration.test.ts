@@ -122,17 +122,17 @@ test('two running copies: one takes no changes until a person decides, and can b
   const asks = { ask: 'x'.repeat(20), port: copy.port }
   await node.http().call(`/trpc/copies.facts?input=${encodeURIComponent(JSON.stringify(asks))}`)
   await eventually('the copy gives way', async () => (await at(copy).copies.get.query())?.held === true)
-  await eventually('both say so', async () => (await alertOf(node)).includes('this one goes on'))
-  expect(await alertOf(copy)).toContain('takes no changes until you decide')
+  await eventually('both say so', async () => (await alertOf(node)).includes('this node stays active'))
+  expect(await alertOf(copy)).toContain('read-only until you choose which copy to keep')
   await rename(node, 'goes on')
   await expect(rename(copy, 'is refused')).rejects.toThrow('Another copy of this node')
   expect((await copy.http().call('/readyz')).status).toBe(503)
   // Who looks at the machine itself is told so too, whether the node runs or not.
   const doctor = async () =>
     (await holdfast(['doctor', '--data', dataDir, '--port', String(copy.port)])).stdout
-  expect(await doctor()).toMatch(/^WRONG {2}node: Another copy of this node/m)
+  expect(await doctor()).toMatch(/^FAIL {3}node: Another copy of this node/m)
   await copy.stop()
-  expect(await doctor()).toMatch(/^WRONG {2}node: It takes no changes\. Another copy of this node/m)
+  expect(await doctor()).toMatch(/^FAIL {3}node: The node is read-only\. Another copy of this node/m)
   await copy.startAgain()
 
   // Also somebody who was never there before can decide it.
@@ -189,7 +189,7 @@ test('a second running copy of a member leaves the cluster to the first, and has
       .http()
       .call('/readyz')
       .catch(() => null)
-    return answer?.status === 503 && answer.body.includes('let it join')
+    return answer?.status === 503 && answer.body.includes('run holdfast cluster join')
   })
   expect(await isWritable(first)).toBe(true)
   // It takes its place beside the other one, with the folder that it has.
@@ -225,10 +225,10 @@ describe('a cluster of two', () => {
         .catch(() => null)
       return view?.held === true
     })
-    expect(copy.log).not.toContain('joins its cluster again')
+    expect(copy.log).not.toContain('rejoining the cluster')
     // People are told there what is the matter, and can decide.
     const { alerts } = await onceThere(() => cluster.api(copy).overview.status.query())
-    expect(alerts.find(({ code }) => code === 'copy')?.message).toContain('make it a node of its own')
+    expect(alerts.find(({ code }) => code === 'copy')?.message).toContain('give it a new identity')
     await onceThere(() => cluster.api(copy).copies.renew.mutate())
     await cluster.settled()
     expect(member.log).not.toContain('removed')

@@ -125,7 +125,7 @@ test('regression: what waited at a site when the password was set is closed like
   const anna = await reset(`${testPassword} hers`)
   await using edge = await startEdge(node)
   const client = await edge.node.connect(anna)
-  const cuts = () => edge.node.log.split('is cut').length
+  const cuts = () => edge.node.log.split('the link to the core is down').length
   const cut = async () => {
     const before = cuts()
     edge.line.cut()

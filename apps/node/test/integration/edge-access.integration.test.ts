@@ -22,7 +22,7 @@ test('regression: a second factor that is asked of a group is asked at an edge n
   const owner = await edge.node.connect(home.owner)
   await messages.post.mutate({ channel, text: 'later' })
   await owner.next('entry', ({ body }) => body === 'later')
-  await expect(edge.node.connect(anna)).rejects.toThrow(/add one first/)
+  await expect(edge.node.connect(anna)).rejects.toThrow(/Add one first/)
   expect((await talking.closed).code).toBe(closeCodes.revoked)
   expect(talking.all('entry').map(({ body }) => body)).not.toContain('later')
 })
@@ -118,7 +118,7 @@ test('regression: an edge node cannot sign in past its line with a passkey that 
     { kind: 'ticket', ticket },
   ] as const) {
     for (const node of [home, dock.node])
-      await expect(node.api().auth.loginWithPasskey.mutate({ factor })).rejects.toThrow('counts only there')
+      await expect(node.api().auth.loginWithPasskey.mutate({ factor })).rejects.toThrow('valid only there')
     const { token = '' } = await pier.node.api().auth.loginWithPasskey.mutate({ factor })
     expect(await home.api(token).auth.me.query()).toMatchObject({ personId: anna.id })
     tokens.push(token)

@@ -163,9 +163,11 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
   // After a start it would take every session for one that has run out.
   const { length } = edge.node.log
   await edge.node.restart()
-  await eventually('it follows again', async () => edge.node.log.includes('follows home', length))
+  await eventually('it follows again', async () =>
+    edge.node.log.includes('replicating from the core', length),
+  )
   await expectMerged(home, edge, channel)
-  await eventually('it says so', async () => edge.node.log.includes('set the clock'))
+  await eventually('it says so', async () => edge.node.log.includes('Set the clock'))
 })
 
 test('after ninety days away an edge node goes on, and what waited in a session that has run out is set aside', async () => {

@@ -17,7 +17,7 @@ test('a new node becomes an edge node in its set-up, and lets clients in when th
     .api()
     .cluster.join.mutate({ setupCode: pier.setupCode ?? '', code, nodeName: 'pier' })
   expect(joined).toEqual({ facility: expect.any(String) })
-  await eventually('it follows', async () => pier.log.includes('follows home'))
+  await eventually('it follows', async () => pier.log.includes('replicating from the core'))
 
   const { trial } = appliancePaths(machineRoot)
   mkdirSync(dirname(trial), { recursive: true })

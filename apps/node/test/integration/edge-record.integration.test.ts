@@ -94,7 +94,9 @@ test('a site limited to one channel keeps its order, loses no edit and gets dire
     edge.line.repair()
     await eventually(
       'the link is back',
-      async () => edge.node.log.lastIndexOf('follows home') > edge.node.log.lastIndexOf('is cut'),
+      async () =>
+        edge.node.log.lastIndexOf('replicating from the core') >
+        edge.node.log.lastIndexOf('the link to the core is down'),
     )
     await write(bos, 1)
     const stored = async () =>

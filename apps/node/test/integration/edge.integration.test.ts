@@ -38,7 +38,7 @@ test('clients at an edge node stay connected when home restarts, and are cut whe
   await home.startAgain()
   expect(await client.closed).toMatchObject({
     code: closeCodes.shuttingDown,
-    reason: 'to check for lost messages',
+    reason: 'the timeline changed',
   })
 })
 
@@ -70,7 +70,7 @@ test('a session that ends at home ends at the edge, and an edge that is removed 
   expect((await said.next()).done).toBe(true)
   expect((await ended)[0]).toBe(closeCodes.revoked)
   await eventually('the edge knows that it was removed', async () =>
-    edge.node.log.includes('does not accept'),
+    edge.node.log.includes('the core rejected this edge node'),
   )
   const { status } = await edge.node.http().call('/readyz')
   expect(status).toBe(503)
@@ -122,7 +122,9 @@ test('what came through an edge node after it was lost says so everywhere, and n
   await command('login', ...who, '--ca', ca, '--no-device')
   await command('edge', 'line', 'dock', '--files', 'none')
   expect(await command('edge', 'list')).toMatch(/dock +connected/)
-  expect(await command('edge', 'remove', 'pier', '--since', 'none', ...proof)).toContain('No message')
+  expect(await command('edge', 'remove', 'pier', '--since', 'none', ...proof)).toContain(
+    'No messages are flagged',
+  )
   for (const reader of [atHome, atDock]) {
     await reader.next('entry', ({ body }) => body.includes('not marked any more'))
     expect(await doubted(reader)).toEqual([])
@@ -194,7 +196,7 @@ test('regression: a removed edge node takes nothing more and says why; what wait
   await client.next('pending', ({ id }) => id === 'before')
   await home.owner.api.edges.remove.mutate({ id: edge.id })
   edge.line.repair()
-  const why = 'Home takes nothing from this site any more'
+  const why = 'The core no longer accepts messages from this site'
   const reason = expect.stringContaining(why)
   expect(await client.next('notice', ({ code }) => code === 'quorum')).toMatchObject({ message: reason })
   client.send({ t: 'send', channel, id: 'after', body: 'after' })
@@ -255,7 +257,9 @@ test('while the line is cut a member signs in on a device that home knows, and w
   // As long as home knows a session of hers, the edge can speak for her by that.
   await edge.node.api(before.token, deviceKey).auth.logout.mutate()
   edge.line.cut()
-  await eventually('the edge knows that its line is cut', async () => edge.node.log.includes('is cut'))
+  await eventually('the edge knows that its line is cut', async () =>
+    edge.node.log.includes('the link to the core is down'),
+  )
   const { token } = await signIn(true)
   expect(await edge.node.api(token, deviceKey).devices.mine.query()).toMatchObject([{ status: 'approved' }])
   const client = edge.node.sdk({ ...anna, token }, { deviceKey })
@@ -263,8 +267,8 @@ test('while the line is cut a member signs in on a device that home knows, and w
   void client.send(channel, 'written while cut off').catch(() => {})
   await pending
   // Nobody else can, and nobody without the device.
-  await expect(edge.node.signIn('anna')).rejects.toThrow('cut off from home')
-  await expect(edge.node.signIn(home.owner.name)).rejects.toThrow('when the line is back')
+  await expect(edge.node.signIn('anna')).rejects.toThrow('link to the core is down')
+  await expect(edge.node.signIn(home.owner.name)).rejects.toThrow('the link is restored')
   await eventually('the client knows that one message waits', async () => client.home?.waiting === 1)
   expect(client.home).toMatchObject({ isConnected: false, signInUntil: expect.any(Number) })
   // What the device has not signed may be the edge's own invention.
@@ -365,7 +369,7 @@ test('regression: a line that has not shown whose it is gets little: few of an a
   // They have room again when home knows that these have gone, and its log says so once.
   await greeted()
   await home.stop()
-  expect(home.log.match(/cannot follow/g)).toHaveLength(1)
+  expect(home.log.match(/an edge node could not connect/g)).toHaveLength(1)
 })
 
 test('who asks for a place as an edge node needs a code first, and gets nobody else’s name', async () => {

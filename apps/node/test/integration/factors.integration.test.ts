@@ -42,7 +42,7 @@ test('what is asked of a role has its time; then nothing else works, and from th
     return factorDue?.isOver ? true : null
   })
   await expect(anna.api.people.list.query()).rejects.toEqual(refused('factor-required'))
-  await expect(node.connect(anna)).rejects.toThrow(/add one first/)
+  await expect(node.connect(anna)).rejects.toThrow(/Add one first/)
   await talking.closed
 
   const show = await addApp(anna)
@@ -112,7 +112,7 @@ test('a passkey signs in alone, also at a terminal, and is asked for again befor
   const terminal = runCommand(['login', '--url', node.url, '--ca', ca, '--passkey', '--json'], {
     env: { HOME: home, XDG_CONFIG_HOME: home },
     onError: async (text) => {
-      const [, code] = /type the code (\S+) there/.exec(text) ?? []
+      const [, code] = /enter the code (\S+), and use/.exec(text) ?? []
       if (code !== undefined) await node.api().terminals.confirm.mutate({ code, passkey: await show() })
     },
   })

@@ -206,7 +206,9 @@ test(
         {
           id,
           code: 'no-quorum',
-          message: expect.stringMatching(/^Too few .*: node2 has no room, node3 has no room/),
+          message: expect.stringMatching(
+            /^The files .* not be replicated .*: node2 is out of disk space, node3 is out of disk space/,
+          ),
         },
       ])
     } finally {

@@ -70,5 +70,5 @@ test('the command makes, lists and revokes grants; a script needs nothing but th
   const listed = await holdfast('owner', 'grant', 'list')
   expect(listed.out).toMatch(/Give hugo the role Auditor.*1 of 2/)
   expect(await holdfast('owner', 'grant', 'revoke', grant.id)).toMatchObject({ code: 0 })
-  expect(await use()).toMatchObject({ code: 1, err: expect.stringContaining('no such grant') })
+  expect(await use()).toMatchObject({ code: 1, err: expect.stringContaining('no such script approval') })
 })

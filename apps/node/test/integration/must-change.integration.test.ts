@@ -13,7 +13,7 @@ test('nothing but the change is allowed, over HTTP and the client protocol', asy
   const entered = await node.signIn(anna.name, given)
   await expect(entered.api.people.list.query()).rejects.toEqual(refused)
   await expect(entered.api.channels.list.query()).rejects.toEqual(refused)
-  await expect(node.connect(entered)).rejects.toThrow(/choose your own/)
+  await expect(node.connect(entered)).rejects.toThrow(/Choose your own/)
   expect(await entered.api.auth.me.query()).toMatchObject({ name: anna.name, mustChange: true })
 
   await entered.api.auth.changePassword.mutate({ current: given, next: `${testPassword} of my own` })

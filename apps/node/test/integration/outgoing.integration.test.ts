@@ -121,7 +121,7 @@ test('two webhooks that post to each other come to an end at once', async () => 
   await create.mutate({ name: 'out', channels: [channel], can: ['read'], pushTo })
   const talk = node.sdk(node.owner)
   await talk.send(channel, 'round')
-  await eventually('the refusal', async () => node.log.includes('could not be sent to another server'))
+  await eventually('the refusal', async () => node.log.includes('could not deliver a message'))
   const { entries } = await talk.history(channel)
   expect(entries.map(({ body }) => body)).toEqual(['round'])
 })

@@ -27,7 +27,9 @@ test('people use home through a relay, which has no certificate to read along wi
   // Containers and updates ask so whether it works.
   const own = ['--data', relay.node.dataDir, '--port', String(relay.node.port)]
   expect(await holdfast(['health', ...own])).toMatchObject({ code: 0 })
-  expect((await holdfast(['doctor', ...own])).stdout).toContain('It is a relay, and a node at home serves')
+  expect((await holdfast(['doctor', ...own])).stdout).toContain(
+    'This node is a relay, and a core node is reachable',
+  )
   // It takes home for gone only as long as it is.
   relay.line.cut()
   await expect(relay.node.http().call('/healthz')).rejects.toThrow()
@@ -35,7 +37,7 @@ test('people use home through a relay, which has no certificate to read along wi
   expect((await relay.node.http().call('/healthz')).status).toBe(200)
   await edges.remove.mutate({ id: relay.id })
   await eventually('the relay knows that it was removed', async () =>
-    relay.node.log.includes('does not accept'),
+    relay.node.log.includes('the core rejected this relay'),
   )
 })
 

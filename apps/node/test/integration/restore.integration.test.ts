@@ -40,7 +40,7 @@ test('a backup under load has every message acknowledged before it began, and is
   done(await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile, '--json']))
   await using restored = await startNode({ setUp: false, dataDir })
   // Sessions have ended; the password is what it was.
-  await expect(restored.api(node.owner.token).auth.me.query()).rejects.toThrow(/restore of a backup on/)
+  await expect(restored.api(node.owner.token).auth.me.query()).rejects.toThrow(/A backup was restored on/)
   const owner = await restored.signIn(ownerName)
   const reader = await restored.signIn(anna.name)
   const { channels } = await (await restored.raw()).authenticate(reader.token)

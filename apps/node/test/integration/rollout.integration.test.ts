@@ -274,7 +274,7 @@ test(
     const dead = await check(first, '0.4.0')
     expect(dead.stops).toContainEqual({
       ...{ check: 'members', level: 'stop', found: 'node3 is not available.' },
-      mend: 'Bring node3 back, or take it out for good: holdfast cluster remove node3.',
+      mend: 'Bring node3 back online, or remove it permanently: holdfast cluster remove node3.',
     })
     await expect(updates.install.mutate({ id: dead.id, allowPause: true })).rejects.toThrow(
       'node3 is not available',
@@ -288,7 +288,7 @@ test(
     const two = await check(first, '0.4.0')
     expect(two.stops).toMatchObject([{ check: 'quorum', level: 'confirm' }])
     await expect(updates.install.mutate({ id: two.id })).rejects.toThrow(
-      'nobody can write while one restarts',
+      'is read-only while either node restarts',
     )
     await withWriter(async () => {
       await updates.install.mutate({ id: two.id, allowPause: true })

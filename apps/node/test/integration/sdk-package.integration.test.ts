@@ -205,7 +205,7 @@ test('a program waits for its node, and a wrong token is an error that says so',
   expect(seq).toBeGreaterThan(0)
   const lost = bot.send('nowhere', 'x')
   await expect(lost).rejects.toThrow(HoldfastError)
-  await expect(lost).rejects.toThrow(`it is in: ${bot.channels[0]?.name}`)
+  await expect(lost).rejects.toThrow(`Its channels: ${bot.channels[0]?.name}`)
   await bot.close()
   expect(bot.status.state).toBe('closed')
 })

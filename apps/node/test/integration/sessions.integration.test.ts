@@ -146,7 +146,7 @@ test('an address that is not in the certificate is refused with what to do', asy
   const url = `https://127.0.0.2:${new URL(node.url).port}`
   await expect(
     login({ urls: [url], name: 'nobody', password: testPassword, device: { name: 'phone' }, fetch }),
-  ).rejects.toThrow(/127\.0\.0\.2 is not in the cert.*; use a name that is in it.*--public-names/)
+  ).rejects.toThrow(/127\.0\.0\.2 is not in the cert.*; use a name listed in the certificate.*--public-names/)
 })
 
 describe('a session bound to a device', () => {

@@ -101,7 +101,7 @@ test('the command takes the password from a file', async () => {
   })
   expect(await holdfast('person', 'set-role', 'greta', 'helpdesk', '--password-file', secret)).toMatchObject({
     code: 0,
-    out: expect.stringContaining('greta is helpdesk now'),
+    out: expect.stringContaining('greta now has the role helpdesk'),
   })
   expect(await holdfast(...create)).toMatchObject({ code: 0 })
   const { out: recipient } = await holdfast('backup', 'key', 'show')

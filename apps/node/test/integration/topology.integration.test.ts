@@ -49,7 +49,7 @@ test('members try every port that they need, also when too few are there to deci
   await nodes.find((node) => node !== first)?.kill('SIGKILL')
   await eventually('the way is closed', async () => {
     const closed = (await topology.test.mutate()).paths.filter(({ state }) => state === 'closed')
-    return closed.length === 3 && closed.every(({ problem }) => problem?.startsWith('refused'))
+    return closed.length === 3 && closed.every(({ problem }) => problem?.startsWith('connection refused'))
   })
 })
 

@@ -45,7 +45,7 @@ test('a script without a login changes settings, staff and retention within its 
   const settings = await grant('settings sessionDays,lockoutAttempts')
   expect(await settings.run('settings set sessionDays 9')).toMatchObject({
     code: 0,
-    out: 'sessionDays is 9 now.\n',
+    out: 'sessionDays is now 9.\n',
   })
   expect(await settings.run('person add eve')).toMatchObject(refused(2, 'holdfast settings set'))
   expect(await holdfast('nobody', 'grant use --code-file', settings.path)).toMatchObject(
@@ -56,7 +56,7 @@ test('a script without a login changes settings, staff and retention within its 
   expect(await staff.run('person add ida --role operator')).toMatchObject({ code: 0 })
   expect(await staff.run('person set-role ida auditor')).toMatchObject({
     code: 0,
-    out: 'ida is auditor now.\n',
+    out: 'ida now has the role auditor.\n',
   })
   expect(await staff.run('person set-role ida owner')).toMatchObject(refused(1, 'only these roles'))
 

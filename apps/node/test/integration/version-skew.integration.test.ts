@@ -78,7 +78,7 @@ test('nodes of two versions run together; what needs the newer one waits for the
     await expect(setKey(node)).rejects.toMatchObject({
       code: 'conflict',
       message: expect.stringContaining(
-        `needs version ${newer} on every node of the cluster, but one runs ${older}`,
+        `needs version ${newer} on every cluster node, but one runs ${older}`,
       ),
     })
     // What both versions know still works, through either node.

@@ -29,7 +29,7 @@ test('a cluster whose machines all have new addresses says so, and moves to them
   const nobodys = lab.address(first).replace(/\d+$/, '77')
   await expect(
     cluster.command('cluster', 'address', nobodys, '--url', `https://${lab.address(first)}:7443`),
-  ).rejects.toThrow(`${first} is not reached at ${nobodys}`)
+  ).rejects.toThrow(`${first} is unreachable at ${nobodys}`)
   for (const { host } of cluster.nodes) {
     const { old, next } = addressesOf(host)
     const askedAt = Date.now()
