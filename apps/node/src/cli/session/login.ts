@@ -181,6 +181,7 @@ async function recover(options: {
     file: flags.recoveryCodeFile,
     flag: '--recovery-code-file',
     prompt: `Recovery code for ${name}: `,
+    what: 'recovery code',
   })
   const newPassword = await readNewPassword({
     file: flags.newPasswordFile,
