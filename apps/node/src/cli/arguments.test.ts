@@ -7,7 +7,7 @@ import { updateCommand } from './update/update.ts'
 test('text is taken within its bounds, and refused with them', () => {
   const text = characters(1, 3)
   expect(text('abc')).toBe('abc')
-  for (const wrong of ['', 'abcd']) expect(() => text(wrong)).toThrow('Write 1 to 3 characters.')
+  for (const wrong of ['', 'abcd']) expect(() => text(wrong)).toThrow('Enter 1 to 3 characters.')
 })
 
 test('regression: a range that ends with a date has that day in it', () => {
@@ -23,7 +23,7 @@ test('regression: a name too long for the journal of updates is a wrong command 
   await expect(
     command.parseAsync(['install', 'x.raucb', '--by', 'x'.repeat(201)], { from: 'user' }),
   ).rejects.toMatchObject({ code: 'commander.invalidArgument' })
-  expect(told.join('')).toContain('Write 1 to 200 characters.')
+  expect(told.join('')).toContain('Enter 1 to 200 characters.')
 })
 
 test('a list is written with commas, or by naming the flag again', () => {

@@ -96,12 +96,17 @@ describe('signing in', () => {
     ]
     const code = file('code', made.recoveryCodes[4]?.toLowerCase() ?? '')
     expect(await holdfast(['login', ...recover, '--password-file', password])).toMatchObject({ code: 2 })
+    const empty = file('empty', '')
+    expect(await holdfast(['login', ...recover, '--recovery-code-file', empty])).toMatchObject({
+      code: 1,
+      err: `holdfast: The recovery code file ${empty} is empty.\n`,
+    })
     expect(await holdfast(['login', ...recover, '--recovery-code-file', code])).toMatchObject({ code: 0 })
     const [me] = await json(['person', 'show', 'second', '--profile', 'second'])
     expect(me?.sessions).toHaveLength(1)
     expect(await holdfast(['login', ...recover, '--recovery-code-file', code])).toMatchObject({
       code: 1,
-      err: 'holdfast: Name or recovery code is wrong, or the code was used before.\n',
+      err: 'holdfast: The name or recovery code is wrong, or the code was already used.\n',
     })
   })
 
@@ -258,7 +263,7 @@ describe('talking', () => {
     expect(await json(['pin', 'ops', String(seq), '--profile', 'bob'])).toMatchObject([{ seq, pinned: true }])
     expect(await json(['pins', 'ops'])).toMatchObject([{ seq, body: 'the gate opens at six' }])
     await json(['pin', 'ops', String(seq), '--remove'])
-    expect(await holdfast(['pins', 'ops'])).toEqual({ code: 0, out: 'No message is pinned.\n', err: '' })
+    expect(await holdfast(['pins', 'ops'])).toEqual({ code: 0, out: 'There are no pinned messages.\n', err: '' })
   })
 
   test('chat sends each line and shows who is here', async () => {
@@ -282,7 +287,7 @@ describe('talking', () => {
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>)
     expect(values).toContainEqual({ here: [ownerName] })
-    expect(values).toContainEqual({ notice: 'There is no command /nonsense. /help lists them.' })
+    expect(values).toContainEqual({ notice: 'Unknown command /nonsense. /help lists the commands.' })
     expect(values).toContainEqual(expect.objectContaining({ body: 'from chat', fromName: 'bob' }))
   })
 
@@ -354,7 +359,7 @@ describe('looking after the facility', () => {
 
   test('says what a person lacks who was added without a password', async () => {
     expect((await holdfast(['person', 'add', 'keyless'])).out).toMatch(
-      /^Without a password keyless cannot sign in: holdfast person set-password keyless$/m,
+      /^keyless cannot sign in until you set a password: holdfast person set-password keyless$/m,
     )
   })
 
@@ -369,7 +374,7 @@ describe('looking after the facility', () => {
     await json(['settings', 'set', 'defaultRetentionDays', 'none'])
     await json(['settings', 'set', 'refusedFileTypes', 'exe'])
     expect(await holdfast(['settings', 'set', 'refusedFileTypes', 'none'])).toMatchObject({
-      out: 'refusedFileTypes is none now.\n',
+      out: 'refusedFileTypes is now none.\n',
     })
     expect(await json(['settings', 'get', 'sessionDays'])).toEqual([7])
     expect(await holdfast(['settings', 'set', 'sessionDays', 'many'])).toMatchObject({ code: 2 })

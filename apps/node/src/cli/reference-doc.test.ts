@@ -65,7 +65,7 @@ test('the words that scripts depend on are there', async () => {
 test('regression: a command that may ask for the password again takes a second factor from a file too', async () => {
   const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)]
   const asking = below(await buildWholeProgram()).filter(({ options }) =>
-    options.some(({ description }) => description.includes('asks for it again')),
+    options.some(({ description }) => description.includes('if you must re-authenticate')),
   )
   const lacking = asking.filter(({ options }) => !options.some(({ long }) => long === '--code-file'))
   expect(asking).not.toEqual([])

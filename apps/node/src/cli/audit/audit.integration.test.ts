@@ -115,19 +115,19 @@ test('a history that was rewritten, files and chain and all, is found by the che
   expect(verified.code).toBe(1)
   const { ok, faults } = JSON.parse(verified.out) as { ok: boolean; faults: string[] }
   expect(ok).toBe(false)
-  expect(faults.join('\n')).toContain('are not those that were signed')
-  expect(faults.join('\n')).toContain('Putting back a snapshot')
+  expect(faults.join('\n')).toContain('do not match the signed events')
+  expect(faults.join('\n')).toContain('Restoring a snapshot')
   expect((await node.status()).alerts).toContainEqual(expect.objectContaining({ code: 'checkpoint-differs' }))
-  expect(faults.join('\n')).toContain('cannot prove that its newest checkpoint')
+  expect(faults.join('\n')).toContain('cannot prove that its latest checkpoint')
   await node.stop()
   expect(await holdfast('audit', 'verify', '--data', node.dataDir)).toMatchObject({ code: 0 })
   expect(await verify()).toMatchObject({
     code: 1,
-    out: expect.stringContaining('are not those that were signed'),
+    out: expect.stringContaining('do not match the signed events'),
   })
   rmSync(join(node.dataDir, 'secrets', 'audit.pem'))
   expect(await holdfast('audit', 'verify', '--data', node.dataDir)).toMatchObject({
     code: 1,
-    out: expect.stringContaining('the key by which this node signs checkpoints is gone'),
+    out: expect.stringContaining("this node's checkpoint signing key is missing"),
   })
 })

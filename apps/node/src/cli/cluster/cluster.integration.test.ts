@@ -121,12 +121,12 @@ afterAll(async () => {
 
 test('a single node says what it is, and becomes a cluster once', async () => {
   expect(await done('cluster', 'status')).toContain('node1 is a single node')
-  expect(await run('cluster', 'invite')).toMatchObject(refused(/make it a cluster first/))
+  expect(await run('cluster', 'invite')).toMatchObject(refused(/Create a cluster first/))
   const made = await done('cluster', 'create', '--address', address)
   expect(made).toContain(`node1 is the first member of a cluster, at ${address}.`)
-  expect(await run('cluster', 'create')).toMatchObject(refused(/belongs to a cluster already/))
+  expect(await run('cluster', 'create')).toMatchObject(refused(/already belongs to a cluster/))
   expect(await done('cluster', 'status')).toMatch(
-    /^Writing: 1 of 1 voter there, 1 needed, the next failure makes it read-only; led by node1/,
+    /^Writable: 1 of 1 voter available, 1 needed, the next failure makes it read-only; led by node1/,
   )
   expect(await json('status')).toMatchObject({ mode: 'cluster' })
   expect(await json('cluster', 'status')).toMatchObject({ mode: 'cluster', writable: true, voters: 1 })
@@ -138,7 +138,7 @@ test('a code that is wrong, revoked or too old lets nobody in', async () => {
   const listed = await done('cluster', 'invitations')
   expect(listed).toContain(revoked.id)
   expect(listed).not.toContain(revoked.code)
-  expect(await done('cluster', 'revoke-invitation', revoked.id)).toContain('is revoked')
+  expect(await done('cluster', 'revoke-invitation', revoked.id)).toContain('Revoked invitation')
   expect(await done('cluster', 'invitations')).not.toContain(revoked.id)
   expect(await run('cluster', 'revoke-invitation', revoked.id)).toMatchObject(refused(/no open invitation/))
 
@@ -150,8 +150,8 @@ test('a code that is wrong, revoked or too old lets nobody in', async () => {
 
   expect(await joinWith('AAAA-BBBB-CCCC-DDDD-EEEE')).toMatchObject(refused(/not a join code/))
   expect(await joinWith('short')).toMatchObject({ code: 2 })
-  expect(await joinWith(revoked.code)).toMatchObject(refused(/The invitation is not known here/))
-  expect(await joinWith(old.code)).toMatchObject(refused(/The invitation is too old/))
+  expect(await joinWith(revoked.code)).toMatchObject(refused(/The invitation is unknown/))
+  expect(await joinWith(old.code)).toMatchObject(refused(/The invitation has expired/))
   expect((await status()).members).toHaveLength(1)
 })
 
@@ -162,13 +162,13 @@ test(
     await cluster.settled()
     const used = (await status()).invitations.find((each) => each.usedBy === 'node2')
     expect(await done('cluster', 'invitations')).toMatch(new RegExp(`${used?.id}\\s+used by node2 at`))
-    const whole = /^Writing: 3 of 3 voters there, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/
+    const whole = /^Writable: 3 of 3 voters available, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/
     for (const node of cluster.nodes) expect((await statusSays(whole, '--url', node.url)).code).toBe(0)
     const other = cluster.nodes[1] as TestNode
     const { name } = await memberOf(other)
-    const { stdout: lines } = await statusSays(/agrees[\s\S]*agrees/, '--url', other.url)
+    const { stdout: lines } = await statusSays(/matches[\s\S]*matches/, '--url', other.url)
     expect(lines).toMatch(new RegExp(`^${name} \\*`, 'm'))
-    expect(lines.match(/agrees/g)).toHaveLength(2)
+    expect(lines.match(/matches/g)).toHaveLength(2)
   },
   guardMs,
 )
@@ -177,7 +177,7 @@ test('a code is good once, and a name too', async () => {
   // What the command prints is what --code-file takes.
   const code = await done('cluster', 'invite')
   expect(await joinWith(code, 'node2')).toMatchObject(
-    refused(/A node is called node2 already.*holdfast cluster remove node2/),
+    refused(/A node named node2 already exists.*holdfast cluster remove node2/),
   )
   const [open, ...more] = await openInvitations()
   expect(more).toEqual([])
@@ -192,7 +192,7 @@ test('a node that is not added for its code leaves no invitation behind', async 
   writeFileSync(file, 'SHORT')
   expect(await add()).toMatchObject(refused(/has 8 characters/))
   writeFileSync(file, 'AAAA-AAAA')
-  expect(await add()).toMatchObject(refused(/is not the one on the screen/))
+  expect(await add()).toMatchObject(refused(/The set-up code is wrong/))
   expect(await openInvitations()).toEqual([])
 })
 
@@ -209,11 +209,11 @@ test('a node that ended in the middle of joining joins again with the same code,
   const db = openDatabase(join(data, 'node.db'), { role: 'writer' })
   db.exec("DELETE FROM membership; UPDATE identity SET facility = ''")
   db.close()
-  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was used already/))
+  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
   expect(await again()).toMatchObject({ code: 0 })
   await cluster.allSay('it is a member', ({ members }) => members.some(({ name }) => name === 'late'))
-  expect(await done('cluster', 'remove', 'late', '--yes')).toContain('late is not a member any more')
-  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was used already/))
+  expect(await done('cluster', 'remove', 'late', '--yes')).toContain('late is no longer a member')
+  expect(await joinWith(code, 'thief')).toMatchObject(refused(/The invitation was already used/))
   await cluster.keysReplaced()
 })
 
@@ -227,7 +227,7 @@ test('the state is shown again every second, across a restart of the node that i
   child.stdout.on('data', (chunk) => (out += chunk))
   child.stderr.on('data', (chunk) => (err += chunk))
   const ended = new Promise((resolve) => child.once('close', resolve))
-  const shown = () => out.match(/^Writing: 3 of 3/gm)?.length ?? 0
+  const shown = () => out.match(/^Writable: 3 of 3/gm)?.length ?? 0
   await eventually('it is shown again', async () => shown() >= 2)
   await node.stop()
   await eventually('the silence is told', async () => err !== '')
@@ -245,7 +245,7 @@ test('a node tells the others its new address', async () => {
   expect(await run('cluster', 'address', 'https://no', '--url', node.url)).toMatchObject({ code: 2 })
   const { name, startedAt } = await memberOf(node)
   expect(await done('cluster', 'address', '127.0.0.2', '--url', node.url)).toMatch(
-    new RegExp(`^${name} is now reached at 127.0.0.2 \\(done by node\\d \\(leader\\)`),
+    new RegExp(`^${name} now has the address 127.0.0.2 \\(done by node\\d \\(leader\\)`),
   )
   // It answers first, and restarts a moment later.
   await cluster.allSay('it has restarted', ({ members }) =>
@@ -265,23 +265,23 @@ test(
     const [lost, kept] = cluster.nodes.filter((node) => node !== leader) as [TestNode, TestNode]
     const names = { lost: (await memberOf(lost)).name, kept: (await memberOf(kept)).name }
     expect(await run('cluster', 'remove', 'node9', '--yes')).toMatchObject(refused(/no member called node9/))
-    expect(await run('cluster', 'remove', names.lost)).toMatchObject(refused(/Give --yes/))
+    expect(await run('cluster', 'remove', names.lost)).toMatchObject(refused(/Use --yes/))
     // The command may have signed in at the node that is lost; it goes on at one that it has seen in the list.
-    await statusSays(/^Writing: 3 of 3/)
+    await statusSays(/^Writable: 3 of 3/)
     await lost.kill('SIGKILL')
     // The command asks all, and shows the view of the node that still hears the most.
     await cluster.missed(lost)
     const said = await statusSays(
       new RegExp(
-        `2 of 3 voters there.*the next failure makes it read-only[\\s\\S]*${names.lost}: last heard`,
+        `2 of 3 voters available.*the next failure makes it read-only[\\s\\S]*${names.lost}: last seen`,
       ),
     )
     expect(said.code).toBe(0)
     expect(await run('cluster', 'remove', names.kept, '--yes')).toMatchObject(
-      refused(new RegExp(`Without ${names.kept} only 1 of 2 voting nodes would be available`)),
+      refused(new RegExp(`Without ${names.kept}, only 1 of 2 voters would be available`)),
     )
     expect(await done('cluster', 'remove', names.lost, '--yes')).toMatch(
-      new RegExp(`^${names.lost} is not a member any more \\(done by node\\d \\(leader\\)`),
+      new RegExp(`^${names.lost} is no longer a member \\(done by node\\d \\(leader\\)`),
     )
     await eventually('etcd has two members', async () => (await status(leader)).voters === 2)
     await forget(lost)
@@ -296,7 +296,7 @@ const makeChannel = (node: TestNode, name: string) =>
 async function leaves(node: TestNode): Promise<void> {
   const { name } = await memberOf(node)
   expect(await done('cluster', 'leave', '--yes', '--url', node.url)).toMatch(
-    new RegExp(`^${name} is not a member any more \\(done by node\\d \\(leader\\)`),
+    new RegExp(`^${name} is no longer a member \\(done by node\\d \\(leader\\)`),
   )
   const rest = cluster.nodes.filter((each) => each !== node)
   await cluster.settled(rest)
@@ -305,7 +305,7 @@ async function leaves(node: TestNode): Promise<void> {
   expect(await run('cluster', 'status', '--url', node.url)).toMatchObject({ code: 1 })
   expect(await run('doctor', '--data', node.dataDir, '--port', String(node.port))).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/WRONG.* cluster: The node serves nobody: .*was removed/),
+    stdout: expect.stringMatching(/FAIL.* cluster: The node is fenced and serves no clients: .*was removed/),
   })
   await forget(node)
 }
@@ -330,14 +330,14 @@ test(
     const name = (await memberOf(survivor)).name
     const at = ['--url', survivor.url]
     expect(await run('cluster', 'recover', ...at, '--confirm', 'Testbed')).toMatchObject(
-      refused('The cluster has its quorum; nothing needs to be recovered.'),
+      refused('The cluster has a quorum; no recovery is needed.'),
     )
     await lost.kill('SIGKILL')
     await eventually('it cannot write, and misses the other one', async () => {
       const { writable, reachableVoters } = await status(survivor)
       return !writable && reachableVoters === 1
     })
-    expect((await statusSays(/^READ-ONLY: 1 of 2 voters there, 2 needed/, ...at)).code).toBe(1)
+    expect((await statusSays(/^READ-ONLY: 1 of 2 voters available, 2 needed/, ...at)).code).toBe(1)
     await expect(makeChannel(survivor, 'none')).rejects.toMatchObject({ code: 'no-quorum' })
     expect(await json<RecoveryPlan>('cluster', 'recover', '--plan', ...at)).toMatchObject({
       possible: true,
@@ -346,7 +346,7 @@ test(
     expect(await done('cluster', 'recover', '--plan', ...at)).toContain(
       'No known entry is missing on this node.',
     )
-    expect(await run('cluster', 'recover', ...at)).toMatchObject(refused(/Give --confirm FACILITY/))
+    expect(await run('cluster', 'recover', ...at)).toMatchObject(refused(/Use --confirm FACILITY/))
     expect(await run('cluster', 'recover', ...at, '--confirm', 'Elsewhere')).toMatchObject(
       refused(/is not the name of the facility/),
     )
@@ -354,9 +354,9 @@ test(
     const asRoot = ['--data', survivor.dataDir, '--port', String(survivor.port)]
     expect(await run('doctor', ...asRoot)).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/^WRONG {2}node: .*cannot reach the others/m),
+      stdout: expect.stringMatching(/^FAIL {3}node: .*cannot reach the other nodes/m),
     })
-    expect(await done('health', ...asRoot)).toContain('The node can only be read')
+    expect(await done('health', ...asRoot)).toContain('The node is read-only')
     expect(await done('cluster', 'recover', '--plan', ...asRoot)).toContain('No known entry is missing')
     const asked: string[] = []
     const machine = {
@@ -370,15 +370,15 @@ test(
       },
       tell: async (text) => void asked.push(text),
     })
-    expect(asked).toEqual([expect.stringMatching(/not reached[\s\S]*Type the name of the facility, Testbed/)])
+    expect(asked).toEqual([expect.stringMatching(/, unreachable[\s\S]*type the facility's name, Testbed/)])
     expect(await done('cluster', 'recover', ...asRoot, '--confirm', 'Testbed')).toContain(
-      'restarts as the only member',
+      'is restarting as the only member',
     )
     await eventually('it goes on alone', async () => {
       const view = await status(survivor).catch(() => null)
       return view?.writable === true && view.voters === 1
     })
-    expect((await statusSays(/^Writing: 1 of 1 voter there/, ...at)).code).toBe(0)
+    expect((await statusSays(/^Writable: 1 of 1 voter available/, ...at)).code).toBe(0)
     // It is written as soon as the log takes changes again.
     const recovered = await eventually('the recovery is audited', async () => {
       const { rows } = await cluster.api(survivor).audit.search.query({ action: 'cluster.recovered' })

@@ -63,11 +63,11 @@ const view: ClusterView = {
 
 test('the state of a cluster reads at a glance', () => {
   expect(statusLines(view, now)).toEqual([
-    'Writing: 3 of 3 voters there, 2 needed, 1 more may fail; led by two in term 4.',
+    'Writable: 3 of 3 voters available, 2 needed, 1 more may fail; led by two in term 4.',
     'NODE   ROLE      STATE   ADDRESS   INDEX  ON DISK  LAG  CHAIN      CLOCK  VERSION  ETCD',
     'one *  follower  online  10.0.0.1   1200     1199    0  abcdef01       -  1.0.0    ok 3.5.16, 7 ms, 1.9 MB',
-    'two    leader    online  10.0.0.1   1200     1199    0  agrees    +0.1 s  1.0.0    ok 3.5.16, 7 ms, 1.9 MB',
-    'three  follower  online  10.0.0.1   1162     1199   38  agrees    +0.1 s  1.0.0    ok 3.5.16, 7 ms, 1.9 MB',
+    'two    leader    online  10.0.0.1   1200     1199    0  matches   +0.1 s  1.0.0    ok 3.5.16, 7 ms, 1.9 MB',
+    'three  follower  online  10.0.0.1   1162     1199   38  matches   +0.1 s  1.0.0    ok 3.5.16, 7 ms, 1.9 MB',
   ])
 })
 
@@ -88,11 +88,11 @@ test('what is wrong stands below the table, a line each', () => {
     now,
   )
   expect(lost[0]).toBe(
-    'READ-ONLY: 1 of 3 voters there, 2 needed; without a leader. There is no majority. Start the others; if they are lost for good: holdfast cluster recover --plan',
+    'READ-ONLY: 1 of 3 voters available, 2 needed; without a leader. There is no majority. Start the other nodes. If they are permanently lost: holdfast cluster recover --plan',
   )
   expect(lost.slice(5)).toEqual([
-    'two: last heard 10m ago',
-    "three: its clock is -90.0 s off this node's; set the wrong one",
+    'two: last seen 10m ago',
+    "three: its clock differs from this node's by -90.0 s; correct the wrong clock",
     'three: runs 2.0.0 while others run 1.0.0',
   ])
 })
@@ -100,9 +100,9 @@ test('what is wrong stands below the table, a line each', () => {
 test('what makes messages slow is named, with the time of each stage', () => {
   const members = [{ name: 'two', answerMs: 420, flushMs: 2 }]
   const stages = { wait: 2, log: 510, apply: 1.2, flush: 0 }
-  const pace = { ackMs: 527, stages, members, slow: 'Messages take 527 ms: two confirms slowly.' }
+  const pace = { ackMs: 527, stages, members, slow: 'Storing a message takes 527 ms: two responds slowly.' }
   expect(statusLines({ ...view, pace }, now).at(-1)).toBe(
-    'Messages take 527 ms: two confirms slowly. Changes: waiting 2.0 ms, log 510 ms, applying 1.2 ms; etcd answers: two 420 ms.',
+    'Storing a message takes 527 ms: two responds slowly. Write latency: queue 2.0 ms, log 510 ms, apply 1.2 ms; etcd latency: two 420 ms.',
   )
 })
 
@@ -111,16 +111,16 @@ test('of two nodes that differ it says what to do, of one that restores itself t
   const lines = (change: Partial<ClusterMember>) =>
     statusLines({ ...view, voters: 2, members: [own!, member('two', change)] }, now).slice(4)
   expect(lines({ chainAgrees: false })).toEqual([
-    expect.stringMatching(/^two: its state differs .*both serve.*audit verify.*cluster remove/),
+    expect.stringMatching(/^two: its state differs .*both are serving clients.*audit verify.*cluster remove/),
   ])
   expect(lines({ chainAgrees: false, state: 'diverged' })).toEqual([
-    'two: it copies its state from another node, and serves nobody until then',
+    'two: copying its state from another node; not serving clients until that finishes',
   ])
 })
 
 test('a change says who did it, and through whom', () => {
   const by = { nodeId: 'n_two', nodeName: 'two', forwarded: true }
-  expect(carriedOut(by, view)).toBe('done by two (leader), asked through one')
+  expect(carriedOut(by, view)).toBe('done by two (leader), forwarded by one')
   expect(carriedOut({ ...by, forwarded: false }, view)).toBe('done by two (leader)')
 })
 
@@ -174,11 +174,11 @@ test('a plan of recovery names what is lost', () => {
   )
   expect(lines).toEqual([
     'Nobody else answers.',
-    'NODE   REACHED  NEWEST ENTRY  WRITTEN  LAST SEEN',
-    'one *  yes                90       5s          -',
-    'two    no                 97       5s         1m',
+    'NODE   REACHABLE  LAST INDEX  LAST WRITE  LAST SEEN',
+    'one *  yes                90          5s          -',
+    'two    no                 97          5s         1m',
     'one does not vote, because its Raft log is gone.',
-    '7 entries that other nodes had would be LOST.',
+    '7 entries stored on other nodes would be LOST.',
     'And what nobody knows of.',
   ])
 })

@@ -38,8 +38,8 @@ test('regression: a line that came back while there was no connection is told, a
   const home = { isConnected: false, waiting: 0 }
   events.emit('notice', { t: 'notice', level: 'warning', code: 'home', message: '', home }, () => {})
   expect(told).toEqual([
-    'disconnected from home, 2 messages waiting',
-    'connected with home again',
-    'disconnected from home, 0 messages waiting',
+    'disconnected from the core, 2 messages queued',
+    'the link to the core is restored',
+    'disconnected from the core, 0 messages queued',
   ])
 })

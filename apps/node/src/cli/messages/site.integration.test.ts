@@ -32,14 +32,14 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   const who = ['--user', 'anna', '--password-file', file('password', testPassword), '--no-device']
   await run(['login', '--url', edge.node.url, '--ca', file('ca.pem', edge.node.ca), ...who])
   const [first, second] = [await run(['send', channel, 'one']), await run(['send', channel, 'two'])]
-  await expect(run(['send', 'elsewhere', 'one'])).rejects.toThrow('only the channels that it was invited for')
+  await expect(run(['send', 'elsewhere', 'one'])).rejects.toThrow('only the channels in its invitation')
   const client = await edge.node.connect(await edge.node.signIn('anna'))
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
-  const waits = 'It waits at this site, and is sent as soon as the line allows.\n'
+  const waits = 'Queued at this site. It will be sent as soon as the link allows.\n'
   expect(await run(['edit', channel, first.trim(), 'one, changed'])).toBe(waits)
   expect(JSON.parse(await run(['delete', channel, second.trim(), '--json']))).toMatchObject({ pending: true })
-  await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow('where files go first')
+  await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow('Files cannot be sent while the link to the core is down')
   const chat = await run(['chat', channel, '--lines', '0', '--json'], 'three\n')
   expect(
     chat
@@ -70,7 +70,7 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   })
   await home.owner.api.edges.remove.mutate({ id: edge.id })
   await client.next('notice', ({ code }) => code === 'quorum')
-  await expect(run(['send', channel, 'four'])).rejects.toThrow('Home takes nothing from this site any more')
+  await expect(run(['send', channel, 'four'])).rejects.toThrow('The core no longer accepts messages from this site')
 })
 
 test('regression: who signs in while the site is cut off learns until when, and keeps the session of before', async () => {
@@ -121,8 +121,8 @@ test('regression: after a cable is pulled commands do not wait until the line co
   const { at, pending } = JSON.parse(await run(['send', channel, 'one', '--json']))
   expect(pending).toBe(true)
   await run(['send', channel, 'two'])
-  expect(await run(['tail', channel, '--no-follow'])).toMatch(/anna \(waits\) +one\n.*two/)
-  expect(edge.node.log).not.toContain('is cut')
+  expect(await run(['tail', channel, '--no-follow'])).toMatch(/anna \(queued\) +one\n.*two/)
+  expect(edge.node.log).not.toContain('the link to the core is down')
   edge.line.cut()
   edge.line.repair()
   const atHome = await home.connect(anna)

@@ -31,7 +31,7 @@ test('names a port that another program has', async () => {
   expect({ code, wrong }).toMatchObject({
     code: 1,
     wrong: [
-      { check: `port ${port}/tcp`, found: expect.stringContaining('does not answer as a Holdfast node') },
+      { check: `port ${port}/tcp`, found: expect.stringContaining('does not respond as a Holdfast node') },
     ],
   })
 })
@@ -52,14 +52,14 @@ test('notices a clock from before the program, and one that is behind what is st
   const { out } = await runCommand(['doctor', ...port, '--data', shared.node.dataDir, '--json'], {
     env: at('+200d'),
   })
-  expect(out).toContain('this node ran last on')
+  expect(out).toContain('the node last ran at')
   const behind = await wrongOf([...port, '--data', shared.node.dataDir], at('-2h'))
   expect(behind).toMatchObject({
     code: 1,
     wrong: expect.arrayContaining([
       expect.objectContaining({
         check: 'clock',
-        found: expect.stringContaining('the newest event of this node'),
+        found: expect.stringContaining("the node's latest event"),
       }),
     ]),
   })
@@ -92,7 +92,7 @@ test('regression: a backup is restored over damaged data only, not over data tha
     chmodSync(closed, 0o000)
     const { stdout } = await holdfast(['doctor', '--data', dataDir, '--port', '0'], { unprivileged: true })
     chmodSync(closed, 0o700)
-    expect(stdout).toContain('this user may not')
+    expect(stdout).toMatch(/this user has no (read |write )?permission/)
     expect(stdout).not.toMatch(/restore|holdfast init/i)
   }
 
@@ -102,9 +102,9 @@ test('regression: a backup is restored over damaged data only, not over data tha
   for (const name of ['cluster.db', 'node.db', 'secrets/node.pem'])
     writeFileSync(join(dataDir, name), 'x'.repeat(8192))
   expect(await advice()).toEqual([
-    expect.stringContaining("node's certificate: Move it aside"),
-    'cluster.db: Stop the node and restore the newest backup.',
-    expect.stringContaining('node.db: No messages are in it'),
+    expect.stringContaining("node's certificate: Move the file out of the folder"),
+    'cluster.db: Stop the node and restore the latest backup.',
+    expect.stringContaining('node.db: This database contains no messages'),
   ])
   mkdirSync(join(dataDir, 'etcd'))
   expect((await advice()).join()).not.toMatch(/restore/i)

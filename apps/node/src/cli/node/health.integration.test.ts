@@ -14,11 +14,11 @@ test('health tells a node that serves from one that does not, and from somebody 
     holdfast(['health', '--port', String(port)], { env: { HOLDFAST_DATA: folder } })
   try {
     await Promise.all([daemon.started(), other.started()])
-    expect(await health(daemon.port)).toMatchObject({ code: 0, stdout: 'The node serves.\n' })
+    expect(await health(daemon.port)).toMatchObject({ code: 0, stdout: 'The node is ready.\n' })
 
     const foreign = await health(other.port)
     expect(foreign.code).toBe(1)
-    expect(foreign.stderr).toMatch(/^holdfast: The node does not answer on 127\.0\.0\.1 port \d+ \(.+\)/)
+    expect(foreign.stderr).toMatch(/^holdfast: The node is not responding on 127\.0\.0\.1 port \d+ \(.+\)/)
 
     await daemon.end('SIGKILL')
     const gone = await health(daemon.port)
@@ -27,10 +27,10 @@ test('health tells a node that serves from one that does not, and from somebody 
 
     const never = await health(other.port, join(otherDir, 'none'))
     expect(never).toMatchObject({ code: 1, stdout: '' })
-    expect(never.stderr).toMatch(/^holdfast: There is no .+ca\.pem: name the folder/)
+    expect(never.stderr).toMatch(/^holdfast: .+ca\.pem does not exist\. Use --data to specify the folder/)
 
     await writeFile(join(dataDir, 'secrets/ca.pem'), 'nothing')
-    expect((await health(other.port)).stderr).toContain('holds no certificate')
+    expect((await health(other.port)).stderr).toContain('contains no certificate')
     expect((await health(70_000)).code).toBe(2)
   } finally {
     await Promise.all([daemon.end('SIGKILL'), other.end('SIGKILL')])

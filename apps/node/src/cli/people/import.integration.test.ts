@@ -65,11 +65,11 @@ test('regression: the file of passwords has nobody whom the import refused', asy
   // The same list again: the passwords of the first time stay.
   expect(await importFile(file('crew.csv'), '--passwords', passwords)).toMatchObject({
     code: 1,
-    err: expect.stringContaining('passwords of an earlier import'),
+    err: expect.stringContaining('passwords of a previous import'),
   })
   expect(readFileSync(passwords, 'utf8')).toBe(sheet)
   rmSync(passwords)
-  expect(await importFile(file('crew.csv'))).toMatchObject({ out: 'Nobody was added.\n' })
+  expect(await importFile(file('crew.csv'))).toMatchObject({ out: 'No people were added.\n' })
   expect(existsSync(passwords)).toBe(false)
 })
 
@@ -108,7 +108,7 @@ test('a workbook without login names adds nobody until their source is chosen', 
   writeFileSync(file('staff.xlsx'), workbook({ Personal: rows }))
   expect(await importFile(file('staff.xlsx'))).toMatchObject({
     code: 1,
-    out: 'Nobody was added.\n',
+    out: 'No people were added.\n',
     err: expect.stringMatching(/line 4: .*"Böhm".*--column name=#3/s),
   })
   expect(await importFile(file('staff.xlsx'), '--column', 'name=E-Mail')).toMatchObject({ code: 0 })
@@ -131,7 +131,7 @@ test('set-password --keep works for a service, and is refused for a person with 
   const { name } = await node.newPerson()
   expect(await keep(name)).toMatchObject({
     code: 1,
-    err: expect.stringContaining('Only a service can keep it'),
+    err: expect.stringContaining('Only a service account can keep it'),
   })
   await node.signIn(name, testPassword)
 })
@@ -151,11 +151,11 @@ test('older messages are opened only when it is said that the person chose the p
   // Regression: it asked about a password that the person had not chosen yet.
   expect(await confirm()).toMatchObject({
     code: 1,
-    err: expect.stringContaining('choose a password first'),
+    err: expect.stringContaining('choose a new password first'),
   })
   const entered = await node.signIn(name, given)
   await entered.api.auth.changePassword.mutate({ current: given, next: `${testPassword} chosen` })
-  expect(await confirm()).toMatchObject({ code: 1, err: expect.stringContaining('Give --yes') })
-  expect((await holdfast(['person', 'show', name])).out).toMatch(/^Older messages: +closed since /m)
+  expect(await confirm()).toMatchObject({ code: 1, err: expect.stringContaining('Use --yes') })
+  expect((await holdfast(['person', 'show', name])).out).toMatch(/^Older messages: +locked since /m)
   expect(JSON.parse((await confirm('--yes', '--json')).out)).toMatchObject({ pastClosedAt: null })
 })

@@ -44,11 +44,11 @@ test('at a terminal it shows the fingerprint, asks, and never shows the password
       child.on('close', (code) => resolve({ code, out, err: '' }))
     })
   const refused = await talk([['Type yes', 'no']])
-  expect(refused).toMatchObject({ code: 1, out: expect.stringContaining('nothing was sent') })
+  expect(refused).toMatchObject({ code: 1, out: expect.stringContaining('No credentials were sent') })
   expect(refused.out).toMatch(/([0-9A-F]{2}:){31}[0-9A-F]{2}/)
   const done = await talk([
     ['Type yes', 'yes'],
-    [`Password of ${ownerName}`, testPassword],
+    [`Password for ${ownerName}`, testPassword],
   ])
   expect(done).toMatchObject({ code: 0, out: expect.stringContaining('Signed in') })
   expect(done.out).not.toContain(testPassword)
@@ -71,7 +71,7 @@ test('regression: signing in again leaves no session that the profile has forgot
   const others = async ({ api }: typeof anna) =>
     (await api.auth.sessions.query()).filter(({ current }) => !current)
   await login(anna.name)
-  expect(await login(anna.name)).toMatchObject({ code: 0, out: expect.stringContaining('waits') })
+  expect(await login(anna.name)).toMatchObject({ code: 0, out: expect.stringContaining('is awaiting approval') })
   expect(await others(anna)).toHaveLength(1)
 
   const [device] = await anna.api.devices.mine.query()
@@ -101,7 +101,7 @@ test('regression: who has to add a second factor is told, and until when', async
   await demand('factor', 14)
   expect((await login(name)).err).toMatch(/^Add a second factor by \d{4}-.*holdfast factor add/)
   await demand('passkey', 0)
-  expect((await login(name)).err).toMatch(/^Add a passkey now; nothing else works.*My account/)
+  expect((await login(name)).err).toMatch(/^Add a passkey now\. You cannot use your account without it.*My account/)
 })
 
 test('regression: revoking a device that waits ends the session of its second sign-in too', async () => {
@@ -125,7 +125,7 @@ test('regression: on a device that was revoked the command says how to get in ag
   rmSync(/delete its key (\S+)/.exec(err)?.[1] ?? '')
   expect(await login(anna.name)).toMatchObject({
     code: 0,
-    out: expect.stringContaining('waits for approval'),
+    out: expect.stringContaining('is awaiting approval'),
   })
 })
 

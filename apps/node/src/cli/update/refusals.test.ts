@@ -4,7 +4,7 @@ import { CommandError } from '../errors.ts'
 import { checkRefusal, mustBeRoot } from './refusals.ts'
 
 test('a user who is not root is refused first, on machines that install updates', () => {
-  const needed = new CommandError('Installing an update needs root: run the command again with sudo.')
+  const needed = new CommandError('Installing an update requires root. Run the command again with sudo.')
   for (const kind of ['image', 'deb'] as const) {
     expect(() => mustBeRoot(kind, 1000)).toThrow(needed)
     expect(() => mustBeRoot(kind, 0)).not.toThrow()
@@ -19,7 +19,7 @@ test('what a user may not read is named, with the way to read it; other failures
   })
   expect(checkRefusal(closed, 'package')).toMatchObject({
     name: 'CommandError',
-    message: 'This user may not read /var/lib/holdfast: run the command again with sudo.',
+    message: 'This user has no permission to read /var/lib/holdfast. Run the command again with sudo.',
   })
   const foreign = new BundleError('foreign-signature', 'It is not signed by the vendor.')
   expect(checkRefusal(foreign, 'program')).toBe(foreign)
@@ -29,6 +29,6 @@ test('only a checkout is told of unpack when there is no certificate of a vendor
   const none = new BundleError('no-release-root', 'There is none: install the package again.')
   expect(checkRefusal(none, 'package')).toBe(none)
   expect((checkRefusal(none, 'program') as Error).message).toMatch(
-    /^A checkout .* --release-root CERTIFICATE/,
+    /^A source checkout .* --release-root CERTIFICATE/,
   )
 })

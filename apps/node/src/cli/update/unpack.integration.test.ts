@@ -36,7 +36,7 @@ test('the container image comes out with its sum and the next steps; other parts
   expect(done.stdout).toContain(`podman load -i ${workshop.path('out')}/${image}`)
   // The version lasts only in a file: a variable of the shell is gone at the next start.
   expect(done.stdout).toMatch(
-    /^ {2}HOLDFAST_VERSION=0\.2\.0 +# this line into the file \.env .*\n {2}docker compose up -d /m,
+    /^ {2}HOLDFAST_VERSION=0\.2\.0 +# replace this line in the \.env file .*\n {2}docker compose up -d /m,
   )
   expect(readFileSync(workshop.path(`out/${image}`), 'utf8')).toBe('an image')
   const parts = await unpack('parts', '--release-root', root, '--kind', 'sbom', 'notes', '--json')
@@ -67,38 +67,38 @@ test('nothing comes out of a bundle of somebody else, of a part that is not in i
   const missing = await unpack('none', '--release-root', root, '--kind', 'deb')
   expect([missing.code, missing.stderr]).toEqual([
     1,
-    expect.stringContaining('holds no deb for this machine'),
+    expect.stringContaining('contains no deb for this machine'),
   ])
   const wrong = await unpack('none', '--release-root', root, '--kind', 'disk')
-  expect([wrong.code, wrong.stderr]).toEqual([2, expect.stringContaining('give some of oci, chart, deb')])
+  expect([wrong.code, wrong.stderr]).toEqual([2, expect.stringContaining('Choose from oci, chart, deb')])
   expect(() => readdirSync(workshop.path('none'))).toThrow('ENOENT')
 })
 
 test('regression: a file or folder that cannot be taken is refused in one line, with what to do', async () => {
   const folder = await holdfast(['update', 'unpack', workshop.folder, '--to', 'x', '--release-root', root])
-  const instead = 'give the file of the bundle, holdfast-VERSION.raucb.'
+  const instead = 'specify the bundle file, holdfast-VERSION.raucb.'
   expect(folder).toMatchObject(refusal(1, `${workshop.folder} is a folder: ${instead}`))
   const file = workshop.path('vendor.key')
-  const another = 'Give another folder with --to.'
+  const another = 'Specify another folder with --to.'
   expect(await unpack('vendor.key', '--release-root', root)).toMatchObject(
-    refusal(1, `${file} cannot be created: a file has its name. ${another}`),
+    refusal(1, `${file} cannot be created: a file with that name exists. ${another}`),
   )
   expect(await unpack('vendor.key/out', '--release-root', root)).toMatchObject(
-    refusal(1, `${file}/out cannot be created: a part of its path is a file. ${another}`),
+    refusal(1, `${file}/out cannot be created: part of its path is a file. ${another}`),
   )
   const closed = workshop.path('closed')
   mkdirSync(closed)
   chmodSync(closed, 0o555)
   const args = ['update', 'unpack', bundle, '--to', closed, '--release-root', root]
   expect(await holdfast(args, { unprivileged: true })).toMatchObject(
-    refusal(1, `${closed}/${image} cannot be created: this user may not write there. ${another}`),
+    refusal(1, `${closed}/${image} cannot be created: this user has no write permission. ${another}`),
   )
 })
 
 test('regression: a folder where the kernel takes none is refused, instead of tried for ever', async () => {
   const done = await holdfast(['update', 'unpack', bundle, '--to', '/proc/foo', '--release-root', root])
   expect(done.code).toBe(1)
-  expect(done.stderr).toContain('/proc/foo cannot be created: the folder around it is not there, or takes no')
+  expect(done.stderr).toContain('/proc/foo cannot be created: its parent folder does not exist or cannot contain folders')
 })
 
 test('in a checkout the certificate of the vendor must be named, and be one', async () => {
@@ -108,13 +108,13 @@ test('in a checkout the certificate of the vendor must be named, and be one', as
   expect(await unpack('none', '--release-root', key)).toMatchObject(
     refusal(
       1,
-      `--release-root ${key}: it is not a certificate in PEM format. Give the vendor certificate, release-ca.pem.`,
+      `--release-root ${key}: it is not a certificate in PEM format. Specify the vendor certificate, release-ca.pem.`,
     ),
   )
   const checked = await holdfast(['update', 'check', bundle])
   expect([checked.code, checked.stderr]).toEqual([
     1,
-    expect.stringMatching(/^holdfast: A checkout .*holdfast update unpack FILE --to FOLDER --release-root/),
+    expect.stringMatching(/^holdfast: A source checkout .*holdfast update unpack FILE --to FOLDER --release-root/),
   ])
   const installed = await holdfast(['update', 'install', bundle])
   expect([installed.code, installed.stderr]).toEqual([
@@ -126,6 +126,6 @@ test('in a checkout the certificate of the vendor must be named, and be one', as
 test('an engine gets an image, or the command line is wrong', async () => {
   const done = await unpack('none', '--release-root', root, '--kind', 'notes', '--load', 'docker')
   expect(done).toMatchObject(
-    refusal(2, '--load loads the container image: add oci to --kind, or leave --load out.'),
+    refusal(2, '--load loads the container image: add oci to --kind, or omit --load.'),
   )
 })

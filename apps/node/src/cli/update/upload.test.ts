@@ -60,7 +60,7 @@ test('when the node stays away the upload begins again at the next one, and says
   const second = nodeWith(() => undefined, 'https://two:2')
   expect(await sendTo(first, second)).toBe('https://two:2')
   expect(second.held().equals(whole)).toBe(true)
-  expect(said).toEqual(['https://one:1 is away; the upload begins again at https://two:2.\n'])
+  expect(said).toEqual(['https://one:1 is unreachable. Restarting the upload on https://two:2.\n'])
 })
 
 test('when every node stays away it ends, after so many tries', async () => {
@@ -79,6 +79,6 @@ test('what the node refuses at once is not sent again', async () => {
 test('what is no file is refused before anything is sent', async () => {
   const to = nodeWith(() => undefined)
   const uploading = uploadBundle(tmpdir(), { choose: async () => to, use: async () => null })
-  await expect(uploading).rejects.toThrow('is a folder: give the file of the bundle')
+  await expect(uploading).rejects.toThrow('is a folder: specify the bundle file')
   expect(to.requests()).toBe(0)
 })

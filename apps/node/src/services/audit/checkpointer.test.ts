@@ -133,7 +133,7 @@ test('a history rewritten on a follower is disputed by it when it starts, named 
   cluster.events(30)
   await cluster.settle()
   expect(signers(cluster)).toEqual(['n_1', 'n_3'])
-  await expect(cluster.node(1).checkpointer.take()).rejects.toThrow(/signs no/)
+  await expect(cluster.node(1).checkpointer.take()).rejects.toThrow(/has stopped signing checkpoints/)
 })
 
 test('a history rewritten on the leader is not confirmed by the others', async () => {

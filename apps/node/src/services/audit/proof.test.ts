@@ -64,7 +64,7 @@ describe('a proof', () => {
 
   it('holds with keys that are trusted only', () => {
     const [proof = fail()] = proofs
-    expect(checkProof(proof, [])).toContain('none of the keys')
+    expect(checkProof(proof, [])).toContain('not signed by any of the given keys')
     expect(checkProof(proof, keys.slice(1))).toMatchObject({ signedBy: [expect.stringMatching(/\/n_2$/)] })
   })
 

@@ -268,7 +268,7 @@ describe('trouble is an alert and never an exception', () => {
         const digit = text[at] === '0' ? '1' : '0'
         await writeFile(path, text.slice(0, at) + digit + text.slice(at + 1))
       },
-      'event 12 in the files is not event 12 in the database',
+      'event 12 differs between the files and the database',
     ],
     [
       'something else was appended',
@@ -281,7 +281,7 @@ describe('trouble is an alert and never an exception', () => {
         const path = await lastFile(folder)
         await writeFile(path, (await readFile(path, 'utf8')).replace('Werk', 'Dorf'))
       },
-      'was changed: its hash does not fit its text',
+      'was modified: its hash does not match its text',
     ],
     [
       'a complete segment was cut',
@@ -292,7 +292,7 @@ describe('trouble is an alert and never an exception', () => {
         await truncate(path, (await stat(path)).size - 5)
         await chmod(path, 0o400)
       },
-      'is complete, and yet its last line is cut off',
+      'is closed, but its last line is truncated',
     ],
     [
       'a foreign file stands behind',
@@ -317,8 +317,8 @@ describe('trouble is an alert and never an exception', () => {
   })
 
   it.each<[string, (path: string) => Promise<void>, string]>([
-    ['removed', (path) => rm(path), 'was removed while the node wrote it'],
-    ['extended', (path) => appendFile(path, 'x'), 'and the node wrote'],
+    ['removed', (path) => rm(path), 'was deleted while it was being written'],
+    ['extended', (path) => appendFile(path, 'x'), 'but the node wrote'],
     ['cut', (path) => truncate(path, 100), 'has 100 bytes'],
   ])('a segment that is %s under the running node', async (_name, tamper, why) => {
     await using folder = await testFolder()
@@ -345,7 +345,7 @@ describe('trouble is an alert and never an exception', () => {
     await segments.start()
     await segments.flush()
     expect(segments.status()).toMatchObject({ state: 'damaged', seq: 0 })
-    expect(segments.status().alert?.message).toContain('event 7 in the database does not continue the chain')
+    expect(segments.status().alert?.message).toContain('event 7 in the database breaks the hash chain')
     await segments[Symbol.asyncDispose]()
   })
 

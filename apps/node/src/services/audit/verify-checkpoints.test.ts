@@ -176,7 +176,7 @@ describe('a history rewritten in rows, files and chain', () => {
     })
     const { ok, faults } = await verify(folder, kept)
     expect(ok).toBe(false)
-    expect(faults.join('\n')).toContain(`set back (event ${fromSeq}, backup.restored)`)
+    expect(faults.join('\n')).toContain(`rolled back (event ${fromSeq}, backup.restored)`)
   })
 
   it('is found by the checkpoints in the database, which name the first size that disagrees', async () => {
@@ -194,11 +194,11 @@ describe('a history rewritten in rows, files and chain', () => {
         const { ok, faults } = await verify(folder)
         expect(ok).toBe(false)
         const first = sizes.find((each) => each >= fromSeq)
-        const named = faults.find((fault) => fault.includes('are not those of the checkpoint'))
+        const named = faults.find((fault) => fault.includes('do not match the checkpoint'))
         // A history that lost the events in which keys were published knows no signers either.
         if (fromSeq > (sizes[0] ?? 0))
           expect(named).toContain(
-            `the first ${first} events are not those of the checkpoint that node1, node2 signed`,
+            `the first ${first} events do not match the checkpoint that node1, node2 signed`,
           )
       }),
       { numRuns: 40 },
@@ -216,11 +216,11 @@ describe('a history rewritten in rows, files and chain', () => {
 describe('checkpoints that were tampered with', () => {
   it('do not verify, whatever was changed', async () => {
     for (const [sql, told] of [
-      ['UPDATE checkpoint SET root = zeroblob(32)', 'its signatures do not verify'],
+      ['UPDATE checkpoint SET root = zeroblob(32)', 'its signatures are invalid'],
       ["UPDATE checkpoint SET note = replace(note, 'holdfast', 'holdfest')", 'was changed'],
       ["UPDATE checkpoint SET note = 'x'", 'was changed'],
-      [`UPDATE checkpoint SET size = size + 1 WHERE size = ${size}`, 'its signatures do not verify'],
-      [`UPDATE checkpoint SET size = 5000 WHERE size = ${size}`, 'covers more than the log has'],
+      [`UPDATE checkpoint SET size = size + 1 WHERE size = ${size}`, 'its signatures are invalid'],
+      [`UPDATE checkpoint SET size = 5000 WHERE size = ${size}`, 'extends beyond the log'],
     ] as const) {
       await using folder = await tampered((db) => db.exec(sql))
       const { ok, faults } = await verify(folder)
@@ -237,9 +237,9 @@ describe('checkpoints that were tampered with', () => {
     for (const [note, told] of [
       ['', 'cannot be read'],
       [kept.replace(/.$/s, 'x\n'), 'cannot be read'],
-      [kept.replace(`\n${size}\n`, `\n${size - 1}\n`), 'does not verify'],
-      [withLine(`${checkpointText(made)}\n`, signCheckpoint(made, stranger)), 'signed by no key'],
-      [withLine(`${checkpointText(foreign)}\n`, signCheckpoint(foreign, stranger)), 'of another facility'],
+      [kept.replace(`\n${size}\n`, `\n${size - 1}\n`), 'has an invalid signature'],
+      [withLine(`${checkpointText(made)}\n`, signCheckpoint(made, stranger)), 'not signed by any key'],
+      [withLine(`${checkpointText(foreign)}\n`, signCheckpoint(foreign, stranger)), 'belongs to another facility ('],
     ] as const) {
       const { ok, faults } = await verify(folder, note)
       expect(ok).toBe(false)

@@ -56,7 +56,7 @@ it.each([
   [
     'all but the newest',
     'DELETE FROM checkpoint WHERE size < (SELECT max(size) FROM checkpoint)',
-    'the oldest checkpoint is of',
+    'the oldest checkpoint covers',
   ],
 ])('tells of checkpoints that were removed: %s', async (_, sql, told) => {
   const faults = await faultsAfter((db) => db.exec(sql))

@@ -159,7 +159,7 @@ describe('any change of the files is found', () => {
       expect((await verifyFiles({ ...rest, [name]: content, 'copy.audit': content })).ok).toBe(false)
     }
     expect((await verifyFiles({})).faults).toEqual([
-      'at the end of the files: the database has events 1 to 12, the files were cut or removed',
+      'at the end of the files: the database also contains events 1 to 12; the files were truncated or removed',
     ])
   })
 
@@ -172,7 +172,7 @@ describe('any change of the files is found', () => {
       await truncate(path, size)
       const { ok, faults } = await verifyAudit({ folder: folder.audit, database: good.database })
       expect(ok).toBe(false)
-      expect(faults.join()).toMatch(/cut off|the files were cut or removed|is empty/)
+      expect(faults.join()).toMatch(/is truncated|the files were truncated or removed|is empty/)
     }
   })
 
@@ -224,7 +224,7 @@ describe('each fault is told once, in words', () => {
       expect.stringContaining(`line 3 (byte`),
     ])
     expect((await verifyFiles({ ...goodFiles(), [name]: changed })).faults[0]).toContain(
-      `event ${seq} stands after event ${seq}: it was moved or inserted`,
+      `event ${seq} follows event ${seq}: it was moved or inserted`,
     )
   })
 
@@ -259,7 +259,7 @@ describe('each fault is told once, in words', () => {
     const header = encodeHeader({ facility: 'X', firstSeq: 1, previous: Buffer.alloc(32) })
     const { faults, events } = await verifyFiles({ [segmentName(1)]: header + lines.join('') }, null)
     expect(faults).toHaveLength(maxFaults + 1)
-    expect(faults.at(-1)).toBe('and 20 more places that do not verify')
+    expect(faults.at(-1)).toBe('and 20 more verification failures')
     expect(events).toBe(0)
   })
 
@@ -277,7 +277,7 @@ describe('each fault is told once, in words', () => {
     await mkdir(join(folder.audit, names[1] ?? ''))
     const { ok, faults } = await verifyAudit({ folder: folder.audit, database: good.database })
     expect(ok).toBe(false)
-    expect(faults).toContainEqual(expect.stringContaining('the check ended early: EISDIR'))
+    expect(faults).toContainEqual(expect.stringContaining('verification ended early: EISDIR'))
   })
 })
 
@@ -304,14 +304,14 @@ describe('any change of the database is found', () => {
     ["UPDATE audit_event SET target = 'x' WHERE seq = 5", 'the search columns of event 5 were changed'],
     ['DELETE FROM audit_event WHERE seq = 5', 'event 5 missing in audit_event'],
     ['DELETE FROM audit_event WHERE seq = 1', 'event 1 missing in audit_event'],
-    ['DELETE FROM audit_event WHERE seq = 12', 'event 12 should be the newest, but it is 11'],
-    ['DELETE FROM audit_event', 'event 12 should be the newest, but it is 0'],
-    ['UPDATE applied SET auditSeq = 11', 'the database knows no event 12, its newest is 11'],
+    ['DELETE FROM audit_event WHERE seq = 12', 'the latest event is 11, expected 12'],
+    ['DELETE FROM audit_event', 'the latest event is 0, expected 12'],
+    ['UPDATE applied SET auditSeq = 11', 'event 12 is not in the database, which ends at event 11'],
     [
       'UPDATE applied SET auditHash = randomblob(32)',
-      'the hash of the newest event is not the one that was applied',
+      'the hash of the latest event does not match the applied hash',
     ],
-    ['DELETE FROM applied', 'the database knows no event 1, its newest is 0'],
+    ['DELETE FROM applied', 'event 1 is not in the database, which ends at event 0'],
     ['DROP TABLE audit_event', 'no such table: audit_event'],
   ])('%s', async (sql, why) => {
     const { ok, faults } = await verifyChanged(sql)

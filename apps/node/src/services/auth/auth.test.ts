@@ -131,7 +131,7 @@ test('regression: a site that is cut off says until when a session is good, and 
   const until = Date.UTC(2026, 10, 24)
   using site = await nodeBehind(add, until)
   expect(await site.login('nora')).toMatchObject({ expiresAt: until, isOfSite: true })
-  const refused = { code: 'no-quorum', message: expect.stringContaining('staff'), retryAfterMs: null }
+  const refused = { code: 'no-quorum', message: expect.stringContaining('Staff'), retryAfterMs: null }
   for (const name of ['nora', 'nobody'])
     await expect(site.login(name, 'wrong')).rejects.toMatchObject(refused)
   // They are counted all the same.

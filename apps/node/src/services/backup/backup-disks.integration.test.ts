@@ -20,7 +20,7 @@ test('a disk that becomes full leaves nothing, and says so', async () => {
   const space = () => Promise.resolve({ freeBytes: 1e12, totalBytes: 1e12 })
   const creating = facility.create({ folder: volume.dataDir, space, write: writeInThread })
   await expect(creating).rejects.toMatchObject({ code: 'disk-full' })
-  await expect(creating).rejects.toThrow('has no room for the backup')
+  await expect(creating).rejects.toThrow('is out of space or inodes')
   expect(readdirSync(volume.dataDir)).toEqual([])
   // The copy is removed behind the answer.
   await expect.poll(() => readdirSync(outgoingFolder(facility.dataDir))).toEqual([])

@@ -119,7 +119,7 @@ test('a head that says something else than the manifest is refused', async () =>
   const text = good.content.toString('latin1').replace('"version":"0.0.1"', '"version":"0.0.0"')
   writeFileSync(altered, resealed(Buffer.from(text, 'latin1')))
   const proving = proveBackup({ file: altered, key: facility.key, workFolder: facility.path })
-  await expect(proving).rejects.toThrow('its head says version "0.0.0", its encrypted manifest "0.0.1"')
+  await expect(proving).rejects.toThrow('version is "0.0.0" in its header but "0.0.1" in its encrypted manifest')
 })
 
 describe('regression: what somebody made who knows the public key alone', () => {
@@ -166,7 +166,7 @@ test('a backup of a later version is refused', async () => {
     key: facility.key,
     workFolder: facility.path,
   })
-  await expect(proving).rejects.toThrow(/was made by version 99\.1\.0.*install that version/)
+  await expect(proving).rejects.toThrow(/was created by version 99\.1\.0.*Install that version/)
 })
 
 test('a backup whose database does not match its manifest is refused', async () => {
@@ -185,14 +185,14 @@ test('a backup whose database does not match its manifest is refused', async () 
   })
   const path = join(facility.path, 'forged', file)
   const proving = proveBackup({ file: path, key: facility.key, workFolder: facility.path })
-  await expect(proving).rejects.toThrow(/audit log that does not verify/)
+  await expect(proving).rejects.toThrow(/The audit log in .* failed verification/)
 })
 
 test('a key file is read with its comments, and a mistyped key is told from none', async () => {
   const { key } = facility
   expect(await parseRecoveryKey(recoveryKeyText(key, 'Mill', 0))).toEqual(key)
   expect(await parseRecoveryKey(key.secret.toLowerCase())).toEqual(key)
-  await expect(parseRecoveryKey('# nothing')).rejects.toThrow('holds no recovery key')
+  await expect(parseRecoveryKey('# nothing')).rejects.toThrow('contains no backup key')
   const last = key.secret.endsWith('Q') ? 'P' : 'Q'
   await expect(parseRecoveryKey(key.secret.slice(0, -1) + last)).rejects.toThrow('checksum does not match')
 })
@@ -294,7 +294,7 @@ describe('writing that fails', () => {
     const write = () => Promise.reject(Object.assign(new Error('read-only file system'), { code: 'EROFS' }))
     const creating = facility.create({ folder: facility.folder('closed'), write })
     await expect(creating).rejects.toMatchObject({ code: 'conflict' })
-    await expect(creating).rejects.toThrow(/may not write to .*closed \(EROFS\): .*read-only/)
+    await expect(creating).rejects.toThrow(/cannot write to .*closed \(EROFS\)\. .*read-only/)
   })
 
   test('a process that dies while it writes leaves no backup', async () => {

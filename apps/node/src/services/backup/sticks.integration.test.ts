@@ -111,12 +111,12 @@ test('the newest backup is on the stick, older ones make room, and what goes wro
   await facility.create({ createdAt: Date.UTC(2026, 2, 5) })
   await sticks().serve()
   watch.look()
-  expect(alerts).toEqual([expect.stringContaining('The stick is full')])
+  expect(alerts).toEqual([expect.stringContaining('The USB stick is full')])
   expect(onStick()).toContain(made.at(-1))
   label = ''
   await sticks().serve()
   watch.look()
-  expect(alerts.at(-1)).toContain('No stick with the label HF-BACKUP is plugged in')
+  expect(alerts.at(-1)).toContain('No USB stick labelled HF-BACKUP was found')
 })
 
 test('files of messages go with the backup, and stay behind when the stick has no room for them', async () => {
@@ -140,7 +140,7 @@ test('files of messages go with the backup, and stay behind when the stick has n
   rmSync(join(stick.path, file))
   stick.fill(bytes + 6 * 1024 ** 2)
   expect(await onTheStick()).toMatchObject({ file, files: null, problem: null })
-  expect(alerts).toEqual([expect.stringMatching(/without the files of messages: The stick is full/)])
+  expect(alerts).toEqual([expect.stringMatching(/without attached files: The USB stick is full/)])
   facility.forgetFiles()
 })
 
@@ -172,7 +172,7 @@ test('a new node gets a backup from a stick, and its key', async () => {
     await sticks().serve()
     return stickAnswer(paths, 'take')
   }
-  expect(await take('early')).toMatchObject({ id: 'early', problem: expect.stringContaining('is set up') })
+  expect(await take('early')).toMatchObject({ id: 'early', problem: expect.stringContaining('is already set up') })
   appendFileSync(join(paths.node, 'setup-code'), 'ABCD-1234\n')
   expect(await take('outside', '../../etc/passwd')).toMatchObject({ problem: expect.any(String) })
   expect(sent).toEqual([])

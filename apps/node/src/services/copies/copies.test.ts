@@ -129,7 +129,7 @@ test('one hint is enough for both to know, and a decision reaches both', async (
   await expect.poll(() => original.noted).toEqual(['found'])
   expect(original.holds.reason).toBeNull()
   expect(original.alerts.list()).toMatchObject([
-    { code: 'copy', message: expect.stringContaining('goes on') },
+    { code: 'copy', message: expect.stringContaining('this node stays active') },
   ])
   expect(copy.announced).toEqual([false])
 
@@ -168,7 +168,7 @@ test.each([false, true])(
     expect(renewed.values.read(copyHold)).toBeNull()
     // Clients of the real one must not leave their messages here.
     expect(renewed.holds.reason).toContain('Another copy of this node')
-    await expect(renewed.copies.keep(caller)).rejects.toThrow('restarts')
+    await expect(renewed.copies.keep(caller)).rejects.toThrow('is restarting')
   },
 )
 
@@ -201,7 +201,7 @@ test('a node that meets itself, another node, or nobody suspects nothing', async
     node.copies.start()
   }
   expect(node.copies.get()).toBeNull()
-  await expect(node.copies.keep(caller)).rejects.toThrow('nothing to decide')
+  await expect(node.copies.keep(caller)).rejects.toThrow('No other copy of this node has been detected')
 })
 
 test.each([

@@ -13,7 +13,7 @@ describe('docs/reference/discovery.md', () => {
     (name, schema) => {
       const row = reference.split('\n').find((line) => line.startsWith(`| \`${name}\` |`))
       const [start] = (schema.description ?? '').split(/[.;]/)
-      expect(row).toContain(start?.replace(' picks exactly those', ''))
+      expect(row).toContain(start)
     },
   )
 

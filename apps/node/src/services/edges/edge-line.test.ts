@@ -167,7 +167,7 @@ test('regression: nothing is set aside under a time that has not come', async ()
 
 test('regression: a disk that is full when an entry is committed ends the line, not the process', async () => {
   const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'))
-  await expect(bring([allowed('one')])).rejects.toThrow('import the file again')
+  await expect(bring([allowed('one')])).rejects.toThrow('Import it again')
 })
 
 test('regression: who writes through a gateway, where nothing can wait, is told of a full disk', async () => {
@@ -183,5 +183,5 @@ test('regression: a state that cannot be read ends the line, not the process', a
   const { machine, bring } = startHome()
   const answers = bring([])
   machine.db.close()
-  await expect(answers).rejects.toThrow('import the file again')
+  await expect(answers).rejects.toThrow('Import it again')
 })

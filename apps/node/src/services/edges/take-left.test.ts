@@ -70,8 +70,8 @@ test('what still waited at an edge node that was removed is set aside for who wr
   expect(ended).toEqual([idOf('s', 1)])
   // An edge node learns by no number what a channel is called that its people are not in.
   expect(setAside.map(({ id, channel, reason }) => [id, channel, reason])).toEqual([
-    ['kept', idOf('c', 1), 'Its edge node was removed before this came home.'],
-    ['guessed', '', 'Its edge node was removed before this came home.'],
-    ['edit', idOf('c', 1), 'It was to replace message 7. Its edge node was removed before this came home.'],
+    ['kept', idOf('c', 1), 'The edge node was removed before this message reached the core.'],
+    ['guessed', '', 'The edge node was removed before this message reached the core.'],
+    ['edit', idOf('c', 1), 'It was to replace message 7. The edge node was removed before this message reached the core.'],
   ])
 })

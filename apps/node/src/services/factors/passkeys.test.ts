@@ -27,7 +27,7 @@ test('a passkey that was made at one name of the facility is good at the others'
   const shown = device.show(request, { origin: 'https://hall.internal' })
   expect(await passkeys.proven(shown, stored)).toBe(1)
   // Seen on the way, it is of no use.
-  await expect(passkeys.proven(shown, stored)).rejects.toEqual(refused('used before'))
+  await expect(passkeys.proven(shown, stored)).rejects.toEqual(refused('already used'))
 })
 
 test.each<[what: string, behaviour: Behaviour, why: string]>([
@@ -48,7 +48,7 @@ test('neither another key, another node’s challenge, nor an old one is taken',
   const device = new SoftPasskey()
   const stored = await add(device)
   const foreign = { ...new SoftPasskey().show(passkeys.request(home), page), id: device.id, rawId: device.id }
-  await expect(passkeys.proven(foreign, stored)).rejects.toEqual(refused('signature is wrong'))
+  await expect(passkeys.proven(foreign, stored)).rejects.toEqual(refused('signature is invalid'))
   const elsewhere = device.show(node().passkeys.request(home), page)
   await expect(passkeys.proven(elsewhere, stored)).rejects.toEqual(refused('challenge'))
   const late = device.show(passkeys.request(home), page)
@@ -67,6 +67,6 @@ test('there are none for an address, and the node says by which name it is reach
   const { passkeys } = node()
   for (const host of ['127.0.0.1', 'example.org'])
     expect(() => passkeys.request({ host })).toThrow(
-      'open this node by its name, such as node1.hall.internal',
+      'Open this node by its host name, such as node1.hall.internal',
     )
 })

@@ -33,9 +33,9 @@ test('a terminal gets a ticket once its code was confirmed with a passkey, and o
   })
   expect(node.answer({ secret })).toBeNull()
   await node.confirm({ code: typed, passkey }, at('10.0.0.9'))
-  expect(() => node.about({ code }, at('10.0.0.9'))).toThrow('No terminal waits')
+  expect(() => node.about({ code }, at('10.0.0.9'))).toThrow('No terminal request with this code')
   expect(node.answer({ secret })).toEqual({ ticket: 'ticket of hers', name: 'anna' })
-  expect(() => node.answer({ secret })).toThrow('begin again')
+  expect(() => node.answer({ secret })).toThrow('Start again')
   expect(node.answer({ secret: other.secret })).toBeNull()
 })
 
@@ -44,13 +44,13 @@ test('a request ends after ten minutes', async () => {
   const { code, secret } = node.ask(at('10.0.0.5'))
   clock.advance(10 * 60_000)
   await expect(node.confirm({ code, passkey }, at('10.0.0.9'))).rejects.toMatchObject({ code: 'wrong-code' })
-  expect(() => node.answer({ secret })).toThrow('begin again')
+  expect(() => node.answer({ secret })).toThrow('Start again')
 })
 
 test('codes cannot be tried out', () => {
   const { node } = terminals()
   const tryOut = () => node.about({ code: 'ABCD-EFGH' }, at('10.0.0.9'))
-  for (let i = 0; i < 20; i += 1) expect(tryOut).toThrow('No terminal waits')
+  for (let i = 0; i < 20; i += 1) expect(tryOut).toThrow('No terminal request with this code')
   expect(tryOut).toThrow('Too many')
   node.ask(at('10.0.0.5'))
 })

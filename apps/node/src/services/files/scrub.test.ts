@@ -47,7 +47,7 @@ test('every file is read once a month; what another node has is repaired, the re
     lost: ['c'],
     finishedAt: clock.time,
   })
-  expect(alerts).toEqual([expect.stringMatching(/^1 file .*: c\./)])
+  expect(alerts).toEqual([expect.stringMatching(/^1 attached file .*: c\./)])
   clock.time += 29 * dayMs
   await scrub.run()
   expect(seen).toHaveLength(4)
@@ -86,7 +86,7 @@ test('regression: a lost file that was put back, or deleted, is lost no longer, 
   deleted.push('c')
   await scrub.run()
   expect(scrub.report?.lost).toEqual(['d'])
-  expect(alerts).toEqual([expect.stringMatching(/^1 file .*: d\./)])
+  expect(alerts).toEqual([expect.stringMatching(/^1 attached file .*: d\./)])
   broken.splice(0)
   await scrub.run()
   expect(alerts).toEqual([])

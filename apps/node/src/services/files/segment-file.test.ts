@@ -133,7 +133,7 @@ test('a byte that changed, a cut end and segments in another order are found', a
   expect(swapped).not.toBe(digest)
   truncateSync(path, sizeOnDisk(content.length) - 1)
   const cut = await SegmentFile.open(path, keys)
-  expect(() => cut.read(content.length, 0, content.length)).toThrow('cut off')
+  expect(() => cut.read(content.length, 0, content.length)).toThrow('the file is truncated')
   await cut.close()
 })
 

@@ -27,7 +27,7 @@ test('within a minute the sender hears what hinders each node', async () => {
   const takers = [failing('node2', noRoom()), failing('node3', new Error('ECONNREFUSED'))]
   await expect(spread({ ...options, takers })).rejects.toMatchObject({
     code: 'no-quorum',
-    message: expect.stringContaining(': node2 has no room, node3 does not answer.'),
+    message: expect.stringContaining(': node2 is out of disk space, node3 is not responding.'),
   })
   expect(clock.time).toBeLessThan(60_000)
 })

@@ -23,7 +23,7 @@ test('slowness that lasts is an alert that names its cause, and ends when it is 
   expect(alerts.list()).toEqual([])
   run(40, 500)
   expect(alerts.list()).toMatchObject([
-    { code: 'slow', level: 'warning', message: 'Messages take 503 ms: kaldvik-2 confirms slowly.' },
+    { code: 'slow', level: 'warning', message: 'Storing a message takes 503 ms: kaldvik-2 responds slowly.' },
   ])
   run(60, 5)
   expect(alerts.list()).toEqual([])

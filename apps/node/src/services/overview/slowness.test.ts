@@ -12,24 +12,24 @@ test.each([
     527,
     { ...stages, log: 510 },
     [member('kaldvik-1'), member('kaldvik-2', 420), member('kaldvik-3', 380)],
-    'Messages take 527 ms: kaldvik-2 and kaldvik-3 confirm slowly.',
+    'Storing a message takes 527 ms: kaldvik-2 and kaldvik-3 respond slowly.',
   ],
   [
     'a disk',
     300,
     { ...stages, log: 290 },
     [member('kaldvik-1', 1, 250), ...well.slice(1)],
-    'Messages take 300 ms: the disk of kaldvik-1 is slow.',
+    'Storing a message takes 300 ms: the disk of kaldvik-1 is slow.',
   ],
   [
     'the own disk',
     180,
     { ...stages, flush: 150 },
     [],
-    'Messages take 180 ms: the disk of this node is slow.',
+    "Storing a message takes 180 ms: this node's disk is slow.",
   ],
-  ['a queue', 900, { ...stages, wait: 850 }, well, /^Messages take 900 ms: they wait in this node/],
-  ['no single node', 400, { ...stages, log: 390 }, well, /no single node stands out/],
+  ['a queue', 900, { ...stages, wait: 850 }, well, /^Storing a message takes 900 ms: messages are queued/],
+  ['no single node', 400, { ...stages, log: 390 }, well, /no single node as the cause/],
 ] as const)('names %s', (_, ackMs, times, members, line) => {
   const said = whatIsSlow({ ackMs, stages: times, members: [...members] })
   if (line instanceof RegExp) expect(said).toMatch(line)
@@ -37,6 +37,6 @@ test.each([
 })
 
 test('without messages the last changes tell', () => {
-  expect(whatIsSlow({ ackMs: null, stages: { ...stages, log: 500 }, members: well })).toMatch(/take 503 ms/)
+  expect(whatIsSlow({ ackMs: null, stages: { ...stages, log: 500 }, members: well })).toMatch(/takes 503 ms/)
   expect(whatIsSlow({ ackMs: null, stages: null, members: well })).toBeNull()
 })

@@ -23,14 +23,14 @@ test.each<[string, Partial<AskedMember>, string, string]>([
   ['restoring', { isOnline: false }, 'n3 copies its state from another node.', 'Wait'],
   ['behind', { lag: 1_001 }, 'n3 has not caught up.', 'Wait'],
   ['a learner', { votes: false }, 'n3 does not vote yet.', 'Wait'],
-  ['cut off from here', { machine: null }, 'n3 does not answer.', '7444/tcp'],
+  ['cut off from here', { machine: null }, 'n3 is not responding.', '7444/tcp'],
   [
     'a container',
     { machine: { version: '0.1.0', installs: false } },
     'n3 cannot install bundles',
-    'one by one',
+    'one at a time',
   ],
-  ['newer', { machine: { version: '0.3.0', installs: true } }, 'n3 runs 0.3.0 already', 'newer one'],
+  ['newer', { machine: { version: '0.3.0', installs: true } }, 'n3 already runs the newer version 0.3.0', '0.3.0 or later'],
 ])(
   'a member that is %s stops an update before it begins, by name and with what to do',
   (_, change, found, mend) => {

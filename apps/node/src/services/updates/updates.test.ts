@@ -176,7 +176,7 @@ describe('in a cluster', () => {
     voters = { voters: 5, healthy: 4 }
     others[2] = member('node4', { isThere: false, machine: null })
     await expect(updates.install({ id, again: false, allowPause: true }, caller)).rejects.toThrow(
-      'node4 is not available. Bring node4 back, or take it out for good: holdfast cluster remove node4.',
+      'node4 is not available. Bring node4 back online, or remove it permanently: holdfast cluster remove node4.',
     )
     expect(updates.status().rollout).toBeNull()
     expect((await checked()).stops).toMatchObject([{ check: 'members', found: 'node4 is not available.' }])
@@ -188,7 +188,7 @@ describe('in a cluster', () => {
     expect(stops).toMatchObject([{ check: 'quorum', level: 'confirm' }])
     await expect(updates.install({ id, again: false, allowPause: false }, caller)).rejects.toMatchObject({
       code: 'conflict',
-      message: expect.stringContaining('nobody can write while one restarts'),
+      message: expect.stringContaining('is read-only while either node restarts'),
     })
     await updates.install({ id, again: false, allowPause: true }, caller)
     expect(updates.status().rollout?.state).toBe('running')

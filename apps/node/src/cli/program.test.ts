@@ -1,0 +1,19 @@
+import type { Command } from 'commander'
+import { expect, test } from 'vitest'
+import { buildProgram } from './program.ts'
+
+const find = (parent: Command | undefined, name: string) =>
+  parent?.commands.find((command) => command.name() === name)
+
+test.each([
+  { args: ['edge', 'link', 'pier', '--speed', '64'], path: ['edge', 'line'], options: { speed: 64 } },
+  { args: ['undelivered', '--post'], path: ['set-aside'], options: { post: true } },
+])('the alias in $args runs the command $path', async ({ args, path, options }) => {
+  const program = await buildProgram(args)
+  const calls: unknown[] = []
+  // Replaces the real action, which would connect to a node.
+  const command = path.reduce<Command | undefined>(find, program)
+  command?.action(() => void calls.push(command?.opts()))
+  await program.parseAsync(args, { from: 'user' })
+  expect(calls).toMatchObject([options])
+})
