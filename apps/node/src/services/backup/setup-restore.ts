@@ -249,7 +249,9 @@ export class SetupRestore implements Part, RestoreApi {
     if (error instanceof HoldfastError) return error
     const { name, message } = error as Error
     const isKnown = [BackupError.name, RestoreRefusedError.name].includes(name)
-    const text = message.replaceAll(uploadName, 'The backup').replaceAll(this.#workFolder, 'The disk')
+    const text = message
+      .replaceAll(uploadName, (_, at) => (at === 0 ? 'The backup' : 'the backup'))
+      .replaceAll(this.#workFolder, 'The disk')
     return new HoldfastError(isKnown ? 'bad-request' : 'internal', text, { cause: error })
   }
 }

@@ -101,7 +101,9 @@ export class Updates implements UpdatesApi {
       }
     } catch (error) {
       if (!(error instanceof BundleError || error instanceof ToolError)) throw error
-      const reason = error.message.replaceAll(store.file, 'that was uploaded')
+      const reason = error.message.replaceAll(store.file, (_, at) =>
+        at === 0 ? 'The uploaded file' : 'that was uploaded',
+      )
       await proposer.propose('audit.used', callerActor(caller), {
         action: 'update.refused',
         detail: { reason: reason.slice(0, 500) },
