@@ -437,13 +437,13 @@ describe('what Helm prints', () => {
   it('regression: at an upgrade is what to look at, and the way back', async () => {
     const three = await notes('--is-upgrade', '--set', 'replicas=3')
     expect(three).toContain('kubectl -n sea rollout status statefulset/harbour-holdfast\n')
-    expect(three).toContain('holdfast cluster status shows all voters there')
-    expect(three).toContain('does not start on harbour-holdfast-2, which is the first to get it')
+    expect(three).toContain('holdfast cluster status shows all voters as available')
+    expect(three).toContain('does not start on harbour-holdfast-2, which is updated first')
     expect(three).toContain('helm -n sea rollback harbour\n')
-    expect(three).not.toContain('set-up code')
+    expect(three).not.toMatch(/read (its|the) set-up code/i)
     const alone = await notes('--is-upgrade')
     expect(alone).toContain(
-      'The node restarts, and clients wait meanwhile:\n\n  kubectl -n sea rollout status',
+      'The node restarts, and clients wait until it is back:\n\n  kubectl -n sea rollout status',
     )
     expect(alone).toContain(
       'If the new version does not start:\n\n  kubectl -n sea logs harbour-holdfast-0\n',
@@ -462,7 +462,7 @@ describe('the archive', () => {
     const maker = JSON.stringify(join(repoRoot, 'appliance/update/bundle.mjs'))
     const list = `import(${maker}).then((m) => console.log(m.partsIn(...process.argv.slice(1)).join('\\n')))`
     const parts = () => run([pinnedNode, '-e', list, out, version])
-    expect((await parts()).stderr).toContain('which is no image of this release')
+    expect((await parts()).stderr).toContain('which is not an image of this release')
     const archive = join(out, `holdfast_${version}_amd64.oci.tar`)
     writeFileSync(archive, 'an image')
     writeFileSync(`${archive}.digest`, `${digest}\n`)
@@ -470,7 +470,7 @@ describe('the archive', () => {
     const found = (await parts()).stdout.trim().split('\n').toSorted()
     expect(found).toEqual([join(out, `holdfast-chart-${version}.tgz`), archive].toSorted())
     writeFileSync(`${archive}.digest`, `sha256:${'f'.repeat(64)}\n`)
-    expect((await parts()).stderr).toContain('which is no image of this release')
+    expect((await parts()).stderr).toContain('which is not an image of this release')
   })
 
   it('is the same every time, and installs the image it was made with', async () => {

@@ -119,7 +119,7 @@ it('a member has the ports at which the others call it under the same numbers, a
     environment: given,
   })
   expect(Object.keys(volumes)).toHaveLength(1)
-  expect(() => read('member.yaml', {})).toThrow('give the name or address')
+  expect(() => read('member.yaml', {})).toThrow('set it to the name or address')
 })
 
 describe('a container for each service', () => {

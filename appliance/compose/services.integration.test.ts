@@ -186,7 +186,7 @@ test('regression: a batch is answered by its service, and refused as a whole whe
     })
   expect((await batch('people.list,groups.list')).status).toBe(200)
   for (const calls of ['people.list,devices.list', 'overview.status%2Cdevices.list'])
-    expect(await batch(calls)).toMatchObject({ status: 400, body: expect.stringContaining('one by one') })
+    expect(await batch(calls)).toMatchObject({ status: 400, body: expect.stringContaining('Send them separately') })
 })
 
 test('regression: gateways have the public names of their node, and passkeys work there', async () => {
@@ -232,7 +232,7 @@ test('a service whose process ends is missed, its clients are told so, and it an
   const alerts = async () => (await owner.api.overview.status.query()).alerts.map(({ message }) => message)
   await eventually('it is missed', async () => (await alerts()).some((each) => each.includes('messaging')))
   const { id: channel } = await owner.api.channels.direct.mutate({ person: ownerName })
-  const away = 'the service messaging does not run'
+  const away = 'the messaging service is not running'
   await expect(owner.api.messages.page.query({ channel })).rejects.toThrow(away)
   await expect(home.sdk(owner, { firstAttempts: 3 }).live()).rejects.toThrow(away)
   const again = new Daemon(home.dataDir, ['--port', '0'], { env: settingsOf('messaging') })

@@ -74,7 +74,7 @@ beforeAll(async () => {
     async () => (await atLog(`${login} https://localhost:7443`)).code === 0,
   )
   await until('a gateway waits', async () =>
-    (await compose(['logs', 'gateway-1'])).includes('waits for its code'),
+    (await compose(['logs', 'gateway-1'])).includes('waiting for the gateway code'),
   )
   write('gateway-code', (await atLog('grant create gateway --uses 100 --password-file -')).stdout)
   const [program = '', ...args] = [...machine.within, '/usr/sbin/haproxy', '-db', '-f', 'haproxy.cfg']
@@ -124,7 +124,7 @@ test('a client reaches nothing but HAProxy', async () => {
 test('regression: a container that waits for the log ends when it is told to; all go on when they are back', async () => {
   const ui = await idOf('ui')
   await compose(['stop', 'log', 'ui'])
-  const waits = async () => (await compose(['logs', 'ui'])).split('waits for').length
+  const waits = async () => (await compose(['logs', 'ui'])).split('waiting for').length
   const before = await waits()
   await compose(['restart', 'ui'])
   await until('it waits', async () => (await waits()) > before)

@@ -86,7 +86,7 @@ test('all three are updated while people write; no message is lost, doubled or r
   })
   await load.start({ window: 4, messagesPerSecond: 60, bodyBytes: 100 })
   const startedAt = performance.now()
-  expect(await holdfast('update', 'cluster', bundle)).toContain(`Every node runs ${releases.next}.\n`)
+  expect(await holdfast('update', 'cluster', bundle)).toContain(`All nodes are running ${releases.next}.\n`)
   const seconds = (performance.now() - startedAt) / 1000
   await load.recovered()
   const { longestGapMs, p99Ms, refusals } = await load.phase()

@@ -110,10 +110,10 @@ describe.each<Suite>(['trixie', 'bookworm'])('on a fresh Debian %s with its own 
     await node.install()
     expect(await active()).toBe('active')
     expect(await machine.must(['systemctl', 'show', 'holdfast', '-p', 'StatusText'])).toContain(
-      'serves https',
+      'serving https',
     )
     expect(await node.journal()).toMatch(/CA fingerprint\s+[0-9A-F:]{95}\n\s+Set-up code\s+\S+/)
-    expect((await node.health()).stdout).toBe('The node serves.\n')
+    expect((await node.health()).stdout).toBe('The node is ready.\n')
     expect(await machine.must(['stat', '-c', '%a %U', data])).toBe('700 holdfast\n')
     await machine.must(['systemctl', 'is-enabled', 'holdfast'])
   })
@@ -175,7 +175,7 @@ describe.each<Suite>(['trixie', 'bookworm'])('on a fresh Debian %s with its own 
     await machine.must(['systemctl', 'restart', 'holdfast'])
     const refused = await machine.run(['holdfast', 'backup', 'create'])
     expect(refused.code).not.toBe(0)
-    expect(refused.stdout + refused.stderr).toContain('The node may not write to /srv/backups (EROFS)')
+    expect(refused.stdout + refused.stderr).toContain('The node cannot write to /srv/backups (EROFS)')
     const override = '/etc/systemd/system/holdfast.service.d'
     await machine.must(['mkdir', '-p', override])
     const input = '[Service]\nReadWritePaths=/srv/backups\n'

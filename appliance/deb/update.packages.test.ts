@@ -48,10 +48,10 @@ afterAll(async () => {
 test('a good bundle is installed, tried and confirmed; nothing is lost, and the node is back on its port', async () => {
   const bundle = await release(releases.next)
   expect(await holdfast('update', 'check', bundle)).toMatch(
-    /signed by the vendor, whole\.\n.*machine: a package for/,
+    /the bundle is intact and signed by the vendor\.\n.*machine: a package for/,
   )
   expect(await holdfast('update', 'install', bundle)).toBe(
-    `from ${releases.current} to ${releases.next}, done\n`,
+    `updated from ${releases.current} to ${releases.next}\n`,
   )
   expect(await node.installed()).toBe(releases.next)
   expect((await history()).map(({ phase }) => phase)).toEqual(['installed', 'trial', 'confirmed'])
@@ -152,7 +152,7 @@ test('an updater that is killed on the way is started again, and brings it to an
   const last = (await history()).at(-1)
   expect(stdout).toMatch(
     last?.phase === 'confirmed'
-      ? pattern`^from .* to ${releases.fourth}, done`
+      ? pattern`^updated from .* to ${releases.fourth}\n`
       : pattern`^${releases.fourth} was rolled back`,
   )
   expect(await node.installed()).toBe(last?.phase === 'confirmed' ? releases.fourth : before)

@@ -35,7 +35,7 @@ test('three machines are updated under load: no send fails, no message is lost, 
     const startedAt = performance.now()
     const said = await patient.run('update', 'cluster', join(folder, `holdfast-${releases.next}.raucb`))
     const seconds = (performance.now() - startedAt) / 1000
-    expect(said).toContain(`Every node runs ${releases.next}.`)
+    expect(said).toContain(`All nodes are running ${releases.next}.`)
     for (const vm of machines)
       expect(vm.serial).toMatch(pattern`UPDATE-CONFIRMED ${releases.current} to ${releases.next}`)
     await load.recovered()

@@ -19,7 +19,7 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
       makeStick(join(folder, `${name}.img`), 'HF-KEY', []),
     )
     await using vm = await Vm.start({ name: 'encrypted', folder, disk, sticks: [stick] })
-    const [, file = ''] = await vm.says(/their key is (\S+) on the stick/, bootSeconds)
+    const [, file = ''] = await vm.says(/its key is (\S+) on the HF-KEY stick/, bootSeconds)
     const seen = await readConsole(vm, bootSeconds)
     expect(vm.serial).toMatch(/Disk +encrypted/)
     await untilReady(vm, bootSeconds)
@@ -37,7 +37,7 @@ test('data are encrypted for a key on a stick, grow with the disk, and open with
     expect(spawnSync('grep', ['-qaF', '-e', text, '-e', key, '-e', 'Port of Kaldvik', disk]).status).toBe(1)
 
     await vm.powerOn({ sticks: [other] })
-    await vm.says(`plug in the stick HF-KEY that has the file ${file}`, bootSeconds)
+    await vm.says(`plug in the HF-KEY stick with the file ${file}`, bootSeconds)
     await vm.powerOn({ sticks: [stick] })
     await untilReady(vm, bootSeconds)
     expect(await client.run('tail', 'traffic', '--since', '0', '--no-follow')).toContain(text)

@@ -55,7 +55,7 @@ test('the credential of the hypervisor, then a signed stick, has machines join; 
     })
     await two.says(/SET-UP-JOIN node kaldvik-2/, bootSeconds)
     await two.says(/JOIN-WAITS https:\/\/10\.0\.4\.15:443 cannot be reached/, bootSeconds)
-    await two.says(/Set-up\s+waits: https:\/\/10\.0\.4\.15/, bootSeconds)
+    await two.says(/Set-up\s+waiting: https:\/\/10\.0\.4\.15/, bootSeconds)
     expect(await wellKnown(two)).toMatchObject({ setUp: false })
     await one.powerOn({ smbios: [] })
     await two.says(/JOINED Port of Kaldvik, node kaldvik-2/, bootSeconds)
@@ -72,7 +72,7 @@ test('the credential of the hypervisor, then a signed stick, has machines join; 
     )
     expect(two.serial).not.toContain(code)
 
-    // The same code once more, on a signed stick, in a machine that is new: it was used already.
+    // The same code once more, on a signed stick, in a machine that is new: it was already used.
     const plain = join(folder, 'setup.json')
     writeFileSync(plain, JSON.stringify({ ...joining, nodeName: 'kaldvik-3' }))
     const signed = join(folder, 'holdfast-setup.p7s')
@@ -83,8 +83,8 @@ test('the credential of the hypervisor, then a signed stick, has machines join; 
       smbios: [],
       sticks: [makeStick(join(folder, 'stick.img'), 'HOLDFAST', [signed])],
     })
-    await two.says(/JOIN-REFUSED The invitation was used already/, bootSeconds)
-    await two.says(/Set-up\s+refused: The invitation was used already/, bootSeconds)
+    await two.says(/JOIN-REFUSED The invitation was already used/, bootSeconds)
+    await two.says(/Set-up\s+refused: The invitation was already used/, bootSeconds)
     await untilReady(two, bootSeconds)
     expect(await wellKnown(two)).toMatchObject({ setUp: false })
     expect(strayPackets([...one.packets, ...two.packets])).toEqual([])

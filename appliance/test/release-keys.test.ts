@@ -39,7 +39,7 @@ test.each([
   ['an authority', 'basicConstraints=critical,CA:TRUE'],
 ])('regression: the vendor’s certificate for %s signs no release', async (name, extension) => {
   const file = signedWith(name.replace(' ', '-'), extension)
-  await expect(read(file)).rejects.toThrow('a key that is not meant for releases')
+  await expect(read(file)).rejects.toThrow('a key that is not authorised to sign releases')
 })
 
 test('regression: withdrawn and expired keys sign nothing for machines that know of it; the new one is good for all', async () => {
@@ -51,7 +51,7 @@ test('regression: withdrawn and expired keys sign nothing for machines that know
   withdraw()
   const third = signedBy('release', 'third')
   for (const file of [first, second])
-    await expect(read(file)).rejects.toThrow('a key that the vendor has withdrawn')
+    await expect(read(file)).rejects.toThrow('a key that the vendor has revoked')
   await expect(read(expired)).rejects.toThrow('a key that has expired')
   for (const root of ['release-ca.pem', 'at-first.pem']) await read(third, root)
 })

@@ -56,14 +56,14 @@ it('what the machine would refuse is not signed, and an older file stays', () =>
   writeFileSync(setup!, good.replace('owner', 'oner'))
   const { status, said } = sign(setup!, out!)
   expect(status).not.toBe(0)
-  expect(said).toMatch(/Nothing was signed\. The set-up in .*setup\.json is wrong at owner/)
+  expect(said).toMatch(/Nothing was signed\. The set-up in .*setup\.json is not valid at owner/)
   expect(readFileSync(out!, 'utf8')).toBe('older')
 })
 
 it('the set-up itself is not written over', () => {
   const setup = join(folder, 'setup.json')
   writeFileSync(setup, good)
-  expect(sign(setup, setup).said).toContain('is the set-up itself')
+  expect(sign(setup, setup).said).toContain('is the input file')
   expect(readFileSync(setup, 'utf8')).toBe(good)
 })
 

@@ -22,10 +22,10 @@ test('a machine that is set back to a snapshot with its memory knows it by its g
     await vm.snapshot('earlier')
     await client.run('send', 'traffic', 'after the snapshot')
     const status = () => client.run('status').catch((error: Error) => error.message)
-    expect(await status()).not.toContain('went back')
+    expect(await status()).not.toContain('rolled back')
 
     await vm.powerOn({ snapshot: 'earlier' })
-    await expect.poll(status, { timeout: bootSeconds * 1000, interval: 5000 }).toContain('went back')
+    await expect.poll(status, { timeout: bootSeconds * 1000, interval: 5000 }).toContain('rolled back')
     await untilReady(vm, bootSeconds)
     const messages = await client.run('tail', 'traffic', '--since', '0', '--no-follow')
     expect(messages).toContain('before the snapshot')

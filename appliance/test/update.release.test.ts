@@ -99,7 +99,7 @@ test('a version that does not serve is rolled back by itself, and no client met 
   await vm.powerOn({ sticks: [stick('broken', release(releases.second, '--broken'))] })
   await vm.says(pattern`UPDATE-INSTALLED ${releases.second} in slot A`, bootSeconds + installSeconds)
   await vm.says(pattern`UPDATE-TRIAL ${releases.next} to ${releases.second} in slot A`, bootSeconds)
-  await vm.says(pattern`HEALTH-FAILED slot A: .*going back to ${releases.next}`, bootSeconds)
+  await vm.says(pattern`HEALTH-FAILED slot A: .*rolling back to ${releases.next}`, bootSeconds)
   await vm.says(pattern`UPDATE-ROLLED-BACK ${releases.second} to ${releases.next}`, bootSeconds)
   await vm.says(/HEALTH-OK slot B/, bootSeconds)
   expect(await messages()).toContain('before every update')

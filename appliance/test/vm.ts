@@ -141,7 +141,7 @@ export class Vm implements AsyncDisposable {
     const deadline = performance.now() + seconds * 1000
     for (let asked = false; !asked; ) {
       this.type('2')
-      asked = await this.says(/\[3\] switch off/, menuSeconds).then(
+      asked = await this.says(/\[3\] Power off/, menuSeconds).then(
         () => true,
         (error: unknown) => {
           if (performance.now() > deadline) throw error

@@ -45,7 +45,7 @@ describe('acquireLock', () => {
     try {
       const error = refusal(home.path)
       expect(error.holderPid).toBe(child.pid)
-      expect(error.message).toContain(`${home.path} is in use by another Holdfast, process ${child.pid} on `)
+      expect(error.message).toContain(`${home.path} is in use by another Holdfast instance, process ${child.pid} on `)
       expect(error.message).toContain('stop it first')
       expect(error.message).not.toContain('\n')
       const second = await start(home.path)
@@ -79,7 +79,7 @@ describe('acquireLock', () => {
     )
     using _lock = acquireLock(home.path)
     rmSync(join(home.path, 'holdfast.pid'))
-    expect(refusal(home.path).message).toContain('a process that left no note')
+    expect(refusal(home.path).message).toContain('an unidentified process')
     writeFileSync(join(home.path, 'holdfast.pid'), '{"pid": "7"}')
     expect(refusal(home.path).holderPid).toBeNull()
   })

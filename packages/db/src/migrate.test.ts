@@ -138,7 +138,7 @@ describe('migrate', () => {
     const error = refusal(db, folder)
     expect(error).toMatchObject({ fault: 'newer', migration: '0007_x', file: db.name })
     expect(error.message).toBe(
-      'cluster.db was made by a newer Holdfast (migration 0007_x is unknown here): install that version or restore a backup',
+      'cluster.db was written by a newer version of Holdfast (unknown migration 0007_x): install that version or restore a backup',
     )
     expect(contents(db)).toEqual(before)
     db.close()
@@ -249,7 +249,7 @@ describe('migrate', () => {
     const folder = join(home.path, 'nowhere')
     expect(refusal(db, folder).message).toContain(`the migrations in ${folder} cannot be read`)
     mkdirSync(folder)
-    expect(refusal(db, folder).message).toContain('it holds no migration')
+    expect(refusal(db, folder).message).toContain('it contains no migrations')
     expect(existsSync(`${db.name}-journal`)).toBe(false)
     db.close()
   })

@@ -60,7 +60,7 @@ test('a node of another facility at the address of a member is passed over, and 
   expect(stranger.asked).toEqual(['/ca.pem'])
   expect(own.asked).toContainEqual(expect.stringContaining('cluster.admit'))
   await expect(requestAdmission(code([stranger.member]), candidate)).rejects.toThrow(
-    'is not of the facility that made the code',
+    'does not belong to the facility that created the code',
   )
   expect(stranger.asked).toEqual(['/ca.pem', '/ca.pem'])
 })

@@ -18,7 +18,7 @@ test('two equal states of three decide against the third; one against one is for
 test('an operator is told what to do only where nothing is done by itself', () => {
   expect(differing(['two'], 2, 3)).toMatch(/^The state of two differs .* restored itself\.$/)
   for (const text of [differing(['two'], 1, 2), differing(['two'], 1, 3)])
-    expect(text).toMatch(/all continue to serve.*audit verify.*cluster remove/)
+    expect(text).toMatch(/all nodes continue to serve.*audit verify.*cluster remove/)
 })
 
 test('who agreed before the difference is not counted as alike until it has told its state there', () => {

@@ -14,7 +14,7 @@ test.each([
   await expect(failing(error)).rejects.toMatchObject({
     code: 'no-quorum',
     retryAfterMs: null,
-    message: expect.stringMatching(/^The leader tower-1 did not confirm this \(.*[^.]\)\. Check/),
+    message: expect.stringMatching(/^The leader tower-1 did not confirm the operation \(.*[^.]\)\. Check/),
   })
 })
 

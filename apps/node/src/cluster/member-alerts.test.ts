@@ -28,7 +28,7 @@ test('regression: a node that the cluster went on without is not told to throw a
     return alerts.list().map(({ message }) => message)
   }
   part.start()
-  expect(told()).toEqual([expect.stringContaining('let it join again with the folder that it has')])
+  expect(told()).toEqual([expect.stringContaining('join it again with its existing data folder')])
   alerts.raise('alert', 'quorum', 'The node has just started.')
   holds.reason = 'The cluster was recovered without this node.'
   expect(told()).toEqual([])

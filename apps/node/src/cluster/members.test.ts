@@ -46,7 +46,7 @@ function leader(away: string[]) {
 
 test('regression: while a voter is away a new node is told to wait, and keeps its invitation', async () => {
   expect(await leader(['n_3']).admit()).toMatchObject({
-    end: { code: 'busy', message: expect.stringContaining('node3 is not available') },
+    end: { code: 'busy', message: expect.stringContaining('node3 is unavailable') },
     commands: [],
   })
 })
@@ -96,7 +96,7 @@ test('a member is not moved to where another one is; ports of their own tell two
   ]
   const move = (raftPort: number, address: string) => () =>
     assertOwnPlace(nodes, { id: 'n_2', raftPort }, address)
-  expect(move(7446, '10.0.0.1')).toThrow('The node node1 is at 10.0.0.1; nothing was changed.')
+  expect(move(7446, '10.0.0.1')).toThrow('The node node1 already uses 10.0.0.1; nothing was changed.')
   expect(move(7446, '10.0.0.2')).not.toThrow()
   expect(move(7456, '10.0.0.1')).not.toThrow()
   expect(move(7446, '10.0.0.3')).not.toThrow()

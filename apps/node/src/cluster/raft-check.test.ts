@@ -42,7 +42,7 @@ test('regression: what another member proved still counts when it does not answe
   }
   check.stop()
   expect(takePart).not.toHaveBeenCalled()
-  expect(check.loss).toBe('its Raft log is gone, and b knows that there was one')
+  expect(check.loss).toBe('its Raft log is gone, but b saw that it had one')
   expect(new RaftPlaces(db, clock).loss).toBe(check.loss)
 })
 
@@ -69,7 +69,7 @@ test('regression: a new member whose list of members is out of date asks for its
   const check = new RaftCheck(neighbours as unknown as RaftCheckOptions)
   check.start()
   await started
-  check.ended('etcd ended (code 1): discovery failed: error validating peerURLs {…}: member count is unequal')
+  check.ended('etcd exited (code 1): discovery failed: error validating peerURLs {…}: member count is unequal')
   expect(restart).toHaveBeenCalledOnce()
-  expect(places.loss).toBe('the members have changed since it was added')
+  expect(places.loss).toBe('the cluster membership has changed since it was added')
 })

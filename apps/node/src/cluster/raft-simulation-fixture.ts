@@ -207,7 +207,7 @@ export class RaftSimulation {
     const { disk } = member
     const before = member.log.slice(0, disk.commit)
     if (before.some(({ no }, i) => leader.log[i]?.no !== no)) {
-      this.lost(member, 'its Raft log lacks entries that it had confirmed')
+      this.lost(member, 'its Raft log lacks entries that it had acknowledged')
       return false
     }
     disk.log = [...leader.log]

@@ -19,14 +19,14 @@ test('one goes on alone when the majority is lost', () => {
 
 test('not while another one is further ahead', () => {
   expect(whyNotHere(own, [other('b', true, 8), other('c', false), other('d', false)])).toContain(
-    'recover there',
+    'recover on that node',
   )
 })
 
 test('not while a majority can be reached: it may be just electing', () => {
-  expect(whyNotHere(own, [other('b', true)])).toContain('which is a majority')
+  expect(whyNotHere(own, [other('b', true)])).toContain('which is a quorum')
   expect(whyNotHere(own, [other('b', true), other('c', false)])).toMatch(
-    /^2 of 3 nodes.*If b cannot take part/,
+    /^2 of 3 nodes.*If b can no longer participate/,
   )
   expect(
     whyNotHere(own, [other('b', true), other('c', true), other('d', false), other('e', false)]),
@@ -37,6 +37,6 @@ test('a node that forgot what it confirmed is no part of a majority', () => {
   const forgot = 'its Raft log is gone'
   expect(whyNotHere(own, [other('b', true, 7, forgot), other('c', false)])).toBeNull()
   expect(whyNotHere({ index: 7, loss: forgot }, [other('b', true), other('c', false)])).toBeNull()
-  expect(whyNotHere(own, [other('b', true, 9, forgot), other('c', false)])).toContain('recover there')
+  expect(whyNotHere(own, [other('b', true, 9, forgot), other('c', false)])).toContain('recover on that node')
   expect(whyNotHere(own, [other('b', true, 7, forgot), other('c', true)])).toContain('2 of 3')
 })

@@ -42,7 +42,7 @@ test.each(['https://chat.example.lan', 'chat.example.lan:7443', 'chat example', 
   'a public name such as %s stops the start, and its setting is named',
   async (name) => {
     await expect(load({ HOLDFAST_PUBLIC_NAMES: name })).rejects.toThrow(
-      /publicNames.*HOLDFAST_PUBLIC_NAMES.*without https:\/\/ and without a port/,
+      /publicNames.*HOLDFAST_PUBLIC_NAMES.*without https:\/\/ or a port/,
     )
   },
 )
@@ -57,7 +57,7 @@ test.each<[string, Record<string, string>, string]>([
   ['a port out of range', { HOLDFAST_PORT: '70000' }, 'port (from HOLDFAST_PORT)'],
   ['a negative port', { HOLDFAST_PORT: '-1' }, 'port (from HOLDFAST_PORT)'],
   ['an unknown level', { HOLDFAST_LOG_LEVEL: 'loud' }, 'logLevel (from HOLDFAST_LOG_LEVEL)'],
-  ['an unknown variable', { HOLDFAST_PROT: '1' }, 'HOLDFAST_PROT is not a setting'],
+  ['an unknown variable', { HOLDFAST_PROT: '1' }, 'HOLDFAST_PROT is not a known setting'],
 ])('%s stops the start with one line that names it', async (_, variables, message) => {
   const error = await load(variables).then(
     () => null,
@@ -74,7 +74,7 @@ test.each([
   ['{"prot": 1}', 'unknown setting "prot"'],
   ['{"dataDir": "/x"}', 'cannot set dataDir'],
   ['[]', 'one JSON object'],
-  ['{', 'is not JSON'],
+  ['{', 'is not valid JSON'],
 ])('a settings file with %s stops the start and is named', async (text, message) => {
   await settingsFile(text)
   await expect(load()).rejects.toThrow(message)
@@ -83,7 +83,7 @@ test.each([
 
 test('a missing data folder says how to give one', async () => {
   await expect(loadConfig({ flags: {}, variables: {} })).rejects.toThrow(
-    'give --data DIR or set HOLDFAST_DATA',
+    'Use --data DIR or set HOLDFAST_DATA',
   )
 })
 

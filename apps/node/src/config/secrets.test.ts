@@ -41,7 +41,7 @@ test('one line end is not part of a secret, other space is', async () => {
 test('a file that cannot be used is named together with what it should hold', async () => {
   const missing = join(folder, 'missing')
   await expect(readSecretFile(missing, 'the password')).rejects.toThrow(
-    `${missing} should hold the password, but there is no such file.`,
+    `${missing} should contain the password, but the file does not exist.`,
   )
   await writeFile(join(folder, 'empty'), '\n')
   await expect(readSecretFile(join(folder, 'empty'), 'the password')).rejects.toThrow('is empty')

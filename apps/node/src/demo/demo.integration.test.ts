@@ -89,5 +89,5 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
 it('does not touch a folder that holds something else', async () => {
   const dataDir = mkdtempSync(join(folder, 'other-'))
   writeFileSync(join(dataDir, 'thesis.txt'), 'years of work')
-  await expect(visit(dataDir)).rejects.toThrow('holds something else than a demo')
+  await expect(visit(dataDir)).rejects.toThrow('contains data that is not from a demo')
 })

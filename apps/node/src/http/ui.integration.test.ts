@@ -177,7 +177,7 @@ test('an unknown address shows a browser the page for it, with its policy', asyn
   expect(asPage.body).toContain('<title>Nothing</title>')
   expect(asPage.headers['content-security-policy']).toContain(sha256(inlineOne))
   const asFile = await server.call('/nowhere.js')
-  expect(asFile).toMatchObject({ status: 404, body: 'There is nothing here.\n' })
+  expect(asFile).toMatchObject({ status: 404, body: 'Not found.\n' })
 })
 
 test('a file that vanished is missing, and the server goes on', async () => {

@@ -206,9 +206,9 @@ test('contents of another version than the manifest are refused', async () => {
 test.each([
   ['no file', () => workshop.path('none'), 'unreadable', 'there is no such file'],
   ['a path through a file', () => `${good}/none`, 'unreadable', 'a part of its path is a file'],
-  ['a folder', () => workshop.folder, 'unreadable', 'is a folder: give the file of the bundle'],
-  ['a device', () => '/dev/null', 'unreadable', 'is no file: give the file of the bundle'],
-  ['something else', () => '/bin/true', 'not-a-bundle', 'is not an update bundle'],
+  ['a folder', () => workshop.folder, 'unreadable', 'is a folder: specify the bundle file'],
+  ['a device', () => '/dev/null', 'unreadable', 'is not a regular file: specify the bundle file'],
+  ['something else', () => '/bin/true', 'not-a-bundle', 'is not a Holdfast update bundle'],
 ])('%s is refused, in words', async (_, file, fault, words) => {
   await expect(read(file())).rejects.toMatchObject({ fault, message: expect.stringContaining(words) })
 })

@@ -42,12 +42,12 @@ async function typing(answers: readonly (readonly [RegExp, string])[], output = 
 }
 
 const fixed = [
-  [/Key, then Enter/, '1'],
+  [/Type a number, then press Enter/, '1'],
   [/Network:/, '2'],
   [/Address with prefix/, '10.0.0.9/24'],
   [/Gateway/, ''],
 ] as const
-const goesOn = [/Enter goes on/, ''] as const
+const goesOn = [/Press Enter to continue/, ''] as const
 
 test('a fixed address keeps the time servers that are set, or takes others', async () => {
   await setNetwork(paths(), { address: '10.0.0.5/24', ntp: ['10.0.0.2', 'fd00::2'] }, async () => '')
@@ -55,33 +55,33 @@ test('a fixed address keeps the time servers that are set, or takes others', asy
   expect(kept()).toMatch(/Address=10\.0\.0\.9\/24[\s\S]*NTP=10\.0\.0\.2\nNTP=fd00::2\n/)
   const { text } = await typing([...fixed, [/Time servers/, '10.0.0.3  10.0.0.4'], goesOn])
   expect(kept()).toMatch(/NTP=10\.0\.0\.3\nNTP=10\.0\.0\.4\n$/)
-  expect(text).toContain('In a minute the certificate of the node names it.')
+  expect(text).toContain("The node's certificate will include it within 1 minute.")
   await typing([...fixed, [/Time servers/, '-'], goesOn])
   expect(kept()).not.toContain('NTP=')
 })
 
 test('a time server that is no address changes nothing', async () => {
   const { text, ran } = await typing([...fixed, [/Enter for none/, '10.0.0.300'], goesOn])
-  expect(text).toContain('A time server must be an address')
+  expect(text).toContain('time servers, as IP addresses')
   expect(ran).toEqual([])
 })
 
 test('the log of all units of the machine is shown, and does not drive the terminal', async () => {
   const log = 'one\nSET-UP-REFUSED \x1b[2Jtwo\n'
-  const { text, ran } = await typing([[/Key, then Enter/, '3'], [/Recover:/, '2'], goesOn], log)
+  const { text, ran } = await typing([[/Type a number, then press Enter/, '3'], [/Recover:/, '2'], goesOn], log)
   expect(ran[0]?.join(' ')).toContain('-u holdfast* ')
   expect(text).toContain('one\r\nSET-UP-REFUSED \\x1b[2Jtwo')
 })
 
 test('it says that it switches off', async () => {
-  const { text, ran } = await typing([[/Key, then Enter/, '2'], [/Restart:/, '3'], goesOn])
+  const { text, ran } = await typing([[/Type a number, then press Enter/, '2'], [/Restart:/, '3'], goesOn])
   expect(ran[0]).toContain('poweroff')
-  expect(text).toContain('The machine switches off.')
+  expect(text).toContain('Powering off.')
 })
 
 test('the clock is set to what is typed, and to nothing that is no time', async () => {
   mkdirSync(join(root, 'run'))
-  const menu = [/Key, then Enter/, '6'] as const
+  const menu = [/Type a number, then press Enter/, '6'] as const
   const { ran } = await typing([
     menu,
     [/Date and time in UTC/, '2026-12-18 17:05'],
@@ -93,7 +93,7 @@ test('the clock is set to what is typed, and to nothing that is no time', async 
     ['busybox', 'hwclock', '--systohc', '--utc'],
   ])
   const wrong = await typing([menu, [/Date and time in UTC/, 'noon'], goesOn])
-  expect(wrong.text).toContain('This is no date and time')
+  expect(wrong.text).toContain('Enter the date and time as YYYY-MM-DD HH:MM')
   expect(wrong.ran).toEqual([])
   const typo = await typing([menu, [/Date and time in UTC/, '2062-12-18 17:05'], [/Dec 2062/, ''], goesOn])
   expect(typo.ran).toEqual([])

@@ -19,8 +19,8 @@ const facts: MachineFacts = {
 }
 
 test('a set-up that was refused stands beside the code for a browser', () => {
-  const lines = screenLines({ ...facts, setup: 'refused: The set-up is wrong at owner.' })
-  expect(lines).toContain('  Set-up          refused: The set-up is wrong at owner.')
+  const lines = screenLines({ ...facts, setup: 'refused: The set-up is not valid at owner.' })
+  expect(lines).toContain('  Set-up          refused: The set-up is not valid at owner.')
   expect(lines).toContain('  Set-up code     FAE4-XX9Z')
 })
 
@@ -44,7 +44,7 @@ test('regression: a node that has lost its majority is not shown as well', () =>
   const state = (change: Partial<MachineFacts>) =>
     screenLines({ ...facts, ...change }).find((line) => line.includes('State'))
   expect(state({})).toMatch(/ serving$/)
-  expect(state({ readOnly: 'This node cannot reach the others.' })).toContain(
-    'read-only: This node cannot reach the others.',
+  expect(state({ readOnly: 'This node cannot reach the other nodes.' })).toContain(
+    'read-only: This node cannot reach the other nodes.',
   )
 })

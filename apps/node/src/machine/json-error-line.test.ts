@@ -10,6 +10,6 @@ test.each([
   ['{\n"a": 1\n', 2],
 ])('the error in %j names line %i, and quotes nothing', (text, line) => {
   const parse = () => parseSetupFile(Buffer.from(text), 'a test')
-  expect(parse).toThrow(`is not JSON at line ${line} `)
+  expect(parse).toThrow(`is not valid JSON at line ${line} `)
   expect(parse).not.toThrow('secret')
 })

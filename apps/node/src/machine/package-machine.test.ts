@@ -215,7 +215,7 @@ test('a package that dpkg cannot install leaves the old one serving, and says wh
 test('when the old package cannot be put back either, no daemon runs until it could', async () => {
   machine.broken = true
   machine.brokenBack = 2
-  await expect(install()).rejects.toThrow('the rollback failed and is tried again')
+  await expect(install()).rejects.toThrow('the rollback also failed and will be retried')
   expect([machine.machine.isUnderWay, machine.serviceRuns]).toEqual([true, false])
   await expect(machine.machine.resume()).rejects.toThrow('no space left')
   expect([machine.machine.isUnderWay, machine.serviceRuns]).toEqual([true, false])
@@ -227,7 +227,7 @@ test('when the old package cannot be put back either, no daemon runs until it co
 })
 
 test.each([
-  ['image-only', 'The bundle holds no package for this machine'],
+  ['image-only', 'The bundle contains no package for this machine'],
   ['mislabelled', 'is not a package of version 0.2.0'],
 ])('a bundle that is %s is refused, and the node serves on', async (name, reason) => {
   await expect(install(name)).rejects.toThrow(reason)

@@ -27,6 +27,6 @@ test('a program that is missing, or that does not end, is named', async () => {
     'holdfast-none failed: spawn holdfast-none ENOENT',
   )
   await expect(shell('echo begun; exec sleep 60', 100)).rejects.toThrow(
-    'sh failed: it did not end within 0.1 s',
+    'sh failed: it timed out after 0.1 s',
   )
 })

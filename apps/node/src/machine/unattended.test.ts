@@ -87,19 +87,19 @@ test('a node that is set up takes no offer; one that only started once does', as
 })
 
 test.each([
-  [{ join: 'short', nodeName: 'kaldvik-2' }, /wrong at join/],
-  [{ join: code }, /wrong at nodeName/],
+  [{ join: 'short', nodeName: 'kaldvik-2' }, /not valid at join/],
+  [{ join: code }, /not valid at nodeName/],
   [{ ...joining, password: 'x' }, /password/],
-  [{ nodeName: 'kaldvik-2' }, /wrong at facility/],
-  [{ ...joining, network: { address: '10.0.0.300/24' } }, /wrong at network\.address.*with its prefix/],
-  [{ ...joining, network: { address: '10.0.0.6/99' } }, /wrong at network\.address/],
-  [{ ...joining, network: { address: 'fe80::1%eth0/64' } }, /wrong at network\.address/],
-  [{ ...joining, network: { address: '10.0.0.6/24', gateway: '10.0.0' } }, /wrong at network\.gateway/],
-  [{ ...joining, network: { address: '10.0.0.6/24', ntp: ['time'] } }, /wrong at network\.ntp\.0/],
-  [{ ...joining, network: { address: '10.0.0.255/24' } }, /10\.0\.0\.255 is not the address of a machine/],
-  [{ ...joining, network: { address: '10.0.0.0/24' } }, /10\.0\.0\.0 is not the address of a machine/],
-  [{ ...joining, network: { address: '224.0.0.5/24' } }, /224\.0\.0\.5 is not the address of a machine/],
-  [{ ...joining, network: { address: '127.0.0.1/8' } }, /127\.0\.0\.1 is not the address of a machine/],
+  [{ nodeName: 'kaldvik-2' }, /not valid at facility/],
+  [{ ...joining, network: { address: '10.0.0.300/24' } }, /not valid at network\.address.*with its prefix/],
+  [{ ...joining, network: { address: '10.0.0.6/99' } }, /not valid at network\.address/],
+  [{ ...joining, network: { address: 'fe80::1%eth0/64' } }, /not valid at network\.address/],
+  [{ ...joining, network: { address: '10.0.0.6/24', gateway: '10.0.0' } }, /not valid at network\.gateway/],
+  [{ ...joining, network: { address: '10.0.0.6/24', ntp: ['time'] } }, /not valid at network\.ntp\.0/],
+  [{ ...joining, network: { address: '10.0.0.255/24' } }, /10\.0\.0\.255 is not a valid host address/],
+  [{ ...joining, network: { address: '10.0.0.0/24' } }, /10\.0\.0\.0 is not a valid host address/],
+  [{ ...joining, network: { address: '224.0.0.5/24' } }, /224\.0\.0\.5 is not a valid host address/],
+  [{ ...joining, network: { address: '127.0.0.1/8' } }, /127\.0\.0\.1 is not a valid host address/],
   [
     { ...joining, network: { address: '10.0.0.6/24', gateway: '10.0.1.1' } },
     /10\.0\.1\.1 is not in the network of/,
@@ -108,7 +108,7 @@ test.each([
   [{ ...joining, network: { address: 'fd00::6/64', gateway: '10.0.0.1' } }, /is not in the network of/],
   [
     { facility: 'Port', nodeName: 'one', owner: 'ingrid', password: 'x' },
-    /wrong at password: The password has 1 char/,
+    /not valid at password: The password has 1 char/,
   ],
 ])('what is wrong with an offer is named on the console: %j', async (value, reason) => {
   expect(await offer(value)).toBe(false)
@@ -134,7 +134,7 @@ test('a set-up may name the domain, and what else the CA permits', async () => {
   expect(lines[lines.indexOf('--domain') + 1]).toBe('port.internal')
   expect(lines.slice(lines.indexOf('--permit') + 1).slice(0, 2)).toEqual(names.publicNames)
   expect(await offer({ ...setup, domain: 'kaldvik.local' })).toBe(false)
-  expect(said.join()).toMatch(/wrong at domain/)
+  expect(said.join()).toMatch(/not valid at domain/)
 })
 
 test.each([
@@ -168,7 +168,7 @@ test('a cluster that cannot be reached is asked again, and each reason is said o
   writeFileSync(join(paths().node, 'setup-code'), `${setupCode}\n`)
   const away = new LocalNodeError('busy', 'https://10.0.0.5 cannot be reached.')
   const electing = new LocalNodeError('no-quorum', 'The cluster has no leader now.')
-  const node = daemon(away, away, away, electing, new Error('the node does not answer'), {
+  const node = daemon(away, away, away, electing, new Error('the node is not responding'), {
     facility: 'Kaldvik',
   })
   expect(await attempt(node)).toBe(true)
@@ -177,7 +177,7 @@ test('a cluster that cannot be reached is asked again, and each reason is said o
   expect(said.slice(1)).toEqual([
     'JOIN-WAITS https://10.0.0.5 cannot be reached.',
     'JOIN-WAITS The cluster has no leader now.',
-    'JOIN-WAITS the node does not answer',
+    'JOIN-WAITS the node is not responding',
     'JOINED Kaldvik, node kaldvik-2',
   ])
   expect(setupState(paths())).toBe('done: Kaldvik')
@@ -187,11 +187,11 @@ test('a cluster that cannot be reached is asked again, and each reason is said o
 test('a code that is used up or too old is refused on the console, once and for good', async () => {
   await offer(joining)
   writeFileSync(join(paths().node, 'setup-code'), setupCode)
-  const node = daemon(new LocalNodeError('wrong-code', 'The invitation was used already; make a new one.'))
+  const node = daemon(new LocalNodeError('wrong-code', 'The invitation was already used; create a new one.'))
   expect(await attempt(node)).toBe(false)
   expect(node.calls).toHaveLength(1)
-  expect(said.at(-1)).toMatch(/^JOIN-REFUSED The invitation was used already.*holdfast cluster invite/)
-  expect(setupState(paths())).toMatch(/^refused: The invitation was used already/)
+  expect(said.at(-1)).toMatch(/^JOIN-REFUSED The invitation was already used.*holdfast cluster invite/)
+  expect(setupState(paths())).toMatch(/^refused: The invitation was already used/)
   expect(await attempt(node)).toBe(null)
 })
 
@@ -211,9 +211,9 @@ test('a person who sets the node up meanwhile ends it', async () => {
 
 test('what a join has come to is read back as one line', async () => {
   expect(setupState(paths())).toBe(null)
-  await noteSetup(paths(), 'waits: x')
-  expect(setupState(paths())).toBe('waits: x')
-  expect(readFileSync(paths().setupState, 'utf8')).toBe('waits: x\n')
+  await noteSetup(paths(), 'waiting: x')
+  expect(setupState(paths())).toBe('waiting: x')
+  expect(readFileSync(paths().setupState, 'utf8')).toBe('waiting: x\n')
 })
 
 /** A stick with what `signer.pem` signed, and the root that the image trusts. Both certificates have ended. */
@@ -252,7 +252,7 @@ test('a stick without the file brings nothing; one that is not signed, or no fil
   rmSync(file)
   expect(await setupOnStick(stick, paths())).toBe(null)
   writeFileSync(file, JSON.stringify(joining))
-  await expect(setupOnStick(stick, paths())).rejects.toThrow(/is not signed by anyone this image trusts/)
+  await expect(setupOnStick(stick, paths())).rejects.toThrow(/has no signature that this image trusts/)
   rmSync(file)
   mkdirSync(file)
   await expect(setupOnStick(stick, paths())).rejects.toThrow(/cannot be read/)

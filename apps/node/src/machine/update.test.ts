@@ -80,7 +80,7 @@ test('a version that does not become healthy is rolled back with the databases i
 
 test('one of two nodes is updated only when it is said that nobody can write meanwhile', async () => {
   machine.cluster = { voters: 2, healthy: 2 }
-  await expect(install('newer')).rejects.toThrow('nobody can write while one restarts')
+  await expect(install('newer')).rejects.toThrow('is read-only while either node restarts')
   expect(machine.journal.current()).toMatchObject({ phase: 'refused' })
   expect(await install('newer', '0.2.0', false, true)).toMatchObject({ phase: 'installed' })
 })
@@ -92,7 +92,7 @@ test('a machine that runs the version may hand it on to others that are older, a
   }
   expect(await check([])).toBe('stop')
   expect(await check(['0.1.0', '0.0.9'])).toBe('ok')
-  await expect(install('same', '0.1.0')).rejects.toThrow('runs already')
+  await expect(install('same', '0.1.0')).rejects.toThrow('is already running')
 })
 
 test('the age of the newest backup is told', async () => {
@@ -100,7 +100,7 @@ test('the age of the newest backup is told', async () => {
     const { findings } = await machine.updater('0.2.0').check(workshop.path('newer.raucb'))
     return findings.find((finding) => finding.check === 'backup')
   }
-  expect(await backup()).toMatchObject({ level: 'warn', found: 'No backup is known.' })
+  expect(await backup()).toMatchObject({ level: 'warn', found: 'No backup is recorded.' })
   const database = new Database(join(machine.paths.node, 'cluster.db'))
   const made = (hours: number) =>
     JSON.stringify({ n_a: { at: 1 }, n_b: { at: Date.now() - hours * 3_600_000 } })
@@ -140,7 +140,7 @@ test('a version that serves and takes no part in its cluster is rolled back', as
   expect(machine.version).toBe('0.1.0')
   expect(machine.journal.current()).toMatchObject({
     phase: 'rolled-back',
-    reason: 'it does not take part in its cluster',
+    reason: 'it is not participating in its cluster',
   })
   expect(machine.said).toContain('HEALTH-OK slot A')
 })
@@ -150,7 +150,7 @@ test('a cluster that cannot spare the node any more when the new version is writ
   machine.afterWriting = () => {
     machine.cluster = { voters: 3, healthy: 2 }
   }
-  await expect(install('newer')).rejects.toThrow('Without this node 1 of 3 nodes would remain')
+  await expect(install('newer')).rejects.toThrow('Without this node, 1 of 3 nodes would remain')
   expect(machine.journal.current()).toMatchObject({ phase: 'refused' })
   await machine.start()
   expect(machine.version).toBe('0.1.0')
@@ -175,9 +175,9 @@ test('an update that changes no database leaves the node running while it is wri
 
 test.each([
   ['older', 'Version 0.0.9 is older than 0.1.0, which this machine runs.', 'refused'],
-  ['same', 'Version 0.1.0 runs already.', 'refused'],
+  ['same', 'Version 0.1.0 is already running.', 'refused'],
   ['far', 'Version 2.0.0 needs 1.0.0 or newer first; this machine runs 0.1.0.', 'refused'],
-  ['arm', 'The bundle is for holdfast-arm64, this machine is holdfast-x86_64.', 'refused'],
+  ['arm', 'The bundle is for holdfast-arm64, but this machine is holdfast-x86_64.', 'refused'],
   ['foreign', 'is not signed by the vendor of this installation', 'refused'],
   ['missing', 'cannot be read', 'refused'],
 ])(
@@ -201,10 +201,10 @@ test('a failure while the new slot is chosen leaves the old version running, and
 
 test('nothing is installed while the node does not serve, or while another update is not settled', async () => {
   machine.healthy = false
-  await expect(install('newer')).rejects.toThrow('The node does not serve: a table is missing.')
+  await expect(install('newer')).rejects.toThrow('The node is not serving: a table is missing.')
   machine.healthy = true
   await install('newer')
-  await expect(install('same-schema')).rejects.toThrow('Another update is not finished.')
+  await expect(install('same-schema')).rejects.toThrow('Another update is still in progress.')
   expect(machine.journal.current()).toMatchObject({ phase: 'installed', to: '0.2.0' })
 })
 

@@ -42,11 +42,11 @@ test('each way to fail has its reason', async () => {
   const authorities = authority.certificate
   const problem = async (door: Partial<Parameters<typeof tryPort>[0]>) =>
     (await tryPort({ host, port, authorities, ...door })).problem
-  expect(await problem({ authorities: other.certificate })).toContain('not of this facility')
-  expect(await problem({ name: 'node2' })).toContain('another node')
-  expect(await problem({ host: 'nowhere.invalid' })).toContain('name is not known')
+  expect(await problem({ authorities: other.certificate })).toContain('not from this facility')
+  expect(await problem({ name: 'node2' })).toContain('a different node')
+  expect(await problem({ host: 'nowhere.invalid' })).toContain('name does not resolve')
   const plain = await listen(createServer((socket) => void socket.on('error', () => {}).end('220 mail\r\n')))
-  expect(await problem({ port: plain })).toContain('something else')
+  expect(await problem({ port: plain })).toContain('not a Holdfast node')
   const gone = createServer()
   const closed = await listen(gone)
   gone.close()

@@ -13,7 +13,7 @@ test('regression: unfinished uploads count for the quota of their person, but on
       () => storedGb * gb,
     )
   expect(admit(10, 0, 20)).not.toThrow()
-  expect(admit(10, 1, 20)).toThrow('finish or cancel one')
+  expect(admit(10, 1, 20)).toThrow('finish or cancel an upload')
   expect(admit(0, 100, 100)).not.toThrow()
 })
 
@@ -29,7 +29,7 @@ test('regression: very small files fill the quota of their person too', () => {
       .get(...args) as number
   const rules = { ...defaultPolicy, personFilesGb: 1 }
   const file = { name: 'a.txt', size: 1, personNo: 1 }
-  expect(() => admitUpload(rules, file, sum)).toThrow('16 KB for keeping each')
+  expect(() => admitUpload(rules, file, sum)).toThrow('each file counts 16 KB extra')
   expect(() => admitUpload(rules, { ...file, personNo: 2 }, sum)).not.toThrow()
   expect(() => admitUpload({ ...rules, personFilesGb: 0 }, file, sum)).not.toThrow()
   // What the log decides is as in every version.

@@ -139,11 +139,11 @@ describe('a node’s certificate', () => {
   })
 
   it.each([
-    [['two words'], [], "'two words' is not a hostname"],
-    [['-dash.local'], [], "'-dash.local' is not a hostname"],
-    [[''], [], "'' is not a hostname"],
-    [['*.local'], [], "'*.local' is not a hostname"],
-    [[], ['fe80::1%eth0'], "'fe80::1%eth0' is not an IP address without zone"],
+    [['two words'], [], "'two words' is not a valid host name"],
+    [['-dash.local'], [], "'-dash.local' is not a valid host name"],
+    [[''], [], "'' is not a valid host name"],
+    [['*.local'], [], "'*.local' is not a valid host name"],
+    [[], ['fe80::1%eth0'], "'fe80::1%eth0' is not an IP address without a zone ID"],
     [[], ['10.0.0.256'], "'10.0.0.256' is not an IP address"],
     [Array.from({ length: 129 }, (_, index) => `n${index}`), [], '129 names and addresses do not fit'],
   ])('refuses the names %j and %j', async (hostnames, ipAddresses, why) => {
@@ -199,7 +199,7 @@ describe('a device’s certificate', () => {
     const good = await newDeviceKey()
     const publicKey = { ...good, x: good.y }
     const request = { deviceId: 'd_1', personName: 'ada', deviceName: 'x', publicKey, nowMs }
-    await expect(issueDeviceCertificate(authority, request)).rejects.toThrow('is not a point of P-256')
+    await expect(issueDeviceCertificate(authority, request)).rejects.toThrow('is not a valid P-256 key')
   })
 })
 

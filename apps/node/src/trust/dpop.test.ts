@@ -134,7 +134,7 @@ describe('DpopVerifier', () => {
   ]
   it.each(claimCases)('refuses %s', async (_, change, why) => {
     const refusal = await verdict(await sign({ ...goodClaims(), ...change }))
-    expect(refusal).toContain("proof-invalid: the proof of the device's key is refused: ")
+    expect(refusal).toContain('proof-invalid: the device key proof was rejected: ')
     expect(refusal).toContain(why)
   })
 
@@ -150,7 +150,7 @@ describe('DpopVerifier', () => {
     ['another type', { typ: 'JWT' }, 'typ'],
     ['no type', { typ: undefined }, 'typ'],
     ['no key', { jwk: undefined }, 'jwk'],
-    ['a private key', { jwk: privateJwk }, 'holds a private key'],
+    ['a private key', { jwk: privateJwk }, 'contains a private key'],
     ['a key of another curve', { jwk: { ...publicJwk, crv: 'P-384' } }, 'crv'],
     ['a key of another kind', { jwk: { kty: 'oct', k: 'c2VjcmV0' } }, 'kty'],
     ['a point that is not on the curve', { jwk: { ...publicJwk, x: publicJwk.y } }, 'not a DPoP proof'],
@@ -181,9 +181,9 @@ describe('DpopVerifier', () => {
     const claims = goodClaims()
     const proof = await sign(claims)
     await verifier.verify(proof, target)
-    await expect(verifier.verify(proof, target)).rejects.toThrow('it was used before')
+    await expect(verifier.verify(proof, target)).rejects.toThrow('it has already been used')
     const resigned = await sign(claims)
-    await expect(verifier.verify(resigned, target)).rejects.toThrow('it was used before')
+    await expect(verifier.verify(resigned, target)).rejects.toThrow('it has already been used')
     const other = await sign(claims, { jwk: otherPublicJwk }, otherPair.privateKey)
     await verifier.verify(other, target)
   })
@@ -223,7 +223,7 @@ describe('DpopVerifier', () => {
     const proof = await sign({ ...goodClaims(), iat: moving.now() / 1000 + 120 })
     await verifier.verify(proof, target)
     moving.advance(2 * dpopLimits.clockSkewMs)
-    await expect(verifier.verify(proof, target)).rejects.toThrow('it was used before')
+    await expect(verifier.verify(proof, target)).rejects.toThrow('it has already been used')
     moving.advance(1000)
     await expect(verifier.verify(proof, target)).rejects.toThrow('behind')
   })

@@ -80,7 +80,7 @@ describe('trust files', () => {
     expect(refusal()).toMatchObject({ fault: 'missing', file: node })
     rmSync(authority)
     expect(refusal().message).toBe(
-      `${authority} is missing: restore it from a backup, or make a new node with 'holdfast init'`,
+      `${authority} is missing: restore it from a backup, or create a new node with 'holdfast init'`,
     )
   })
 
@@ -89,7 +89,7 @@ describe('trust files', () => {
     chmodSync(node, 0o640)
     expect(refusal()).toMatchObject({
       fault: 'open-to-others',
-      message: `${node} holds a secret and is open to other users (mode 0640): run 'chmod 600 ${node}'`,
+      message: `${node} contains a secret and is accessible to other users (mode 0640): run 'chmod 600 ${node}'`,
     })
   })
 
@@ -108,12 +108,12 @@ describe('trust files', () => {
     writeFileSync(node, made.node.key)
     expect(refusal()).toMatchObject({
       fault: 'malformed',
-      message: expect.stringContaining('holds no certificate'),
+      message: expect.stringContaining('contains no certificate'),
     })
     writeFileSync(node, made.node.certificate)
     expect(refusal()).toMatchObject({
       fault: 'malformed',
-      message: expect.stringContaining('holds no private key'),
+      message: expect.stringContaining('contains no private key'),
     })
     writeFileSync(
       node,
@@ -142,12 +142,12 @@ describe('trust files', () => {
   it('are refused outside their dates, and the clock is named', () => {
     const { from, until } = validity(made.node.certificate)
     expect(refusal(from - 1)).toMatchObject({ fault: 'not-yet-valid', file: trustPaths(data).node })
-    expect(refusal(from - 1).message).toContain('set the clock of this machine')
+    expect(refusal(from - 1).message).toContain("set this machine's clock")
     expect(loadTrust(data, from)).toEqual(made)
     expect(loadTrust(data, until)).toEqual(made)
     const over = refusal(until + 1)
     expect(over).toMatchObject({ fault: 'expired', file: trustPaths(data).node })
-    expect(over.message).toContain(`the certificate of CN=alpha in ${trustPaths(data).node} ended on 20`)
+    expect(over.message).toContain(`the certificate of CN=alpha in ${trustPaths(data).node} expired on 20`)
   })
 })
 

@@ -31,12 +31,12 @@ describe('checkPassword', () => {
   })
 
   it.each([
-    ['short', 'has 5 characters and needs 10'],
-    ['🦄🦄🦄🦄🦄', 'has 5 characters and needs 10'],
+    ['short', 'has 5 characters; the minimum is 10'],
+    ['🦄🦄🦄🦄🦄', 'has 5 characters; the minimum is 10'],
     ['Ada.Lovelace', 'your name'],
     ['ada lovelace', 'your name'],
     ['AdaLovelace2026!', 'your name'],
-    ['northgate-hospital', 'of the facility'],
+    ['northgate-hospital', 'the facility name'],
     ['Password123!', 'too common'],
     ['P@ssw0rd2026', 'too common'],
     ['12345holdfast', 'too common'],
@@ -75,9 +75,9 @@ describe('checkPassword', () => {
   })
 
   it('follows the length that the facility sets', () => {
-    expect(verdict('kV9#mq2$Lx', 11)).toContain('needs 11')
+    expect(verdict('kV9#mq2$Lx', 11)).toContain('the minimum is 11')
     expect(verdict('kV9#mq2$', 8)).toBe('taken')
-    expect(verdict('ab12'.repeat(100))).toContain('make it shorter')
+    expect(verdict('ab12'.repeat(100))).toContain('is too long')
   })
 
   it('answers for any text without another error', () => {

@@ -49,7 +49,7 @@ describe('SetupCode', () => {
     expect(outcome(code, text)).toBe('right')
     chmodSync(file, 0o644)
     await expect(new SetupCode(folder, new TestClock()).open()).rejects.toThrow(
-      `${file} holds a secret and is open to other users (mode 0644): run 'chmod 600 ${file}'`,
+      `${file} contains a secret and is accessible to other users (mode 0644): run 'chmod 600 ${file}'`,
     )
   })
 

@@ -70,7 +70,7 @@ test('a page that no node lets in is told the setting: browsers say no reason', 
     client.on('state', (change) => change.error && resolve(change.error)),
   )
   expect(error.message).toContain(
-    'it does not let in pages of https://wall.internal (setting allowedOrigins)',
+    'does not allow the origin https://wall.internal (setting allowedOrigins)',
   )
 })
 

@@ -88,7 +88,7 @@ test('a node that names a head and does not give the entries is reported, not as
     feed.pump()
   }
   expect(requests).toHaveLength(clientBounds.emptyFills)
-  expect(failures).toEqual(['The node names 5 as the newest entry of a but does not send entry 1.'])
+  expect(failures).toEqual(['The node reports 5 as the newest entry of a but does not send entry 1.'])
   feed.stop()
 })
 

@@ -61,7 +61,7 @@ describe('a query', () => {
 
   test('fails in one line when no node answers', async () => {
     const { get } = makeNodes({ a: 'refuses', b: 'breaks', c: 'refuses' })
-    await expect(get()).rejects.toThrow('None of 3 nodes answered; the last: c refused.')
+    await expect(get()).rejects.toThrow('None of 3 nodes responded. Last error: c refused.')
   })
 
   test('brings the refusal of a node that stops when there is nothing better', async () => {
@@ -79,7 +79,7 @@ describe('a mutation', () => {
 
   test('is never made twice: when it may have arrived, that is said', async () => {
     const { asked, post } = makeNodes({ a: 'breaks', b: 'answers', c: 'answers' })
-    await expect(post()).rejects.toThrow(/^It is not known whether this was done: a broke\./)
+    await expect(post()).rejects.toThrow(/^The outcome of this request is unknown: a broke\./)
     expect(asked).toEqual(['a'])
     // The next call begins elsewhere.
     expect(await post()).toBe('b')
@@ -111,7 +111,7 @@ test('nodes are looked for when none of the known ones answers, for a mutation o
         : Promise.reject(new UnreachableError('a.', { mayHaveArrived: first === 'breaks' }))
     const call = createFailover({ nodes, send, hedgeMs: 10, repeatable: false })
     const answer = call('/x', { method }, () => {})
-    if (method === 'POST' && first === 'breaks') await expect(answer).rejects.toThrow(/not known/)
+    if (method === 'POST' && first === 'breaks') await expect(answer).rejects.toThrow(/outcome of this request is unknown/)
     else expect(await (await answer).text()).toBe('found')
   }
   expect(looks).toBe(2)
@@ -197,7 +197,7 @@ describe('the fetch of Node knows whether a request can have arrived', () => {
       const nodes = new NodeList([await silent(2_000), await silent(10_000)])
       using send = createNodeFetch({})
       const call = createFailover({ nodes, send, hedgeMs: 2_000, repeatable: false })
-      await expect(call('/x', { method }, () => {})).rejects.toThrow(/^None of 2 .* no connection in 10 s$/)
+      await expect(call('/x', { method }, () => {})).rejects.toThrow(/^None of 2 .* no connection within 10 s$/)
     },
   )
 })

@@ -4,8 +4,8 @@ import { defaultDiscoverySettings, discoverySettingsSchema, parseHostPort } from
 test.each([
   [{ interfaces: ['far too long a name'] }, 'interfaces'],
   [{ interfaces: Array(33).fill('eth0') }, 'interfaces'],
-  [{ staticPeers: ['10.0.0.300:7443'] }, 'staticPeers.0: write host:port'],
-  [{ staticPeers: ['node-2'] }, 'staticPeers.0: write host:port'],
+  [{ staticPeers: ['10.0.0.300:7443'] }, 'staticPeers.0: must be host:port'],
+  [{ staticPeers: ['node-2'] }, 'staticPeers.0: must be host:port'],
   [{ enabled: 'yes' }, 'enabled'],
 ])('%j is refused by name', (wrong, message) => {
   const { error } = discoverySettingsSchema.safeParse({ ...defaultDiscoverySettings, ...wrong })

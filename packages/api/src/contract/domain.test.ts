@@ -35,8 +35,8 @@ describe('a facility’s domain', () => {
     [`${'a.'.repeat(100)}internal`, '180'],
     ['internal', 'kaldvik.internal'],
     ['home.arpa', 'kaldvik.home.arpa'],
-    ['10.0.0.1', 'an address'],
-    ['kaldvik.local', 'take .internal'],
+    ['10.0.0.1', 'not an ip address'],
+    ['kaldvik.local', 'use .internal'],
   ])('cannot be %s', (text, why) => {
     expect(domainSchema.safeParse(text).error?.issues[0]?.message.toLowerCase()).toContain(why)
   })

@@ -23,7 +23,7 @@ test('what is wrong is said without the words of schemas', () => {
     [z.enum(['a', 'b']), 'c', 'must be one of a, b'],
     [z.string().regex(/^a$/), 'b', 'has the wrong format'],
     [z.strictObject({}), { more: 1 }, 'has unknown fields: more'],
-    [z.union([z.string(), z.int()]), true, 'has none of the allowed forms'],
+    [z.union([z.string(), z.int()]), true, 'does not match any allowed format'],
   ]
   for (const [schema, value, text] of cases) expect(textOf(schema, value)).toBe(text)
 })
@@ -32,7 +32,7 @@ test('a schema’s own message counts', () => {
   expect(textOf(z.string().min(1, 'say something'), '')).toBe('say something')
   expect(textOf(personAdd.shape.name, 'a/b')).toMatch(/^use letters, digits/)
   expect(textOf(clientFrames.send.shape.id, 'a b')).toMatch(/without spaces/)
-  expect(textOf(idInput.shape.id, 'nobody')).toMatch(/is not an id/)
+  expect(textOf(idInput.shape.id, 'nobody')).toMatch(/is not a valid ID/)
 })
 
 test('no procedure and no frame answers in the words of schemas', async () => {

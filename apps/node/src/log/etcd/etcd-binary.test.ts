@@ -35,7 +35,7 @@ describe('a configured etcd', () => {
     writeFileSync(join(root, 'text'), 'etcd')
     expect(refusal(() => findEtcd(join(root, 'text')))).toContain('EACCES')
     const other = script('other', 'echo hello')
-    expect(refusal(() => findEtcd(other))).toContain('does not say its version')
+    expect(refusal(() => findEtcd(other))).toContain('did not report an etcd version')
   })
 })
 
@@ -81,7 +81,7 @@ describe('without a configured one', () => {
     program('system/etcd', '3.4.23')
     const message = refusal(() => look('elsewhere'))
     expect(message).toContain(`${system} is 3.4.23`)
-    expect(message).toContain('install etcd-server of Debian 13')
+    expect(message).toContain("install Debian 13's etcd-server")
   })
 })
 

@@ -102,7 +102,7 @@ test('a node that was away catches up by the log, and by another node when the l
   expect(three.log.writable).toBe(false)
   await expect(three.send('x')).rejects.toMatchObject({ code: 'no-quorum' })
   // Regression: a request for the newest state is not left waiting.
-  await expect(three.log.readIndex()).rejects.toThrow('copies its state from another one')
+  await expect(three.log.readIndex()).rejects.toThrow('is copying its state from another node')
 }, 120_000)
 
 test('regression: what comes while a node starts waits until it takes part, and is refused when it cannot', async () => {

@@ -12,15 +12,15 @@ const well: Situation = {
 
 test('a member says in plain words why it takes no changes', () => {
   expect(whyReadOnly(well)).toBeNull()
-  expect(whyReadOnly({ ...well, leader: null })).toMatch(/^This node cannot reach the others\. You can read/)
-  expect(whyReadOnly({ ...well, leader: undefined, fails: true })).toMatch(/its etcd does not run/)
-  expect(whyReadOnly({ ...well, oldestMs: 7000 })).toMatch(/not confirmed a change for 7 s/)
+  expect(whyReadOnly({ ...well, leader: null })).toMatch(/^This node cannot reach the other nodes\. For now you can read/)
+  expect(whyReadOnly({ ...well, leader: undefined, fails: true })).toMatch(/its etcd is not running/)
+  expect(whyReadOnly({ ...well, oldestMs: 7000 })).toMatch(/not committed a change for 7 s/)
 })
 
 test('one that has reached nobody since its start warns that it may be out of date, and names a lost address', () => {
   const lost = 'This machine has none of its cluster’s addresses (10.77.0.11).'
   for (const leader of [null, undefined])
     expect(whyReadOnly({ ...well, leader, hasTakenPart: false, lost })).toMatch(
-      /since it started, so what it shows may be out of date\. This machine has none/,
+      /since it started, so its data may be out of date\. This machine has none/,
     )
 })

@@ -36,22 +36,22 @@ test('what was written comes back to who has the key, also among others', async 
   expect(text).not.toContain('message')
   const other = courierKey(privateKey, 'e_2')
   expect(await read(text, [other, key])).toEqual(sent)
-  await expect(read(text, [other])).rejects.toThrow('of another facility, or was changed')
+  await expect(read(text, [other])).rejects.toThrow('from another facility or was modified')
 })
 
 test('a file with another character, another order or no end is refused', async () => {
   await writeCourier(file, { header, key }, frames())
   const text = readFileSync(file, 'utf8')
   const lines = text.trimEnd().split('\n')
-  await expect(read(lines.slice(0, -1).join('\n'))).rejects.toThrow('not whole')
-  await expect(read(lines.with(1, lines[2] ?? '').join('\n'))).rejects.toThrow('was changed')
-  await expect(read('')).rejects.toThrow('no file of holdfast courier export')
+  await expect(read(lines.slice(0, -1).join('\n'))).rejects.toThrow('is incomplete')
+  await expect(read(lines.with(1, lines[2] ?? '').join('\n'))).rejects.toThrow('was modified')
+  await expect(read('')).rejects.toThrow('not a file from holdfast courier export')
   const begin = (lines[0]?.length ?? 0) + 1
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: begin, max: text.length - 2 }), async (at) => {
       fc.pre(text[at] !== '\n' && text[at + 1] !== '\n')
       const digit = text[at] === 'A' ? 'B' : 'A'
-      await expect(read(text.slice(0, at) + digit + text.slice(at + 1))).rejects.toThrow('was changed')
+      await expect(read(text.slice(0, at) + digit + text.slice(at + 1))).rejects.toThrow('was modified')
     }),
     { numRuns: 100 },
   )

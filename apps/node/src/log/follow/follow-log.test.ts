@@ -113,7 +113,7 @@ test('regression: an edge node that home has removed takes nothing more, says wh
   const home = await startHome()
   const removed = await site(folder, [home.url], home.authority.certificate)
   await removed.told
-  const reason = 'Home takes nothing from this site any more: this edge node was removed.'
+  const reason = 'The core no longer accepts messages from this site: this edge node was removed.'
   expect(await removed.send('after')).toContain(reason)
   expect(() => removed.log.admit()).toThrow(reason)
   expect(removed.log.state).toMatchObject({ waiting: 1, refused: expect.stringContaining(reason) })

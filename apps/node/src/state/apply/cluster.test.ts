@@ -37,14 +37,14 @@ test('an invitation lets in one node, which may ask again until it has come', ()
     refused: ['conflict', expect.stringContaining('holdfast cluster remove node2')],
   })
   machine.control('node.update', { id: 'n_2', fingerprint: 'aa', certificate: 'pem' })
-  expect(refusal({})).toMatchObject({ refused: ['wrong-code', expect.stringContaining('used already')] })
+  expect(refusal({})).toMatchObject({ refused: ['wrong-code', expect.stringContaining('already used')] })
 })
 
 test('who asks again is refused when the invitation is too old, or when the node was taken out', () => {
   using old = invited()
   old.control('node.add', node)
   const [late] = old.apply([[commandTypes.control, 'node.add', owner, node]], 1001 + lifeMs + 1).outcomes
-  expect(late).toMatchObject({ refused: ['wrong-code', expect.stringContaining('too old')] })
+  expect(late).toMatchObject({ refused: ['wrong-code', expect.stringContaining('has expired')] })
   using machine = invited()
   machine.control('node.add', node)
   expect(machine.control('node.remove', { id: 'n_2', reason: 'x' })).not.toHaveProperty('refused')

@@ -86,7 +86,7 @@ test('a list above the row limit adds nobody', () => {
 })
 
 test.each([
-  ['name,displayName\na,A\nA,Other', 'is in line 2 already'],
+  ['name,displayName\na,A\nA,Other', 'is already in line 2'],
   ['name,displayName\na,A\nPrinted by the office', 'looks like a note'],
   ['Username,Name\naberg,Anna Berg\nCranes,', 'looks like a note'],
   ['Username,Name\naberg,Anna Berg\nNight shift,', 'looks like a note'],
