@@ -186,7 +186,10 @@ test('regression: a batch is answered by its service, and refused as a whole whe
     })
   expect((await batch('people.list,groups.list')).status).toBe(200)
   for (const calls of ['people.list,devices.list', 'overview.status%2Cdevices.list'])
-    expect(await batch(calls)).toMatchObject({ status: 400, body: expect.stringContaining('Send them separately') })
+    expect(await batch(calls)).toMatchObject({
+      status: 400,
+      body: expect.stringContaining('Send them separately'),
+    })
 })
 
 test('regression: gateways have the public names of their node, and passkeys work there', async () => {

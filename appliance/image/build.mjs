@@ -41,7 +41,9 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   await step('Installing Debian into the root file system', () =>
     makeRootfs({ to: rootfs, product, keys, version, date, work }),
   )
-  await step('Compressing the root file system', () => makeSquashfs({ from: rootfs, to: squashfs, date, fast }))
+  await step('Compressing the root file system', () =>
+    makeSquashfs({ from: rootfs, to: squashfs, date, fast }),
+  )
   const { size } = statSync(squashfs)
   if (size > maxSquashfsBytes && !fast)
     throw new StepError(`the root file system has ${size} bytes compressed, over ${maxSquashfsBytes}`)

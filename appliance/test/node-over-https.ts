@@ -179,7 +179,10 @@ export class CommandLine {
       try {
         return await this.once(...args)
       } catch (error) {
-        if (attempt === maxAttempts || !/cannot be reached|did not respond within/.test((error as Error).message))
+        if (
+          attempt === maxAttempts ||
+          !/cannot be reached|did not respond within/.test((error as Error).message)
+        )
           throw error
         await sleep(stepMs)
       }

@@ -211,9 +211,7 @@ async function unpack(work, entry) {
     advice: 'the package cannot be unpacked; check the free disk space',
   })
   if (!isPinned(join(work, 'usr/bin', entry.name), entry)) {
-    throw new StepError(
-      `${entry.package} ${packageVersion} does not contain the pinned ${entry.name} binary`,
-    )
+    throw new StepError(`${entry.package} ${packageVersion} does not contain the pinned ${entry.name} binary`)
   }
 }
 

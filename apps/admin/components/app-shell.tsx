@@ -140,7 +140,11 @@ export function AppShell(props: AppShellProps) {
       isContentFilled
       mainContainerId={mainId}
       mainTabIndex={-1}
-      skipToContent={<SkipToContent href={`#${mainId}`}><Trans>Skip to content</Trans></SkipToContent>}
+      skipToContent={
+        <SkipToContent href={`#${mainId}`}>
+          <Trans>Skip to content</Trans>
+        </SkipToContent>
+      }
       banner={banner}
     >
       {children}

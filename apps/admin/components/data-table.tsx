@@ -243,7 +243,9 @@ function EmptyTable<Row>({ empty, onClearFilters }: DataTableProps<Row>) {
   if (onClearFilters)
     return (
       <EmptyState headingLevel="h2" variant="sm" titleText={t`No results`}>
-        <EmptyStateBody><Trans>No rows match the current filters.</Trans></EmptyStateBody>
+        <EmptyStateBody>
+          <Trans>No rows match the current filters.</Trans>
+        </EmptyStateBody>
         <EmptyStateFooter>
           <EmptyStateActions>
             <Button variant="link" onClick={onClearFilters}>

@@ -86,7 +86,9 @@ export function LeaveDialog() {
 function Warning() {
   return (
     <div ref={useOnTop()}>
-      <Content component="p"><Trans>Your unsaved changes on this page will be lost.</Trans></Content>
+      <Content component="p">
+        <Trans>Your unsaved changes on this page will be lost.</Trans>
+      </Content>
     </div>
   )
 }

@@ -16,7 +16,9 @@ export function NotFound() {
   return (
     <BareFrame>
       <EmptyState headingLevel="h1" titleText={t`Page not found`} icon={SearchIcon}>
-        <EmptyStateBody><Trans>The link may be outdated or mistyped. Nothing was changed on the node.</Trans></EmptyStateBody>
+        <EmptyStateBody>
+          <Trans>The link may be outdated or mistyped. Nothing was changed on the node.</Trans>
+        </EmptyStateBody>
         <EmptyStateFooter>
           <EmptyStateActions>
             <Button component="a" href="/">

@@ -35,10 +35,14 @@ export function PageFailure({ error, onRetry }: PageFailureProps) {
       <EmptyStateFooter>
         <EmptyStateActions>
           {isStale ? (
-            <Button onClick={reload}><Trans>Reload</Trans></Button>
+            <Button onClick={reload}>
+              <Trans>Reload</Trans>
+            </Button>
           ) : (
             <>
-              <Button onClick={onRetry}><Trans>Try again</Trans></Button>
+              <Button onClick={onRetry}>
+                <Trans>Try again</Trans>
+              </Button>
               <Button variant="link" onClick={reload}>
                 <Trans>Reload page</Trans>
               </Button>

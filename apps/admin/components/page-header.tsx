@@ -35,7 +35,11 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
               {title}
             </Title>
             {status}
-            {section !== undefined && <HelpLink section={section}><Trans>Help</Trans></HelpLink>}
+            {section !== undefined && (
+              <HelpLink section={section}>
+                <Trans>Help</Trans>
+              </HelpLink>
+            )}
           </Flex>
           {description !== undefined && <p className="hf-subtle">{description}</p>}
         </FlexItem>

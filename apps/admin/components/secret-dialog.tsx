@@ -49,7 +49,9 @@ export function SecretDialog({
         </Stack>
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}><Trans>I have copied the {what}</Trans></Button>
+        <Button onClick={onClose}>
+          <Trans>I have copied the {what}</Trans>
+        </Button>
         {actions}
       </ModalFooter>
     </OnceDialog>

@@ -21,7 +21,10 @@ function Message({ since }: { since: number }) {
     <Banner status="danger" screenReaderText={t`Node unreachable`}>
       <span className="hf-banner">
         <span>
-          <Trans>The node has not responded for {ph({ duration: formatDuration(Date.now() - since) })}. This page may be out of date. Retrying every few seconds.</Trans>
+          <Trans>
+            The node has not responded for {ph({ duration: formatDuration(Date.now() - since) })}. This page
+            may be out of date. Retrying every few seconds.
+          </Trans>
         </span>
         <Button variant="link" isInline onClick={probeNow}>
           <Trans>Retry now</Trans>

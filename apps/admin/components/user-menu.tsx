@@ -49,7 +49,9 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
     >
       <DropdownGroup label={detail}>
         <DropdownList>
-          <DropdownItem onClick={onAccount}><Trans>My account</Trans></DropdownItem>
+          <DropdownItem onClick={onAccount}>
+            <Trans>My account</Trans>
+          </DropdownItem>
           <DropdownItem to={paths.manual()} isExternalLink>
             <Trans>Manual</Trans>
           </DropdownItem>
@@ -67,7 +69,9 @@ export function UserMenu({ name, detail, onAccount, onSignOut }: UserMenuProps) 
       </DropdownGroup>
       <Divider />
       <DropdownList>
-        <DropdownItem onClick={onSignOut}><Trans>Sign out</Trans></DropdownItem>
+        <DropdownItem onClick={onSignOut}>
+          <Trans>Sign out</Trans>
+        </DropdownItem>
       </DropdownList>
     </Dropdown>
   )

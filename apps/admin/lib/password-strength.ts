@@ -52,8 +52,7 @@ export function passwordStrength(password: string, rules: PasswordRules): Streng
   const fault = passwordFault(password, rules)
   if (fault !== null) return { score: 1, word: 'weak', advice: fault }
   const bits = bitsOf(password, rules.notEqualTo)
-  if (bits < fairBits)
-    return { score: 1, word: 'weak', advice: t`Easy to guess. Try 4 random words.` }
+  if (bits < fairBits) return { score: 1, word: 'weak', advice: t`Easy to guess. Try 4 random words.` }
   if (bits < strongBits) return { score: 2, word: 'fair', advice: t`A few more characters would help.` }
   return bits < veryStrongBits
     ? { score: 3, word: 'strong', advice: null }

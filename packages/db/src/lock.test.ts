@@ -45,7 +45,9 @@ describe('acquireLock', () => {
     try {
       const error = refusal(home.path)
       expect(error.holderPid).toBe(child.pid)
-      expect(error.message).toContain(`${home.path} is in use by another Holdfast instance, process ${child.pid} on `)
+      expect(error.message).toContain(
+        `${home.path} is in use by another Holdfast instance, process ${child.pid} on `,
+      )
       expect(error.message).toContain('stop it first')
       expect(error.message).not.toContain('\n')
       const second = await start(home.path)

@@ -33,7 +33,8 @@ export function checkBy<Values extends FieldValues, Checked>(
       const [name, entry] = path
       errors[String(name)] ??= {
         type: 'schema',
-        message: typeof entry === 'number' ? t`Entry ${{ number: entry + 1 }}: ${message}.` : sentence(message),
+        message:
+          typeof entry === 'number' ? t`Entry ${{ number: entry + 1 }}: ${message}.` : sentence(message),
       }
     }
     return { values: {}, errors: errors as FieldErrors<Values> }

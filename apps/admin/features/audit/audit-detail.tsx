@@ -78,7 +78,9 @@ export function AuditDetail({ event }: { event: AuditView }) {
       <ExpandableSection toggleText={t`Technical details`}>
         <Facts
           label={t`Technical details`}
-          facts={[{ term: t`Event hash`, value: <CopyableText text={event.hash} label={t`hash`} isWrapped /> }]}
+          facts={[
+            { term: t`Event hash`, value: <CopyableText text={event.hash} label={t`hash`} isWrapped /> },
+          ]}
         />
       </ExpandableSection>
     </>

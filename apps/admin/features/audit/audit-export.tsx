@@ -78,7 +78,11 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
         <FailureAlert error={error} onRetry={() => void run()} />
         {progress !== null && (
           <Progress
-            title={progress.isDone ? plural({ count: progress.events }, { one: '# event exported', other: '# events exported' }) : t`Exporting`}
+            title={
+              progress.isDone
+                ? plural({ count: progress.events }, { one: '# event exported', other: '# events exported' })
+                : t`Exporting`
+            }
             aria-label={t`Export`}
             value={
               progress.isDone ? 100 : Math.min(99, Math.round((100 * progress.events) / Math.max(1, total)))
@@ -89,13 +93,19 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
         {progress?.isCut && (
           <Content component="p">
             <Trans>
-              The log is too large to export in a browser, so the file ends after <Plural value={{ count: progress.events }} one="# event" other="# events" />. Run <code>holdfast audit export</code> to export the complete log.
+              The log is too large to export in a browser, so the file ends after{' '}
+              <Plural value={{ count: progress.events }} one="# event" other="# events" />. Run{' '}
+              <code>holdfast audit export</code> to export the complete log.
             </Trans>
           </Content>
         )}
       </ModalBody>
       <ModalFooter>
-        {progress === null && <Button onClick={() => void run()}><Trans>Export</Trans></Button>}
+        {progress === null && (
+          <Button onClick={() => void run()}>
+            <Trans>Export</Trans>
+          </Button>
+        )}
         <Button variant="link" onClick={close}>
           {isRunning ? t`Stop` : t`Close`}
         </Button>

@@ -65,7 +65,9 @@ export function CheckpointPanel() {
   return (
     <Card isCompact>
       <CardHeader actions={{ actions, hasNoOffset: true }}>
-        <CardTitle component="h2"><Trans>Latest signed checkpoint</Trans></CardTitle>
+        <CardTitle component="h2">
+          <Trans>Latest signed checkpoint</Trans>
+        </CardTitle>
       </CardHeader>
       <CardBody>
         <FailureAlert error={query.error ?? take.error} onRetry={() => void query.refetch()} />
@@ -134,7 +136,10 @@ function Status({ status }: { status: CheckpointStatus }) {
 
 function factsOf(newest: CheckpointView, status: CheckpointStatus): { term: string; value: ReactNode }[] {
   return [
-    { term: t`Covers`, value: t`${plural({ count: newest.size }, { one: '# event', other: '# events' })}, ${{ time: formatDateTime(newest.at) }}` },
+    {
+      term: t`Covers`,
+      value: t`${plural({ count: newest.size }, { one: '# event', other: '# events' })}, ${{ time: formatDateTime(newest.at) }}`,
+    },
     { term: t`Nodes`, value: <Signers newest={newest} status={status} /> },
   ]
 }

@@ -22,7 +22,12 @@ export function TargetHistory({ target }: { target: string }) {
   if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
   if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the history`} />
   const { rows, total } = query.data
-  if (rows.length === 0) return <Content component="p"><Trans>No audit events yet.</Trans></Content>
+  if (rows.length === 0)
+    return (
+      <Content component="p">
+        <Trans>No audit events yet.</Trans>
+      </Content>
+    )
   return (
     <>
       <List isPlain isBordered>

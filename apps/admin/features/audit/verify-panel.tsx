@@ -23,13 +23,19 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
         actionClose={<AlertActionCloseButton title={t`Close the verification result`} onClose={onClose} />}
       >
         <p>
-          {what} {plural({ count: verdict.checkpoints }, { one: '# signed checkpoint matches the log.', other: '# signed checkpoints match the log.' })}
+          {what}{' '}
+          {plural(
+            { count: verdict.checkpoints },
+            { one: '# signed checkpoint matches the log.', other: '# signed checkpoints match the log.' },
+          )}
         </p>
         <p>
           <Trans>Hash of the latest event:</Trans>{' '}
           <CopyableText text={verdict.head} label={t`hash of the latest event`} isWrapped />
         </p>
-        <p><Trans>Store this hash outside the node. An altered log cannot produce the same hash.</Trans></p>
+        <p>
+          <Trans>Store this hash outside the node. An altered log cannot produce the same hash.</Trans>
+        </p>
       </Alert>
     )
   return (
@@ -40,7 +46,12 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
       title={t`Audit log verification failed with ${plural({ count: verdict.faults.length }, { one: '# error', other: '# errors' })}`}
       actionClose={<AlertActionCloseButton title={t`Close the verification result`} onClose={onClose} />}
     >
-      <p>{what} <Trans>Do not attempt a repair. Leave the data folder unchanged and inform the security officer.</Trans></p>
+      <p>
+        {what}{' '}
+        <Trans>
+          Do not attempt a repair. Leave the data folder unchanged and inform the security officer.
+        </Trans>
+      </p>
       <List>
         {verdict.faults.slice(0, faultsShown).map((fault) => (
           <ListItem key={fault}>{fault}</ListItem>
@@ -49,7 +60,8 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
       {verdict.faults.length > faultsShown && (
         <p>
           <Trans>
-            And {ph({ count: verdict.faults.length - faultsShown })} more. Run <code>holdfast audit verify</code> to list all errors.
+            And {ph({ count: verdict.faults.length - faultsShown })} more. Run{' '}
+            <code>holdfast audit verify</code> to list all errors.
           </Trans>
         </p>
       )}

@@ -134,7 +134,9 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       <StackItem>
         <p className="hf-subtle">
           <Trans>
-            To test a restore, run <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code> with the backup key on any machine with Holdfast. The node cannot run this test because it does not have the key.
+            To test a restore, run{' '}
+            <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code> with the backup key
+            on any machine with Holdfast. The node cannot run this test because it does not have the key.
           </Trans>
         </p>
       </StackItem>

@@ -42,7 +42,9 @@ export function BackupsTab() {
       )}
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Backup key</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Backup key</Trans>
+          </CardTitle>
           <CardBody>
             <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
           </CardBody>
@@ -51,7 +53,9 @@ export function BackupsTab() {
       {hasKey && (
         <StackItem>
           <Card className="hf-form-card">
-            <CardTitle component="h2"><Trans>Schedule</Trans></CardTitle>
+            <CardTitle component="h2">
+              <Trans>Schedule</Trans>
+            </CardTitle>
             <CardBody>
               <ScheduleForm
                 settings={view.settings}

@@ -13,11 +13,13 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
       <p className="hf-gap-below">
         {outside.to === 'stick' ? (
           <Trans>
-            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, on the USB stick {ph({ label: outside.place })}.
+            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, on the USB stick{' '}
+            {ph({ label: outside.place })}.
           </Trans>
         ) : (
           <Trans>
-            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, downloaded by {ph({ name: outside.by })}.
+            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, downloaded by{' '}
+            {ph({ name: outside.by })}.
           </Trans>
         )}
       </p>

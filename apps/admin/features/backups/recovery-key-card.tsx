@@ -72,7 +72,9 @@ export function RecoveryKeyCard({ settings, mayChange }: { settings: BackupSetti
           </BusyButton>
         </Flex>
       ) : (
-        recipient === null && <Alert variant="info" isInline title={t`Only an owner can create the backup key.`} />
+        recipient === null && (
+          <Alert variant="info" isInline title={t`Only an owner can create the backup key.`} />
+        )
       )}
       {isAsked && (
         <ConfirmDialog
@@ -118,7 +120,9 @@ function NewKeySheet({
       </Alert>
       <section className="hf-kit-sheet" aria-label={t`Backup key`}>
         <div className="hf-print-only">
-          <Title headingLevel="h2"><Trans>Holdfast backup key</Trans></Title>
+          <Title headingLevel="h2">
+            <Trans>Holdfast backup key</Trans>
+          </Title>
           <p>{facility}</p>
         </div>
         <Title headingLevel="h2" size="md">

@@ -69,7 +69,9 @@ export function ScheduleForm({ settings, nextAt, stickLabel, isReadOnly }: Sched
           description={t`The stick must have this label and stay plugged in. An alert is raised if it is full or missing.`}
         />
       )}
-      {nextAt !== null && <p className="hf-subtle">{t`Next backup on this node: ${{ time: formatDateTime(nextAt) }}.`}</p>}
+      {nextAt !== null && (
+        <p className="hf-subtle">{t`Next backup on this node: ${{ time: formatDateTime(nextAt) }}.`}</p>
+      )}
     </EditForm>
   )
 }

@@ -44,7 +44,12 @@ export function ChannelExport({ channel, onClose }: { channel: ChannelView; onCl
     },
   })
   return (
-    <FormDialog form={form} title={t`Export ${{ channel: channel.title }}`} confirm={t`Export`} onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`Export ${{ channel: channel.title }}`}
+      confirm={t`Export`}
+      onClose={onClose}
+    >
       <Content component="p">
         <Trans>
           Exports all messages that you can read in this channel. The export is recorded in the audit log.

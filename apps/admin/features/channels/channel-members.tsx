@@ -29,7 +29,11 @@ import { refreshChannels } from './refresh.ts'
 
 type Member = ChannelDetail['members'][number]
 const roles = ['member', 'poster', 'manager'] as const
-const roleWords: Record<Member['role'], string> = { member: t`Member`, poster: t`Poster`, manager: t`Manager` }
+const roleWords: Record<Member['role'], string> = {
+  member: t`Member`,
+  poster: t`Poster`,
+  manager: t`Manager`,
+}
 
 /** A person or a group that is about to be removed. */
 interface Removal {
@@ -124,8 +128,7 @@ export function ChannelMembers({ channel }: { channel: ChannelDetail }) {
                 textMaxWidth="12rem"
                 {...(mayChange
                   ? {
-                      onClose: () =>
-                        setRemoving({ name: group.name, what: { groups: [group.id] } }),
+                      onClose: () => setRemoving({ name: group.name, what: { groups: [group.id] } }),
                       closeBtnAriaLabel: t`Remove the group ${{ name: group.name }}`,
                     }
                   : {})}

@@ -50,7 +50,8 @@ interface Filters {
   kind: (typeof kinds)[number] | ''
 }
 
-const retentionText = (days: number | null) => (days === null ? t`Forever` : plural({ count: days }, { one: '# day', other: '# days' }))
+const retentionText = (days: number | null) =>
+  days === null ? t`Forever` : plural({ count: days }, { one: '# day', other: '# days' })
 
 const columns: Column<ChannelView>[] = [
   {
@@ -128,13 +129,17 @@ export function ChannelsPage() {
     ...(may('channels.archive') && !row.archived
       ? [{ title: t`Archive…`, onClick: () => setArchiving(row) }]
       : []),
-    ...(may('messages.export') && row.joined ? [{ title: t`Export…`, onClick: () => setExporting(row) }] : []),
+    ...(may('messages.export') && row.joined
+      ? [{ title: t`Export…`, onClick: () => setExporting(row) }]
+      : []),
     ...(may('channels.unarchive') && row.archived
       ? [{ title: t`Unarchive`, onClick: () => unarchive.mutate({ id: row.id }) }]
       : []),
   ]
   const create = may('channels.create') && (
-    <Button onClick={() => setIsCreating(true)}><Trans>Create channel</Trans></Button>
+    <Button onClick={() => setIsCreating(true)}>
+      <Trans>Create channel</Trans>
+    </Button>
   )
 
   return (
@@ -184,7 +189,9 @@ export function ChannelsPage() {
                   {
                     term: t`Conversation`,
                     value: channel.joined && (
-                      <Link href={paths.messages(channel.id)}><Trans>Open in Messages</Trans></Link>
+                      <Link href={paths.messages(channel.id)}>
+                        <Trans>Open in Messages</Trans>
+                      </Link>
                     ),
                   },
                 ]}
@@ -236,7 +243,9 @@ export function ChannelsPage() {
               placeholder={t`Name or topic`}
               text={filters.text}
               onText={(text) => change({ text })}
-              found={list.data && plural({ count: list.data.total }, { one: '# channel', other: '# channels' })}
+              found={
+                list.data && plural({ count: list.data.total }, { one: '# channel', other: '# channels' })
+              }
             >
               <FilterSelect
                 label={t`Kind`}

@@ -146,7 +146,9 @@ function Added({ view, added, onClose }: AddedProps) {
         <AddProgress view={view} name={added.nodeName} by={added.by} />
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}><Trans>Close</Trans></Button>
+        <Button onClick={onClose}>
+          <Trans>Close</Trans>
+        </Button>
       </ModalFooter>
     </Dialog>
   )

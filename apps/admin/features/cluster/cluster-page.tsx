@@ -77,7 +77,8 @@ export function ClusterPage() {
     setRestart((waited) => {
       if (waited?.kind === 'create')
         toasts.success(t`Cluster created`, t`Add 2 more nodes to tolerate 1 failure.`)
-      if (waited?.kind === 'recover') toasts.success(t`This node is now the only member`, t`Add more nodes soon.`)
+      if (waited?.kind === 'recover')
+        toasts.success(t`This node is now the only member`, t`Add more nodes soon.`)
       return null
     })
   }, [toasts])
@@ -99,7 +100,9 @@ export function ClusterPage() {
           mayGrow && (
             <Flex gap={{ default: 'gapSm' }}>
               {may('cluster.add') && (
-                <Button onClick={() => setDialog({ kind: 'add', node: null })}><Trans>Add node</Trans></Button>
+                <Button onClick={() => setDialog({ kind: 'add', node: null })}>
+                  <Trans>Add node</Trans>
+                </Button>
               )}
               {may('cluster.invite') && (
                 <Button variant="secondary" onClick={() => setDialog({ kind: 'invite' })}>
@@ -122,7 +125,9 @@ export function ClusterPage() {
               <RestartProgress
                 title={restart.kind === 'create' ? t`Creating the cluster` : t`Recovering the cluster`}
                 first={
-                  restart.kind === 'create' ? t`The node becomes the first member` : t`The other members are removed`
+                  restart.kind === 'create'
+                    ? t`The node becomes the first member`
+                    : t`The other members are removed`
                 }
                 last={t`The node is back online`}
                 isDone={isBack}
@@ -164,7 +169,9 @@ export function ClusterPage() {
               )}
               <StackItem>
                 <Card isCompact>
-                  <CardTitle component="h2"><Trans>Members</Trans></CardTitle>
+                  <CardTitle component="h2">
+                    <Trans>Members</Trans>
+                  </CardTitle>
                   <CardBody>
                     <MembersTable
                       view={view}

@@ -3,7 +3,16 @@
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, ExpandableSection, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
+import {
+  Button,
+  Card,
+  CardBody,
+  ExpandableSection,
+  Flex,
+  FlexItem,
+  Icon,
+  Title,
+} from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'

@@ -29,7 +29,11 @@ export function FormerKeysAlert({ view }: { view: ClusterView }) {
         component="h2"
         title={t`Keys of removed nodes are still accepted`}
         {...(waits && {
-          actionLinks: <AlertActionLink onClick={() => setAsking(true)}><Trans>Rotate keys now</Trans></AlertActionLink>,
+          actionLinks: (
+            <AlertActionLink onClick={() => setAsking(true)}>
+              <Trans>Rotate keys now</Trans>
+            </AlertActionLink>
+          ),
         })}
       >
         {text}

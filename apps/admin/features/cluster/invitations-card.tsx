@@ -20,7 +20,12 @@ const columns: Column<InvitationView>[] = [
   { key: 'by', title: t`Created by`, cell: (row) => row.createdBy, modifier: 'breakWord' },
   { key: 'made', title: t`Created`, cell: (row) => <RelativeTime at={row.createdAt} /> },
   { key: 'until', title: t`Expires`, cell: (row) => <Until row={row} /> },
-  { key: 'id', title: t`ID`, cell: (row) => <span className="hf-code">{row.id}</span>, modifier: 'breakWord' },
+  {
+    key: 'id',
+    title: t`ID`,
+    cell: (row) => <span className="hf-code">{row.id}</span>,
+    modifier: 'breakWord',
+  },
 ]
 
 function State({ row }: { row: InvitationView }) {
@@ -51,7 +56,9 @@ export function InvitationsCard({ invitations }: { invitations: InvitationView[]
   const [revoking, setRevoking] = useState<InvitationView | null>(null)
   return (
     <Card isCompact>
-      <CardTitle component="h2"><Trans>Invitations</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Invitations</Trans>
+      </CardTitle>
       <CardBody>
         <DataTable
           label={t`Invitations`}

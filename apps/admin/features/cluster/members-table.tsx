@@ -103,8 +103,18 @@ const columns: Column<ClusterMember>[] = [
 ]
 
 function Chain({ member }: { member: ClusterMember }) {
-  if (member.state === 'unreachable') return <span className="hf-subtle"><Trans>unknown</Trans></span>
-  if (member.chainAgrees === null) return <span className="hf-subtle"><Trans>not compared yet</Trans></span>
+  if (member.state === 'unreachable')
+    return (
+      <span className="hf-subtle">
+        <Trans>unknown</Trans>
+      </span>
+    )
+  if (member.chainAgrees === null)
+    return (
+      <span className="hf-subtle">
+        <Trans>not compared yet</Trans>
+      </span>
+    )
   return member.chainAgrees ? (
     <StatusLabel status="ok">{t`Matches`}</StatusLabel>
   ) : (
@@ -114,7 +124,12 @@ function Chain({ member }: { member: ClusterMember }) {
 
 function Etcd({ member }: { member: ClusterMember }) {
   const { etcd } = member
-  if (etcd === null) return <span className="hf-subtle"><Trans>no response</Trans></span>
+  if (etcd === null)
+    return (
+      <span className="hf-subtle">
+        <Trans>no response</Trans>
+      </span>
+    )
   return etcd.healthy ? <StatusLabel status="ok" /> : <StatusLabel status="alert">{t`Unhealthy`}</StatusLabel>
 }
 

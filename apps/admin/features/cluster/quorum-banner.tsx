@@ -53,7 +53,11 @@ export function QuorumBanner() {
               </Trans>
             </span>
             <CopyDecision />
-            {mayAsk && !isThere && <Link href={paths.cluster()}><Trans>View cluster</Trans></Link>}
+            {mayAsk && !isThere && (
+              <Link href={paths.cluster()}>
+                <Trans>View cluster</Trans>
+              </Link>
+            )}
             <OtherNodesLinks reason="cut-off" />
           </span>
         </Banner>

@@ -65,7 +65,11 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
   }
   return (
     <Dialog variant="medium" isOpen onClose={close} aria-labelledby="recovery-title">
-      <ModalHeader title={t`Recover from loss of quorum`} titleIconVariant="danger" labelId="recovery-title" />
+      <ModalHeader
+        title={t`Recover from loss of quorum`}
+        titleIconVariant="danger"
+        labelId="recovery-title"
+      />
       <ModalBody>
         <ProgressStepper aria-label={t`Recovery steps`} className="hf-gap-below">
           {steps.map((title, index) => (

@@ -83,15 +83,23 @@ function Sizes({ removal: { before, after } }: { removal: Removal }) {
     [t`Voters`, before.voters, after.voters],
     [t`Available voters`, before.reachable, after.reachable],
     [t`Quorum`, before.quorum, after.quorum],
-    [t`Failures tolerated`, Math.max(0, before.reachable - before.quorum), Math.max(0, after.reachable - after.quorum)],
+    [
+      t`Failures tolerated`,
+      Math.max(0, before.reachable - before.quorum),
+      Math.max(0, after.reachable - after.quorum),
+    ],
   ] as const
   return (
     <table className={css.sizes} aria-label={t`Effect on the quorum`}>
       <thead>
         <tr>
           <td />
-          <th scope="col"><Trans>Now</Trans></th>
-          <th scope="col"><Trans>After removal</Trans></th>
+          <th scope="col">
+            <Trans>Now</Trans>
+          </th>
+          <th scope="col">
+            <Trans>After removal</Trans>
+          </th>
         </tr>
       </thead>
       <tbody>
@@ -118,7 +126,12 @@ function Risk({ removal: { after, risk } }: { removal: Removal }) {
       </Trans>
     </Alert>
   ) : (
-    <Alert variant="warning" isInline component="h2" title={t`1 more failure would make the cluster read-only`}>
+    <Alert
+      variant="warning"
+      isInline
+      component="h2"
+      title={t`1 more failure would make the cluster read-only`}
+    >
       <Trans>Add another node soon.</Trans>
     </Alert>
   )

@@ -43,9 +43,13 @@ export function SingleNode({ name, onRestart }: { name: string; onRestart: () =>
       <EmptyStateFooter>
         <EmptyStateActions>
           {may('cluster.create') ? (
-            <Button onClick={() => setIsAsking(true)}><Trans>Create cluster</Trans></Button>
+            <Button onClick={() => setIsAsking(true)}>
+              <Trans>Create cluster</Trans>
+            </Button>
           ) : (
-            <p className="hf-subtle"><Trans>Only an owner can create a cluster.</Trans></p>
+            <p className="hf-subtle">
+              <Trans>Only an owner can create a cluster.</Trans>
+            </p>
           )}
         </EmptyStateActions>
       </EmptyStateFooter>

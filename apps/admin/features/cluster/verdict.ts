@@ -147,7 +147,9 @@ export function faultsOf(view: ClusterView, member: ClusterMember): string[] {
   const missing = missingContact(member)
   if (missing !== null) faults.push(`${missing.charAt(0).toUpperCase()}${missing.slice(1)}.`)
   if (member.state === 'diverged')
-    faults.push(t`Its state differs from the other nodes’. It serves no clients and is restored automatically.`)
+    faults.push(
+      t`Its state differs from the other nodes’. It serves no clients and is restored automatically.`,
+    )
   else if (member.chainAgrees === false)
     faults.push(t`Its state hash differs from this node’s: one of the two has altered or corrupt data.`)
   if (member.etcd?.healthy === false)

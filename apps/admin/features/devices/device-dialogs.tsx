@@ -36,14 +36,23 @@ export function ApproveDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
   const approve = async () => {
     const approved = await api.devices.approve.mutate({ id: device.id })
-    toasts.success(t`${{ name: approved.name }} approved`, t`${{ person: approved.personName }} can now use the device.`)
+    toasts.success(
+      t`${{ name: approved.name }} approved`,
+      t`${{ person: approved.personName }} can now use the device.`,
+    )
     await refreshDevices()
   }
   return (
-    <ConfirmDialog title={t`Approve “${{ name: device.name }}”?`} confirm={t`Approve`} run={approve} onClose={onClose}>
+    <ConfirmDialog
+      title={t`Approve “${{ name: device.name }}”?`}
+      confirm={t`Approve`}
+      run={approve}
+      onClose={onClose}
+    >
       <Content component="p">
         <Trans>
-          Approve this device only if <strong dir="auto">{ph({ person: device.personName })}</strong> confirms that it shows the same key thumbprint:
+          Approve this device only if <strong dir="auto">{ph({ person: device.personName })}</strong> confirms
+          that it shows the same key thumbprint:
         </Trans>
       </Content>
       <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />
@@ -63,7 +72,10 @@ export function RevokeDialog({ device, onClose }: DeviceDialogProps) {
     send: async ({ id, reason, endSessions }) => {
       const revoked = await api.devices.revoke.mutate({ id, reason: reason || undefined, endSessions })
       onClose()
-      toasts.success(t`${{ name: revoked.name }} revoked`, t`The device was disconnected and its sessions were ended.`)
+      toasts.success(
+        t`${{ name: revoked.name }} revoked`,
+        t`The device was disconnected and its sessions were ended.`,
+      )
       await refreshDevices()
     },
   })
@@ -79,11 +91,14 @@ export function RevokeDialog({ device, onClose }: DeviceDialogProps) {
       <Content component="p">
         {isPending ? (
           <Trans>
-            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>, will not receive a certificate. This cannot be undone: the device must enrol again with a new key.
+            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>,
+            will not receive a certificate. This cannot be undone: the device must enrol again with a new key.
           </Trans>
         ) : (
           <Trans>
-            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>, will be disconnected within 1 second, and its certificate will no longer be accepted. This cannot be undone: the device must enrol again.
+            This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>,
+            will be disconnected within 1 second, and its certificate will no longer be accepted. This cannot
+            be undone: the device must enrol again.
           </Trans>
         )}
       </Content>

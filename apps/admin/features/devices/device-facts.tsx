@@ -3,7 +3,13 @@
 import type { DeviceDetail } from '@holdfast/api/contract/devices'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { ClipboardCopy, ClipboardCopyVariant, ExpandableSection, Label, LabelGroup } from '@patternfly/react-core'
+import {
+  ClipboardCopy,
+  ClipboardCopyVariant,
+  ExpandableSection,
+  Label,
+  LabelGroup,
+} from '@patternfly/react-core'
 import Link from 'next/link'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { Facts } from '../../components/facts.tsx'
@@ -66,42 +72,44 @@ export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number
   const { serial, certificate, expiresAt, decidedAt } = device
   return (
     <>
-    <Facts
-      label={t`Device`}
-      facts={[
-        { term: t`Person`, value: <Link href={paths.people(device.personId)}>{device.personName}</Link> },
-        { term: t`Platform`, value: device.platform },
-        { term: t`Site`, value: device.site },
-        { term: t`Tags`, value: device.tags.length > 0 && <Tags tags={device.tags} /> },
-        { term: t`Last seen`, value: <RelativeTime at={device.lastSeenAt} /> },
-        { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
-        {
-          term: device.status === 'revoked' ? t`Revoked` : t`Approved`,
-          value: decidedAt !== null && <Decision at={decidedAt} by={device.decidedBy} />,
-        },
-        {
-          term: t`Key thumbprint`,
-          value: <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />,
-        },
-        {
-          term: t`Certificate valid until`,
-          value: expiresAt !== null && <Expiry at={expiresAt} now={now} />,
-        },
-      ]}
-    />
-    <ExpandableSection toggleText={t`Technical details`}>
       <Facts
-        label={t`Technical details`}
+        label={t`Device`}
         facts={[
-          { term: t`Thumbprint format`, value: 'RFC 7638' },
+          { term: t`Person`, value: <Link href={paths.people(device.personId)}>{device.personName}</Link> },
+          { term: t`Platform`, value: device.platform },
+          { term: t`Site`, value: device.site },
+          { term: t`Tags`, value: device.tags.length > 0 && <Tags tags={device.tags} /> },
+          { term: t`Last seen`, value: <RelativeTime at={device.lastSeenAt} /> },
+          { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
           {
-            term: t`Certificate serial`,
-            value: serial !== null && <CopyableText text={serial} label={t`certificate serial`} isWrapped />,
+            term: device.status === 'revoked' ? t`Revoked` : t`Approved`,
+            value: decidedAt !== null && <Decision at={decidedAt} by={device.decidedBy} />,
           },
-          { term: t`Certificate`, value: certificate !== null && <Pem certificate={certificate} /> },
+          {
+            term: t`Key thumbprint`,
+            value: <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />,
+          },
+          {
+            term: t`Certificate valid until`,
+            value: expiresAt !== null && <Expiry at={expiresAt} now={now} />,
+          },
         ]}
       />
-    </ExpandableSection>
+      <ExpandableSection toggleText={t`Technical details`}>
+        <Facts
+          label={t`Technical details`}
+          facts={[
+            { term: t`Thumbprint format`, value: 'RFC 7638' },
+            {
+              term: t`Certificate serial`,
+              value: serial !== null && (
+                <CopyableText text={serial} label={t`certificate serial`} isWrapped />
+              ),
+            },
+            { term: t`Certificate`, value: certificate !== null && <Pem certificate={certificate} /> },
+          ]}
+        />
+      </ExpandableSection>
     </>
   )
 }

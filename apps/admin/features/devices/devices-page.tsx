@@ -225,7 +225,9 @@ export function DevicesPage() {
                 placeholder={t`Name, platform, site, tag`}
                 text={filters.text}
                 onText={(text) => change({ text })}
-                found={list.data && plural({ count: list.data.total }, { one: '# device', other: '# devices' })}
+                found={
+                  list.data && plural({ count: list.data.total }, { one: '# device', other: '# devices' })
+                }
               >
                 <div className={css.picker}>
                   <PersonPicker

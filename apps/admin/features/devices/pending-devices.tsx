@@ -26,7 +26,12 @@ export function PendingDevices(props: PendingDevicesProps) {
   return (
     <Card isCompact>
       <CardHeader>
-        <CardTitle component="h2">{plural({ count: total }, { one: '# device waiting for approval', other: '# devices waiting for approval' })}</CardTitle>
+        <CardTitle component="h2">
+          {plural(
+            { count: total },
+            { one: '# device waiting for approval', other: '# devices waiting for approval' },
+          )}
+        </CardTitle>
       </CardHeader>
       <CardBody>
         <p className={`hf-subtle ${css.advice}`}>

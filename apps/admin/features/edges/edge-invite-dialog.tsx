@@ -115,8 +115,7 @@ export function EdgeInviteDialog({ onClose }: { onClose: () => void }) {
           {
             key: 'none',
             label: t`None (relay only)`,
-            description:
-              t`Forwards connections from a network that cannot reach the core.`,
+            description: t`Forwards connections from a network that cannot reach the core.`,
             isChosen: isRelay,
             onChoose: () => choose(onChange, { isRelay: true }),
           },
@@ -200,7 +199,9 @@ function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => vo
         </Stack>
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}><Trans>I have copied the code</Trans></Button>
+        <Button onClick={onClose}>
+          <Trans>I have copied the code</Trans>
+        </Button>
       </ModalFooter>
     </OnceDialog>
   )

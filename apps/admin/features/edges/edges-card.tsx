@@ -57,7 +57,9 @@ export function EdgesCard() {
   const [setting, setSetting] = useState<EdgeView | null>(null)
   return (
     <Card isCompact>
-      <CardTitle component="h2"><Trans>Edge nodes</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Edge nodes</Trans>
+      </CardTitle>
       <CardBody>
         <Content component="p">
           <Trans>

@@ -43,14 +43,19 @@ export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => v
         help={t`Leave empty to measure it automatically. Set it if the link cannot sustain its peak speed.`}
       />
       <OptionalNumber field={form.field('text')} label={t`Hourly quota for messages`} unit="KB" />
-      <OptionalNumber field={form.field('marks')} label={t`Hourly quota for receipts and presence`} unit="KB" />
+      <OptionalNumber
+        field={form.field('marks')}
+        label={t`Hourly quota for receipts and presence`}
+        unit="KB"
+      />
       <OptionalNumber field={form.field('files')} label={t`Hourly quota for files`} unit="KB" />
       {sent !== null && (
         <Content component="p">
           <Trans>
-            Sent to this edge node in the last hour: urgent messages {ph({ urgent: formatBytes(sent.urgent) })},
-            messages {ph({ text: formatBytes(sent.text) })}, receipts and presence{' '}
-            {ph({ receipts: formatBytes(sent.marks) })}, files {ph({ files: formatBytes(sent.files) })}.
+            Sent to this edge node in the last hour: urgent messages{' '}
+            {ph({ urgent: formatBytes(sent.urgent) })}, messages {ph({ text: formatBytes(sent.text) })},
+            receipts and presence {ph({ receipts: formatBytes(sent.marks) })}, files{' '}
+            {ph({ files: formatBytes(sent.files) })}.
           </Trans>
         </Content>
       )}

@@ -110,14 +110,25 @@ export function LostDialog({ edge, onClose }: { edge: FormerEdgeView; onClose: (
     values: { since: localTime(proposed) },
     send: async ({ since }) => {
       const { marked } = await api.edges.remove.mutate({ id, isLost: true, since })
-      toasts.success(t`${name} is marked as lost since ${{ time: formatDateTime(since) }}`, markedText(marked))
+      toasts.success(
+        t`${name} is marked as lost since ${{ time: formatDateTime(since) }}`,
+        markedText(marked),
+      )
       await refreshEdges()
       onClose()
     },
   })
   return (
-    <FormDialog form={form} isQuestion title={t`Mark “${name}” as lost?`} confirm={t`Mark as lost`} onClose={onClose}>
-      <Content component="p"><Trans>All sessions that were used through this edge node will end.</Trans></Content>
+    <FormDialog
+      form={form}
+      isQuestion
+      title={t`Mark “${name}” as lost?`}
+      confirm={t`Mark as lost`}
+      onClose={onClose}
+    >
+      <Content component="p">
+        <Trans>All sessions that were used through this edge node will end.</Trans>
+      </Content>
       <SinceField field={form.field('since')} />
     </FormDialog>
   )

@@ -27,15 +27,15 @@ export function AddCodeDialog({ onClose }: { onClose: () => void }) {
     schema: addCodeInput,
     values: { name: t`Phone`, secret, code: '' },
     refusals: {
-      'wrong-code': [
-        'code',
-        t`The code is incorrect. Check that the app’s clock matches the node’s time.`,
-      ],
+      'wrong-code': ['code', t`The code is incorrect. Check that the app’s clock matches the node’s time.`],
     },
     send: async (value) => {
       await api.factors.addCode.mutate(value)
       onClose()
-      toasts.success(t`Authenticator app added`, t`You now need a code to sign in. Your other sessions have ended.`)
+      toasts.success(
+        t`Authenticator app added`,
+        t`You now need a code to sign in. Your other sessions have ended.`,
+      )
       await refreshFactors()
     },
   })
@@ -56,7 +56,9 @@ export function AddCodeDialog({ onClose }: { onClose: () => void }) {
         </Trans>
       </Content>
       <QrPlace text={uri} label={t`QR code of the secret, which is also shown as text`}>
-        <p className="hf-subtle"><Trans>Or enter this secret in the app:</Trans></p>
+        <p className="hf-subtle">
+          <Trans>Or enter this secret in the app:</Trans>
+        </p>
         <CopyableText text={secret.match(/.{4}/g)?.join(' ') ?? secret} label={t`secret`} isWrapped />
       </QrPlace>
       <TextField

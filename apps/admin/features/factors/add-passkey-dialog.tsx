@@ -26,7 +26,10 @@ export function AddPasskeyDialog({ onClose }: { onClose: () => void }) {
       if (passkey === null) return
       const { site } = await api.factors.addPasskey.mutate({ name, passkey })
       onClose()
-      toasts.success(t`Passkey added`, t`You can use it to sign in at ${site}. Your other sessions have ended.`)
+      toasts.success(
+        t`Passkey added`,
+        t`You can use it to sign in at ${{ site: site ?? window.location.hostname }}. Your other sessions have ended.`,
+      )
       await refreshFactors()
     },
   })
@@ -38,7 +41,12 @@ export function AddPasskeyDialog({ onClose }: { onClose: () => void }) {
           fingerprint or your face. It replaces your password and one-time code, and is resistant to phishing.
         </Trans>
       </Content>
-      <TextField field={form.field('name')} label={t`Name`} help={t`Helps you identify this passkey later.`} isRequired />
+      <TextField
+        field={form.field('name')}
+        label={t`Name`}
+        help={t`Helps you identify this passkey later.`}
+        isRequired
+      />
     </FormDialog>
   )
 }

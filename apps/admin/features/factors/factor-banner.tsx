@@ -31,7 +31,11 @@ export function FactorBanner() {
   return role === 'member' ? null : <Suggestion />
 }
 
-const AddLink = () => <Link href={paths.settings('account')}><Trans>Add it now</Trans></Link>
+const AddLink = () => (
+  <Link href={paths.settings('account')}>
+    <Trans>Add it now</Trans>
+  </Link>
+)
 
 /** Shown until there is one, or the person said no in this browser. */
 function Suggestion() {
@@ -49,7 +53,11 @@ function Suggestion() {
   return (
     <Banner status="info" screenReaderText={t`Second factor`}>
       <span className="hf-banner">
-        <span><Trans>Anyone with your password has full access to your account. Add a second factor to protect it.</Trans></span>
+        <span>
+          <Trans>
+            Anyone with your password has full access to your account. Add a second factor to protect it.
+          </Trans>
+        </span>
         <AddLink />
         <Button variant="link" isInline onClick={refuse}>
           <Trans>Not now</Trans>

@@ -49,7 +49,9 @@ export function FactorsCard() {
   const has = factors.length > 0
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2"><Trans>Second factor</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Second factor</Trans>
+      </CardTitle>
       <CardBody>
         <Content component="p">
           {!hasPassword

@@ -16,7 +16,8 @@ export function NodeTime() {
   return (
     <p className="hf-subtle">
       <Trans>
-        The node’s time is <strong className="hf-nowrap">{ph({ time: formatTimeWithSeconds(now) })}</strong>. If the app’s clock is off by minutes, its codes are rejected.
+        The node’s time is <strong className="hf-nowrap">{ph({ time: formatTimeWithSeconds(now) })}</strong>.
+        If the app’s clock is off by minutes, its codes are rejected.
       </Trans>
     </p>
   )

@@ -37,7 +37,9 @@ export function TextContent({ file: { id, size } }: { file: FileView }) {
       </pre>
       {isCut && (
         <Content component="small">
-          <Trans>Showing the first {shown} of {total}.</Trans>
+          <Trans>
+            Showing the first {shown} of {total}.
+          </Trans>
         </Content>
       )}
     </div>

@@ -37,7 +37,13 @@ export function GrantDialog({ onClose }: { onClose: () => void }) {
   const action: GrantForm['action'] = form.watch('action')
   const members = cluster.data?.members ?? []
   return (
-    <FormDialog form={form} title={t`Create script approval`} confirm={t`Create code`} variant="medium" onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`Create script approval`}
+      confirm={t`Create code`}
+      variant="medium"
+      onClose={onClose}
+    >
       <SelectField field={form.field('action')} label={t`Allowed operation`} options={grantActions} />
       {action === 'cluster.remove' && (
         <SelectField
@@ -118,7 +124,9 @@ function Code({ made: { grant, code }, onClose }: { made: Made; onClose: () => v
     >
       <StackItem>
         <Content component="p">
-          {isForGateways ? t`Each gateway needs the file and this setting:` : t`The script does not need to sign in:`}
+          {isForGateways
+            ? t`Each gateway needs the file and this setting:`
+            : t`The script does not need to sign in:`}
         </Content>
         {(isForGateways ? ['HOLDFAST_GATEWAY_CODE_FILE=FILE'] : commands).map((text) => (
           <div key={text}>

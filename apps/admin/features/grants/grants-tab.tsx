@@ -38,7 +38,9 @@ export function GrantsTab() {
   const [revoking, setRevoking] = useState<GrantView | null>(null)
   return (
     <Card>
-      <CardTitle component="h2"><Trans>Script approvals</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Script approvals</Trans>
+      </CardTitle>
       <CardBody>
         <Content component="p">
           <Trans>
@@ -46,7 +48,11 @@ export function GrantsTab() {
             one kind of operation a limited number of times, without signing in.
           </Trans>
         </Content>
-        {may('grants.create') && <Button onClick={() => setIsMaking(true)}><Trans>Create script approval</Trans></Button>}
+        {may('grants.create') && (
+          <Button onClick={() => setIsMaking(true)}>
+            <Trans>Create script approval</Trans>
+          </Button>
+        )}
         <FailureAlert error={grants.error} onRetry={() => void grants.refetch()} />
         {grants.data && (
           <DataTable
@@ -62,7 +68,10 @@ export function GrantsTab() {
                       : [],
                 }
               : {})}
-            empty={{ title: t`No script approvals`, body: t`Script approvals stay listed for 30 days after they end.` }}
+            empty={{
+              title: t`No script approvals`,
+              body: t`Script approvals stay listed for 30 days after they end.`,
+            }}
           />
         )}
       </CardBody>

@@ -41,7 +41,9 @@ export function GroupDetail({ group, onRemoved }: GroupDetailProps) {
   if (group.error !== null) return <FailureAlert error={group.error} onRetry={group.retry} />
   if (group.data === undefined)
     return group.isMissing ? (
-      <Content component="p"><Trans>This group no longer exists.</Trans></Content>
+      <Content component="p">
+        <Trans>This group no longer exists.</Trans>
+      </Content>
     ) : (
       <Skeleton screenreaderText={t`Loading the group`} />
     )

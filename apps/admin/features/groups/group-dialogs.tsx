@@ -13,7 +13,13 @@ import { refreshPeople } from '../people/refresh.ts'
 function GroupFields({ name, description }: Record<'name' | 'description', FormField<string | undefined>>) {
   return (
     <>
-      <TextField field={name} label={t`Name`} help={t`“Night shift” becomes night-shift.`} isRequired autoFocus />
+      <TextField
+        field={name}
+        label={t`Name`}
+        help={t`“Night shift” becomes night-shift.`}
+        isRequired
+        autoFocus
+      />
       <TextField field={description} label={t`Description`} />
     </>
   )
@@ -88,7 +94,12 @@ export function GroupAddMembers({ group, onClose }: GroupDialogProps) {
     },
   })
   return (
-    <FormDialog form={form} title={t`Add people to ${{ group: group.name }}`} confirm={t`Add`} onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`Add people to ${{ group: group.name }}`}
+      confirm={t`Add`}
+      onClose={onClose}
+    >
       <PeopleField field={form.field('members')} label={t`People`} without={group.members} />
     </FormDialog>
   )

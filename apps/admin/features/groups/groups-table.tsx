@@ -56,7 +56,11 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
   const [isCreating, setIsCreating] = useState(false)
   const { filters, change, query, table } = useTableFilters({ text: '' })
   const list = useQuery(trpc.groups.list.queryOptions(query, { placeholderData: keepPreviousData }))
-  const create = may('groups.create') && <Button onClick={() => setIsCreating(true)}><Trans>Create group</Trans></Button>
+  const create = may('groups.create') && (
+    <Button onClick={() => setIsCreating(true)}>
+      <Trans>Create group</Trans>
+    </Button>
+  )
   return (
     <>
       <DataTable

@@ -144,7 +144,9 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
           },
           {
             term: t`Key thumbprint (RFC 7638)`,
-            value: deviceKey && <CopyableText text={deviceKey.thumbprint} label={t`key thumbprint`} isWrapped />,
+            value: deviceKey && (
+              <CopyableText text={deviceKey.thumbprint} label={t`key thumbprint`} isWrapped />
+            ),
           },
           { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
           {

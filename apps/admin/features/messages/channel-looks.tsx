@@ -21,7 +21,10 @@ export const kindTexts: Record<ChannelKind, { title: string; text: string }> = {
   direct: { title: t`Direct`, text: t`A conversation between 2 people.` },
   group: { title: t`Private`, text: t`Only its members can see it. Managers add people and groups.` },
   open: { title: t({ message: 'Open', context: 'channel kind' }), text: t`Anyone can find and join it.` },
-  announcement: { title: t`Announcement`, text: t`All members can read it. Only posters and managers can post.` },
+  announcement: {
+    title: t`Announcement`,
+    text: t`All members can read it. Only posters and managers can post.`,
+  },
 }
 
 export const channelTitle = (channel: ChannelState) => channel.peer?.displayName ?? channel.name ?? t`Channel`

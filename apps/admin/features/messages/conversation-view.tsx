@@ -178,7 +178,8 @@ export function ConversationView(props: ConversationViewProps) {
     input.current?.focus()
   }
   const told = {
-    onWait: () => toasts.info(t`Link to the core is down`, t`Your change is queued until the link is restored.`),
+    onWait: () =>
+      toasts.info(t`Link to the core is down`, t`Your change is queued until the link is restored.`),
     onRefused: (error: Error) => toasts.failure(failureOf(error)),
   }
   const change = async (edited: Extract<ComposerMode, { kind: 'edit' }>, text: string) => {
@@ -252,7 +253,8 @@ export function ConversationView(props: ConversationViewProps) {
           <div className={css.topic} dir="auto" title={channel.topic}>
             {isSuspended
               ? t`This person cannot sign in to read your messages.`
-              : channel.topic || (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
+              : channel.topic ||
+                (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
           </div>
         </div>
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />

@@ -37,7 +37,9 @@ export function MessageBody({ text }: { text: string }) {
       </div>
       {isLong && (
         <Button variant="link" isInline size="sm" aria-expanded={open} onClick={() => setOpen(!open)}>
-          {open ? t`Show less` : plural(text.length, { one: 'Show all (# character)', other: 'Show all (# characters)' })}
+          {open
+            ? t`Show less`
+            : plural(text.length, { one: 'Show all (# character)', other: 'Show all (# characters)' })}
         </Button>
       )}
     </>

@@ -227,7 +227,12 @@ function NothingOpen({ isConnected, isMissing, isNew, onOpen, onBack }: NothingO
     )
   if (isNew && !isMissing)
     return (
-      <EmptyState isFullHeight headingLevel="h2" icon={CommentsIcon} titleText={t`You are not in any channels yet`}>
+      <EmptyState
+        isFullHeight
+        headingLevel="h2"
+        icon={CommentsIcon}
+        titleText={t`You are not in any channels yet`}
+      >
         <EmptyStateBody>
           <Trans>
             Join an open channel or send a direct message. Channels that you are added to appear here

@@ -30,7 +30,9 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
     text: t`“${name}” was removed by a request from ${remote} and can no longer be used to sign in.`,
   }),
   'factors-reset': ({ by, isDone }) => ({
-    title: isDone ? t`Your second factors were removed` : t`Someone requested the removal of your second factors`,
+    title: isDone
+      ? t`Your second factors were removed`
+      : t`Someone requested the removal of your second factors`,
     text: isDone
       ? t`${by} removed them, so your password alone is enough to sign in. Add a new second factor.`
       : t`${by} reported that you lost them. If you did not, tell an owner or security officer. Signing in with a second factor cancels the request.`,

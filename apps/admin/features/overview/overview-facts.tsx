@@ -172,7 +172,10 @@ function ContentFacts({ status, sample }: Facts) {
       <Fact term={t`Messages`}>
         {formatNumber(status.messages)}
         {status.searchLag > 0 && (
-          <span className="hf-subtle"> · {t`${{ count: formatNumber(status.searchLag) }} not yet indexed for search`}</span>
+          <span className="hf-subtle">
+            {' '}
+            · {t`${{ count: formatNumber(status.searchLag) }} not yet indexed for search`}
+          </span>
         )}
       </Fact>
       {status.files !== undefined && (

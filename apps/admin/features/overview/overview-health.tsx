@@ -40,7 +40,10 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
         ? ({
             look: 'danger',
             icon: ExclamationCircleIcon,
-            text: plural(grave, { one: '# alert needs immediate action', other: '# alerts need immediate action' }),
+            text: plural(grave, {
+              one: '# alert needs immediate action',
+              other: '# alerts need immediate action',
+            }),
           } as const)
         : warnings > 0
           ? ({
@@ -87,7 +90,9 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
                   </Trans>{' '}
                   · {alert.code}
                 </span>{' '}
-                <HelpLink section={alertHelp[alert.code] ?? alertTable}><Trans>How to fix this</Trans></HelpLink>
+                <HelpLink section={alertHelp[alert.code] ?? alertTable}>
+                  <Trans>How to fix this</Trans>
+                </HelpLink>
               </Alert>
             ))}
             {Math.abs(offset) > tolerableOffsetMs && (

@@ -17,7 +17,9 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
   if (steps.length === 0) return null
   return (
     <Card isCompact>
-      <CardTitle component="h2"><Trans>Next steps</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Next steps</Trans>
+      </CardTitle>
       <CardBody>
         <List isPlain isBordered>
           {steps.map(({ title, text, path }) => (

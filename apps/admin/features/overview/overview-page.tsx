@@ -65,7 +65,8 @@ export function OverviewPage() {
 function cutLine(status: StatusView | undefined): Alert[] {
   if (status?.home === undefined || status.home.isConnected) return []
   const { refused, waiting, since = status.startedAt } = status.home
-  const message = refused ??
+  const message =
+    refused ??
     plural(waiting, {
       one: 'The link to the core is down; # message queued',
       other: 'The link to the core is down; # messages queued',

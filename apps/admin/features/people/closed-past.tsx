@@ -27,7 +27,9 @@ export function ClosedPast({ person }: { person: PersonDetail }) {
   const asked = account.data
   return (
     <>
-      <Trans>Hidden since the password was reset <RelativeTime at={person.pastClosedAt} /></Trans>{' '}
+      <Trans>
+        Hidden since the password was reset <RelativeTime at={person.pastClosedAt} />
+      </Trans>{' '}
       {person.id !== personId && mayConfirm(role, person.role) && (
         <Button variant="link" isInline onClick={() => account.mutate()}>
           <Trans>Restore access…</Trans>

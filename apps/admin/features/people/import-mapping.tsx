@@ -25,7 +25,10 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
   const sheets = typeof source !== 'string' && 'sheets' in source ? source.sheets : []
   const sample = firstRows.find(({ line }) => line > header.line) ?? header
   const columns = header.cells.map(
-    (title, at): Choice => [`#${at + 1}`, title.trim() || t`Column ${{ number: at + 1 }}: ${{ sample: cellOf(sample, at) }}`],
+    (title, at): Choice => [
+      `#${at + 1}`,
+      title.trim() || t`Column ${{ number: at + 1 }}: ${{ sample: cellOf(sample, at) }}`,
+    ],
   )
   const chosenFor = (field: Field) => {
     const column = file.columns[field]

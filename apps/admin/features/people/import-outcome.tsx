@@ -78,7 +78,9 @@ export function ImportOutcome({
         )}
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}><Trans>Done</Trans></Button>
+        <Button onClick={onClose}>
+          <Trans>Done</Trans>
+        </Button>
       </ModalFooter>
     </OnceDialog>
   )

@@ -45,7 +45,9 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
       >
         {file.refused.map(({ line, why }) => (
           <p key={`${line} ${why}`}>
-            <Trans>Line {line}: {why}.</Trans>
+            <Trans>
+              Line {line}: {why}.
+            </Trans>
           </p>
         ))}
       </Alert>
@@ -56,7 +58,9 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
   const totals = [
     plural({ count: added.length }, { one: '# person will be added', other: '# people will be added' }),
     ...(refused > 0 ? [plural({ count: refused }, { one: '# line refused', other: '# lines refused' })] : []),
-    ...(file.skipped.length > 0 ? [plural({ count: file.skipped.length }, { one: '# line skipped', other: '# lines skipped' })] : []),
+    ...(file.skipped.length > 0
+      ? [plural({ count: file.skipped.length }, { one: '# line skipped', other: '# lines skipped' })]
+      : []),
   ]
   const isLegacy = typeof source !== 'string' && 'encoding' in source && source.encoding === 'windows-1252'
   const samples = isLegacy ? encodedSamples(file.people).slice(0, shownNames) : []
@@ -69,7 +73,9 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
         title={check === null ? t`Checking the names…` : totals.join(', ')}
       >
         {check?.error !== undefined && (
-          <p><Trans>The node could not check the names.</Trans> {failureOf(check.error).text}</p>
+          <p>
+            <Trans>The node could not check the names.</Trans> {failureOf(check.error).text}
+          </p>
         )}
         <p>
           <Trans>Login names cannot be changed later.</Trans>{' '}

@@ -35,7 +35,9 @@ export function PasswordShown({ name, password, onClose }: PasswordShownProps) {
         />
       </ModalBody>
       <ModalFooter>
-        <Button onClick={onClose}><Trans>I have shared the password</Trans></Button>
+        <Button onClick={onClose}>
+          <Trans>I have shared the password</Trans>
+        </Button>
       </ModalFooter>
     </OnceDialog>
   )

@@ -94,8 +94,24 @@ export function PeoplePage() {
             select(null)
           }}
         >
-          <Tab eventKey="people" tabContentId="panel-people" title={<TabTitleText><Trans>People</Trans></TabTitleText>} />
-          <Tab eventKey="groups" tabContentId="panel-groups" title={<TabTitleText><Trans>Groups</Trans></TabTitleText>} />
+          <Tab
+            eventKey="people"
+            tabContentId="panel-people"
+            title={
+              <TabTitleText>
+                <Trans>People</Trans>
+              </TabTitleText>
+            }
+          />
+          <Tab
+            eventKey="groups"
+            tabContentId="panel-groups"
+            title={
+              <TabTitleText>
+                <Trans>Groups</Trans>
+              </TabTitleText>
+            }
+          />
         </Tabs>
       </PageSection>
       <PageSection hasBodyWrapper={false}>

@@ -55,7 +55,12 @@ const columns: Column<PersonView>[] = [
     title: t`Role`,
     cell: (row) => (
       <>
-        {roleTitles[row.role]} {row.kind === 'service' && <Label isCompact><Trans>Service</Trans></Label>}
+        {roleTitles[row.role]}{' '}
+        {row.kind === 'service' && (
+          <Label isCompact>
+            <Trans>Service</Trans>
+          </Label>
+        )}
       </>
     ),
     sort: (row) => roleTitles[row.role],
@@ -111,7 +116,11 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPa
         openKey={selectedId}
         actions={actionsOf}
         initialSort={{ key: 'name', direction: 'asc' }}
-        empty={{ title: t`No people yet`, icon: UsersIcon, body: t`Add people one by one, or import a list.` }}
+        empty={{
+          title: t`No people yet`,
+          icon: UsersIcon,
+          body: t`Add people one by one, or import a list.`,
+        }}
         toolbar={
           <TableToolbar
             label={t`Search people`}
@@ -134,7 +143,11 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPa
               value={filters.status}
               onChange={(status) => change({ status })}
             />
-            {may('people.add') && <Button onClick={() => setDialog('add')}><Trans>Add a person</Trans></Button>}
+            {may('people.add') && (
+              <Button onClick={() => setDialog('add')}>
+                <Trans>Add a person</Trans>
+              </Button>
+            )}
             {may('people.addMany') && (
               <Button variant="secondary" onClick={() => setDialog('import')}>
                 <Trans>Import…</Trans>

@@ -24,10 +24,15 @@ function Session({ session }: { session: SessionView }) {
       <span dir="auto" title={session.userAgent}>
         {session.deviceName ?? describeUserAgent(session.userAgent)}
       </span>
-      {session.current && <Label isCompact><Trans>Current</Trans></Label>}
+      {session.current && (
+        <Label isCompact>
+          <Trans>Current</Trans>
+        </Label>
+      )}
       <div className="hf-subtle">
         <Trans>
-          From {ph({ address: session.remote })}, started <RelativeTime at={session.createdAt} />, expires <RelativeTime at={session.expiresAt} />
+          From {ph({ address: session.remote })}, started <RelativeTime at={session.createdAt} />, expires{' '}
+          <RelativeTime at={session.expiresAt} />
         </Trans>
       </div>
     </ListItem>
@@ -47,7 +52,9 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           { term: t`Role`, value: roleTitles[person.role] },
           {
             term: t`Kind`,
-            value: person.isProgram ? t`Program with tokens` : person.kind === 'service' && t`Service account`,
+            value: person.isProgram
+              ? t`Program with tokens`
+              : person.kind === 'service' && t`Service account`,
           },
           {
             term: t`Lockout ends`,
@@ -64,7 +71,9 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           {
             term: t`Conversation`,
             value: may('channels.direct') && person.status === 'active' && (
-              <Link href={paths.direct(person.id)}><Trans>Send a message</Trans></Link>
+              <Link href={paths.direct(person.id)}>
+                <Trans>Send a message</Trans>
+              </Link>
             ),
           },
         ]}

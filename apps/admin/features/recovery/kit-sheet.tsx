@@ -14,7 +14,9 @@ export function KitSheet({ kit }: { kit: RecoveryKit }) {
     <>
       <section className="hf-kit-sheet" aria-label={t`Recovery kit`}>
         <div className="hf-print-only">
-          <Title headingLevel="h2"><Trans>Holdfast recovery kit</Trans></Title>
+          <Title headingLevel="h2">
+            <Trans>Holdfast recovery kit</Trans>
+          </Title>
           <p>
             {kit.facility} · {kit.nodeName} · {t`account ${{ name: kit.owner }}`} ·{' '}
             {formatDateTime(kit.madeAt)}
@@ -33,7 +35,11 @@ export function KitSheet({ kit }: { kit: RecoveryKit }) {
         <Title headingLevel="h2" size="md">
           <Trans>CA fingerprint (SHA-256)</Trans>
         </Title>
-        <p className="hf-subtle"><Trans>Compare this fingerprint before you trust the node’s certificate authority on a new computer.</Trans></p>
+        <p className="hf-subtle">
+          <Trans>
+            Compare this fingerprint before you trust the node’s certificate authority on a new computer.
+          </Trans>
+        </p>
         <CopyableText text={kit.caFingerprint} label={t`CA fingerprint`} isWrapped />
       </section>
 

@@ -57,7 +57,9 @@ export function RenewCodes() {
         </Alert>
         <KitSheet kit={kit} />
         <div>
-          <Button onClick={() => setKit(null)}><Trans>I have printed or saved them</Trans></Button>
+          <Button onClick={() => setKit(null)}>
+            <Trans>I have printed or saved them</Trans>
+          </Button>
         </div>
       </div>
     )

@@ -27,7 +27,11 @@ export function DeviceGate() {
   }, [isApproved])
   return (
     <PageSection>
-      <EmptyState headingLevel="h1" icon={LaptopIcon} titleText={t`This facility allows only approved devices`}>
+      <EmptyState
+        headingLevel="h1"
+        icon={LaptopIcon}
+        titleText={t`This facility allows only approved devices`}
+      >
         <EmptyStateBody>
           {device === undefined
             ? t`Enrol this browser and give its key thumbprint to an administrator.`

@@ -23,7 +23,8 @@ const wrongPassword = t`Check your login name and password, and that Caps Lock i
 export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: LoginFailureProps) {
   if (error === null) return null
   const failure = failureOf(error)
-  const title = failure.code === 'no-quorum' ? t`Sign-in is currently unavailable on this node` : failure.title
+  const title =
+    failure.code === 'no-quorum' ? t`Sign-in is currently unavailable on this node` : failure.title
   return (
     <Alert
       variant={failure.code === 'locked-out' ? 'warning' : 'danger'}
@@ -36,7 +37,9 @@ export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: Logi
         : failure.text}
       {waitSeconds > 0 && (
         <p>
-          <Trans>You can try again in <strong>{ph({ duration: formatDuration(waitSeconds * 1000) })}</strong>.</Trans>
+          <Trans>
+            You can try again in <strong>{ph({ duration: formatDuration(waitSeconds * 1000) })}</strong>.
+          </Trans>
         </p>
       )}
     </Alert>

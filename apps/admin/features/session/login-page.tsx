@@ -91,15 +91,24 @@ export function LoginPage() {
           <CopyableText text={state.data.caFingerprint} label={t`CA fingerprint`} shown={29} /> ·{' '}
           <Trans>version {ph({ version: state.data.version })}</Trans>
           <br />
-          <a href={paths.trust()}><Trans>Seeing a certificate warning?</Trans></a> ·{' '}
-          <a href={paths.manual()}><Trans>Manual</Trans></a>
+          <a href={paths.trust()}>
+            <Trans>Seeing a certificate warning?</Trans>
+          </a>{' '}
+          ·{' '}
+          <a href={paths.manual()}>
+            <Trans>Manual</Trans>
+          </a>
         </span>
       }
     >
       {mode.step === 'password' && <RestoredNote restored={state.data.restored} />}
       {mode.step === 'password' && hadSession && !isFresh(state.data.restored) && (
         <Alert variant="info" isInline title={t`Your session has ended`} className="hf-gap-below">
-          <Trans>The session expired, it was ended from another device or by an administrator, or the facility was restored from a backup. A session started at a remote site during an outage ends when the link is restored. Sign in again to continue where you left off.</Trans>
+          <Trans>
+            The session expired, it was ended from another device or by an administrator, or the facility was
+            restored from a backup. A session started at a remote site during an outage ends when the link is
+            restored. Sign in again to continue where you left off.
+          </Trans>
         </Alert>
       )}
       {mode.step === 'password' && (

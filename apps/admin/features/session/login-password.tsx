@@ -66,7 +66,13 @@ export function LoginPassword({ name, onDone, onFactor, onRecover }: LoginPasswo
         </Button>
       }
     >
-      <TextField field={form.field('name')} label={t`Login name`} autoComplete="username" isRequired autoFocus />
+      <TextField
+        field={form.field('name')}
+        label={t`Login name`}
+        autoComplete="username"
+        isRequired
+        autoFocus
+      />
       <PasswordField field={form.field('password')} label={t`Password`} />
     </SchemaForm>
   )

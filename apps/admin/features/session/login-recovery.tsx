@@ -53,7 +53,13 @@ export function LoginRecovery({ name, onDone, onBack }: LoginRecoveryProps) {
         </Button>
       }
     >
-      <TextField field={form.field('name')} label={t`Login name`} autoComplete="username" isRequired autoFocus />
+      <TextField
+        field={form.field('name')}
+        label={t`Login name`}
+        autoComplete="username"
+        isRequired
+        autoFocus
+      />
       <TextField
         field={form.field('code')}
         label={t`Recovery code`}

@@ -111,7 +111,12 @@ function PasskeyProof({ onClose, other }: ProofProps) {
     },
   })
   return (
-    <FormDialog form={form} title={t`Re-authenticate`} confirm={t`Use your passkey`} onClose={() => onClose(false)}>
+    <FormDialog
+      form={form}
+      title={t`Re-authenticate`}
+      confirm={t`Use your passkey`}
+      onClose={() => onClose(false)}
+    >
       <Why needs={t`Use your passkey to continue.`} />
       {other}
     </FormDialog>
@@ -131,7 +136,13 @@ function CodeProof({ kind, onClose, other }: ProofProps & { kind: 'code' | 'reco
   })
   return (
     <FormDialog form={form} title={t`Re-authenticate`} confirm={t`Continue`} onClose={() => onClose(false)}>
-      <Why needs={isApp ? t`Enter a code from your authenticator app to continue.` : t`Enter a recovery code to continue.`} />
+      <Why
+        needs={
+          isApp
+            ? t`Enter a code from your authenticator app to continue.`
+            : t`Enter a recovery code to continue.`
+        }
+      />
       <TextField
         field={form.field('code')}
         label={isApp ? t`Authenticator code` : t`Recovery code`}

@@ -20,7 +20,9 @@ export function RestoredNote({ restored }: { restored: Restored }) {
   const { missingFiles } = restored
   return (
     <Alert variant="info" isInline title={t`Restored from a backup`} className="hf-gap-below">
-      <Trans>Messages up to {ph({ time: formatDateTime(restored.upTo) })} were restored. Later messages are lost.</Trans>{' '}
+      <Trans>
+        Messages up to {ph({ time: formatDateTime(restored.upTo) })} were restored. Later messages are lost.
+      </Trans>{' '}
       {missingFiles > 0 && (
         <>
           {plural(missingFiles, {

@@ -247,7 +247,9 @@ function PageGate({ page, role, children }: { page: string; role: Role; children
       <PageSection>
         <EmptyState headingLevel="h1" icon={LockIcon} titleText={t`You do not have access to this page`}>
           <EmptyStateBody>
-            <Trans>Your role is {ph({ role: roleTitles[role] })}. An owner or security officer can change it.</Trans>
+            <Trans>
+              Your role is {ph({ role: roleTitles[role] })}. An owner or security officer can change it.
+            </Trans>
           </EmptyStateBody>
         </EmptyState>
       </PageSection>

@@ -41,7 +41,10 @@ export function TerminalPage() {
     <EntryFrame title={t`Is this your terminal?`}>
       <Stack hasGutter>
         <Alert variant="warning" isInline title={t`${userAgent} at ${remote} is requesting your passkey`}>
-          <Trans>The terminal will have all your permissions. Continue only if you started this request yourself just now. Do not continue if someone sent you the code.</Trans>
+          <Trans>
+            The terminal will have all your permissions. Continue only if you started this request yourself
+            just now. Do not continue if someone sent you the code.
+          </Trans>
         </Alert>
         <PasskeyButton
           variant="primary"

@@ -18,7 +18,9 @@ export function AccountTab() {
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Profile</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Profile</Trans>
+          </CardTitle>
           <CardBody>
             <Facts
               label={t`Profile`}
@@ -33,7 +35,9 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Password</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Password</Trans>
+          </CardTitle>
           <CardBody>
             <ChangePasswordForm />
           </CardBody>
@@ -44,7 +48,9 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card>
-          <CardTitle component="h2"><Trans>Active sessions</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Active sessions</Trans>
+          </CardTitle>
           <CardBody>
             <SessionsTable />
           </CardBody>
@@ -52,7 +58,9 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Recovery codes</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Recovery codes</Trans>
+          </CardTitle>
           <CardBody>
             <RenewCodes />
           </CardBody>

@@ -30,7 +30,9 @@ export function CaCard() {
   const close = () => setDialog(null)
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2"><Trans>Permitted names</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Permitted names</Trans>
+      </CardTitle>
       <CardBody>
         <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         {state.data && (
@@ -61,7 +63,9 @@ export function CaCard() {
 }
 
 const publicText = ({ publicNames }: CaView) =>
-  publicNames === null ? t`Unrestricted (the CA was created before version 0.2)` : publicNames.join(', ') || t`None`
+  publicNames === null
+    ? t`Unrestricted (the CA was created before version 0.2)`
+    : publicNames.join(', ') || t`None`
 
 function Laggards({
   endsAt,
@@ -72,16 +76,26 @@ function Laggards({
   return (
     <>
       <Content component="p" className="hf-gap-above">
-        <Trans>The CA was replaced. Browsers and programs that trust only the previous CA can connect until {ph({ time: formatDateTime(endsAt) })}. The clients listed here have not yet confirmed that they trust the new CA. A browser confirms this at the end of the steps below. Programs need the new ca.pem.</Trans>
+        <Trans>
+          The CA was replaced. Browsers and programs that trust only the previous CA can connect until{' '}
+          {ph({ time: formatDateTime(endsAt) })}. The clients listed here have not yet confirmed that they
+          trust the new CA. A browser confirms this at the end of the steps below. Programs need the new
+          ca.pem.
+        </Trans>
       </Content>
       <DataTable
         label={t`Clients that still need the previous CA`}
         columns={columns}
         rows={laggards}
         rowKey={(row) => row.sessionId}
-        empty={{ title: t`No clients need the previous CA`, body: t`All signed-in clients trust the new CA.` }}
+        empty={{
+          title: t`No clients need the previous CA`,
+          body: t`All signed-in clients trust the new CA.`,
+        }}
       />
-      {others > 0 && <p className="hf-subtle">{plural(others, { one: 'and # other', other: 'and # others' })}</p>}
+      {others > 0 && (
+        <p className="hf-subtle">{plural(others, { one: 'and # other', other: 'and # others' })}</p>
+      )}
       {onEnd && (
         <Button variant="secondary" className="hf-gap-above" onClick={onEnd}>
           <Trans>Change overlap period…</Trans>

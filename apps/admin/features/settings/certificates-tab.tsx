@@ -20,13 +20,22 @@ export function CertificatesTab() {
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Certificate authority (CA)</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Certificate authority (CA)</Trans>
+          </CardTitle>
           <CardBody>
             <Content component="p">
-              <Trans>The facility issues its own certificates, because a public CA needs internet access. A computer that trusts this CA connects without a warning, and warns if someone intercepts the connection.</Trans>
+              <Trans>
+                The facility issues its own certificates, because a public CA needs internet access. A
+                computer that trusts this CA connects without a warning, and warns if someone intercepts the
+                connection.
+              </Trans>
             </Content>
             <Content component="p">
-              <Trans>Before you trust the CA, compare this SHA-256 fingerprint with the one on the node’s console or in the recovery kit:</Trans>
+              <Trans>
+                Before you trust the CA, compare this SHA-256 fingerprint with the one on the node’s console
+                or in the recovery kit:
+              </Trans>
             </Content>
             {state.data === undefined ? (
               state.error ? (
@@ -49,10 +58,15 @@ export function CertificatesTab() {
       )}
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Trust the CA</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Trust the CA</Trans>
+          </CardTitle>
           <CardBody>
             <Content component="p">
-              <Trans>These steps are available without signing in at <a href={paths.trust()}>{ph({ url: window.location.origin + paths.trust() })}</a>.</Trans>
+              <Trans>
+                These steps are available without signing in at{' '}
+                <a href={paths.trust()}>{ph({ url: window.location.origin + paths.trust() })}</a>.
+              </Trans>
             </Content>
             {state.data && <TrustGuide fingerprint={state.data.caFingerprint} />}
           </CardBody>

@@ -47,7 +47,9 @@ export function ClockCard() {
   const mayChange = may('time.confirm')
   return (
     <Card className="hf-form-card">
-      <CardTitle component="h2"><Trans>Clock</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Clock</Trans>
+      </CardTitle>
       <CardBody>
         <Facts
           label={t`Clock`}
@@ -73,7 +75,10 @@ export function ClockCard() {
         )}
         {isOpen && !isOff && (
           <Content component="p" className="hf-gap-above">
-            <Trans>The time has not been confirmed since the node was powered off or its clock was set. Until it is confirmed, old messages are kept longer.</Trans>
+            <Trans>
+              The time has not been confirmed since the node was powered off or its clock was set. Until it is
+              confirmed, old messages are kept longer.
+            </Trans>
           </Content>
         )}
         {mayChange && (isOff ? view.canSet : isOpen) && (

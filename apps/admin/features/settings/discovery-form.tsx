@@ -44,7 +44,10 @@ export function DiscoveryForm({ settings, isReadOnly }: DiscoveryFormProps) {
     send: async (changed) => {
       const saved = await api.settings.updateNode.mutate({ discovery: changed })
       queryClient.setQueryData(trpc.settings.node.queryKey(), saved)
-      toasts.success(t`Discovery settings saved`, t`The table below shows the interfaces on which the node is announced.`)
+      toasts.success(
+        t`Discovery settings saved`,
+        t`The table below shows the interfaces on which the node is announced.`,
+      )
       return valuesOf(saved)
     },
   })

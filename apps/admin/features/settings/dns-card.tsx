@@ -27,7 +27,10 @@ export function DnsCard() {
       <CardTitle component="h2">
         <Trans>DNS records</Trans>
         <p className="hf-subtle hf-lead">
-          <Trans>Each node has a name in {domain}, and the domain itself resolves to all nodes. Add these records to your site’s DNS server, and update them when a node is added or moved.</Trans>
+          <Trans>
+            Each node has a name in {domain}, and the domain itself resolves to all nodes. Add these records
+            to your site’s DNS server, and update them when a node is added or moved.
+          </Trans>
         </p>
       </CardTitle>
       <CardBody>

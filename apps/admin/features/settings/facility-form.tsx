@@ -98,7 +98,10 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
         />
       </FormSection>
       <FormSection title={t`Messages`} titleElement="h2">
-        <RetentionField field={form.field('defaultRetentionDays')} label={t`Message retention for new channels`} />
+        <RetentionField
+          field={form.field('defaultRetentionDays')}
+          label={t`Message retention for new channels`}
+        />
         <NumberField
           field={form.field('serviceBudget')}
           label={t`Rate limit for programs`}

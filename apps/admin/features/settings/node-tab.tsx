@@ -27,7 +27,9 @@ export function NodeTab() {
     <Stack hasGutter>
       <StackItem>
         <Card className="hf-form-card">
-          <CardTitle component="h2"><Trans>Node discovery</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Node discovery</Trans>
+          </CardTitle>
           <CardBody>
             {!mayChange && (
               <Alert
@@ -62,7 +64,9 @@ export function NodeTab() {
       {may('discovery.peers') && (
         <StackItem>
           <Card>
-            <CardTitle component="h2"><Trans>Discovered nodes</Trans></CardTitle>
+            <CardTitle component="h2">
+              <Trans>Discovered nodes</Trans>
+            </CardTitle>
             <CardBody>
               <PeersTable />
             </CardBody>

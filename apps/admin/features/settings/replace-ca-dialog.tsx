@@ -36,9 +36,18 @@ export function ReplaceCaDialog({ present, onClose }: { present: CaView; onClose
     },
   })
   return (
-    <FormDialog form={state} title={t`Replace the CA`} confirm={t`Replace CA`} variant="medium" onClose={onClose}>
+    <FormDialog
+      form={state}
+      title={t`Replace the CA`}
+      confirm={t`Replace CA`}
+      variant="medium"
+      onClose={onClose}
+    >
       <Content component="p">
-        <Trans>Every computer and phone must trust the new CA. During the overlap period, clients that trust only the current CA can still connect, and are listed on this page.</Trans>
+        <Trans>
+          Every computer and phone must trust the new CA. During the overlap period, clients that trust only
+          the current CA can still connect, and are listed on this page.
+        </Trans>
       </Content>
       <TextField field={state.field('domain')} label={t`Domain`} isRequired />
       <TextField

@@ -39,7 +39,12 @@ export function SessionsTable() {
     {
       key: 'device',
       title: t`Device`,
-      cell: (row) => row.deviceName ?? <span className="hf-subtle"><Trans>not enrolled</Trans></span>,
+      cell: (row) =>
+        row.deviceName ?? (
+          <span className="hf-subtle">
+            <Trans>not enrolled</Trans>
+          </span>
+        ),
       sort: (row) => row.deviceName,
       modifier: 'breakWord',
     },

@@ -42,7 +42,11 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
   const needsPause = checked?.findings.some((finding) => finding.level === 'confirm') ?? false
   if (isRequested)
     return (
-      <Alert variant="info" isInline title={t`The update is being installed. The node will restart automatically.`} />
+      <Alert
+        variant="info"
+        isInline
+        title={t`The update is being installed. The node will restart automatically.`}
+      />
     )
   return (
     <Stack hasGutter>
@@ -77,7 +81,9 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
       <FailureAlert error={upload.error} />
       {checked && (
         <StackItem>
-          <h3><Trans>Holdfast {ph({ version: checked.version })}, signed by the vendor</Trans></h3>
+          <h3>
+            <Trans>Holdfast {ph({ version: checked.version })}, signed by the vendor</Trans>
+          </h3>
           {checked.findings.map(({ check, level, found, mend }) => (
             <Alert
               key={`${check} ${found}`}

@@ -62,7 +62,10 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
       {state === 'stopped' && reason !== null && (
         <StackItem>
           <Alert variant="info" isInline isPlain title={t`Nodes on the old and new versions work together.`}>
-            <Trans>Fix the cause, then upload the bundle again. Nodes that already have the new version are skipped.</Trans>
+            <Trans>
+              Fix the cause, then upload the bundle again. Nodes that already have the new version are
+              skipped.
+            </Trans>
           </Alert>
         </StackItem>
       )}
@@ -73,24 +76,30 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
 function Outcome({ rollout: { state, version, reason, waits, by } }: { rollout: RolloutView }) {
   if (state === 'done') return <Alert variant="success" isInline title={t`All nodes run ${version}`} />
   if (state === 'stopped')
-    return <Alert variant="warning" isInline title={t`The update to ${version} stopped: ${{ reason: reason ?? '' }}`} />
-  if (state === 'stopping')
     return (
       <Alert
-        variant="info"
+        variant="warning"
         isInline
-        title={t`The update will stop after the current node`}
+        title={t`The update to ${version} stopped: ${{ reason: reason ?? '' }}`}
       />
     )
+  if (state === 'stopping')
+    return <Alert variant="info" isInline title={t`The update will stop after the current node`} />
   if (waits !== null)
     return (
       <Alert variant="warning" isInline title={t`The update to ${version} is paused: ${{ reason: waits }}`}>
-        <Trans>The update resumes automatically as soon as possible. It stops if it is still blocked after {ph({ minutes: rolloutPatienceMinutes })} minutes.</Trans>
+        <Trans>
+          The update resumes automatically as soon as possible. It stops if it is still blocked after{' '}
+          {ph({ minutes: rolloutPatienceMinutes })} minutes.
+        </Trans>
       </Alert>
     )
   return (
     <Alert variant="info" isInline title={t`Updating to ${version}, one node at a time`}>
-      <Trans>Started by {ph({ name: by })}. The update continues even if you close this page or are redirected to another node.</Trans>
+      <Trans>
+        Started by {ph({ name: by })}. The update continues even if you close this page or are redirected to
+        another node.
+      </Trans>
     </Alert>
   )
 }

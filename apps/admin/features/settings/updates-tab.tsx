@@ -69,7 +69,11 @@ export function UpdatesTab() {
         <Card className="hf-form-card">
           <CardTitle component="h2">
             Holdfast {version}
-            {slot && <p className="hf-subtle hf-lead"><Trans>Running from slot {slot}.</Trans></p>}
+            {slot && (
+              <p className="hf-subtle hf-lead">
+                <Trans>Running from slot {slot}.</Trans>
+              </p>
+            )}
           </CardTitle>
           <CardBody>
             {isUnderWay ? (
@@ -81,7 +85,11 @@ export function UpdatesTab() {
             ) : may('updates.install') ? (
               <UpdateInstaller isRequested={requested} nodes={nodes} />
             ) : (
-              <Alert variant="info" isInline title={t`Only an owner, operator or installer can install updates.`} />
+              <Alert
+                variant="info"
+                isInline
+                title={t`Only an owner, operator or installer can install updates.`}
+              />
             )}
           </CardBody>
         </Card>
@@ -89,7 +97,9 @@ export function UpdatesTab() {
       {rollout !== null && !isUnderWay && (
         <StackItem>
           <Card className="hf-form-card">
-            <CardTitle component="h2"><Trans>Last cluster update</Trans></CardTitle>
+            <CardTitle component="h2">
+              <Trans>Last cluster update</Trans>
+            </CardTitle>
             <CardBody>
               <UpdateRollout rollout={rollout} mayStop={false} />
             </CardBody>
@@ -98,7 +108,9 @@ export function UpdatesTab() {
       )}
       <StackItem>
         <Card>
-          <CardTitle component="h2"><Trans>Update history</Trans></CardTitle>
+          <CardTitle component="h2">
+            <Trans>Update history</Trans>
+          </CardTitle>
           <CardBody>
             <DataTable
               label={t`Updates`}

@@ -16,7 +16,10 @@ export function ClockWarning() {
       className="hf-gap-below"
       title={t`The node’s clock shows ${{ nodeTime: formatDateTime(nodeNow()) }}, but this computer’s shows ${{ localTime: formatDateTime(Date.now()) }}`}
     >
-      <Trans>Correct the wrong clock before you continue. You can set the node’s clock on its console under “Date and time”, or later in Settings.</Trans>
+      <Trans>
+        Correct the wrong clock before you continue. You can set the node’s clock on its console under “Date
+        and time”, or later in Settings.
+      </Trans>
     </Alert>
   )
 }

@@ -30,7 +30,10 @@ export function NewCertificateNote() {
         </Button>
       }
     >
-      <Trans>The facility’s CA issued the new certificate. If this browser does not trust that CA yet, it cannot connect until you reload the page.</Trans>
+      <Trans>
+        The facility’s CA issued the new certificate. If this browser does not trust that CA yet, it cannot
+        connect until you reload the page.
+      </Trans>
     </Alert>
   )
 }

@@ -154,7 +154,10 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
             isInline
             title={t`All changes after ${{ time: formatDateTime(backup.createdAt) }} will be lost`}
           >
-            <Trans>The machine that this node replaces must never be started again. All users will have to sign in again.</Trans>
+            <Trans>
+              The machine that this node replaces must never be started again. All users will have to sign in
+              again.
+            </Trans>
           </Alert>
           {!backup.signed && (
             <Alert variant="danger" isInline title={t`This backup is not signed`}>

@@ -72,7 +72,10 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
         </div>
       )}
       <Content component="p">
-        <Trans>The node printed a one-time code on its console at startup. The code confirms that you have access to the machine, and is no longer valid after set-up.</Trans>
+        <Trans>
+          The node printed a one-time code on its console at startup. The code confirms that you have access
+          to the machine, and is no longer valid after set-up.
+        </Trans>
       </Content>
       <TextField
         field={form.field('code')}

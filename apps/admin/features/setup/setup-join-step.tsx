@@ -38,7 +38,11 @@ export function SetupJoinStep({ draft, onDraft }: StepProps) {
       onBack={() => onDraft({ step: 'code' })}
     >
       <Content component="p">
-        <Trans>Create a join code on a cluster member, with “Invite by code” on the Cluster page or with <span className="hf-code">{command}</span>. The code works once and expires soon. A code from “Invite an edge node” sets this node up as an edge node or relay.</Trans>
+        <Trans>
+          Create a join code on a cluster member, with “Invite by code” on the Cluster page or with{' '}
+          <span className="hf-code">{command}</span>. The code works once and expires soon. A code from
+          “Invite an edge node” sets this node up as an edge node or relay.
+        </Trans>
       </Content>
       <TextAreaField
         field={form.field('joinCode')}

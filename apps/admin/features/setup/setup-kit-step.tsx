@@ -33,7 +33,10 @@ export function SetupKitStep({ kit, onDone }: SetupKitStepProps) {
   return (
     <div className="hf-kit">
       <Alert variant="warning" isInline title={t`These codes are shown only once`} component="h2">
-        <Trans>If you forget your password, you can sign in with one of these codes. They cannot be shown again. Without a code, a forgotten password cannot be reset.</Trans>
+        <Trans>
+          If you forget your password, you can sign in with one of these codes. They cannot be shown again.
+          Without a code, a forgotten password cannot be reset.
+        </Trans>
       </Alert>
       <KitSheet kit={kit} />
       <SchemaForm form={form} submit={t`Open the overview`}>

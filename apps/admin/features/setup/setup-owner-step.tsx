@@ -66,7 +66,10 @@ export function SetupOwnerStep({ draft, onDraft, onKit, onCodeRefused }: OwnerSt
       onBack={() => onDraft({ step: 'facility' })}
     >
       <Content component="p">
-        <Trans>The owner has all permissions and adds other people. Use a personal account, not a shared one, so that the audit log identifies the person behind each action.</Trans>
+        <Trans>
+          The owner has all permissions and adds other people. Use a personal account, not a shared one, so
+          that the audit log identifies the person behind each action.
+        </Trans>
       </Content>
       <TextField
         field={form.field('owner')}

@@ -42,13 +42,21 @@ const titles: Record<Step, { short: string; title: string; description: string }
     title: t`Name the facility and this node`,
     description: t`These names are visible to users.`,
   },
-  owner: { short: t`Owner`, title: t`Create the owner account`, description: t`This is the facility’s first account.` },
+  owner: {
+    short: t`Owner`,
+    title: t`Create the owner account`,
+    description: t`This is the facility’s first account.`,
+  },
   kit: {
     short: t`Recovery`,
     title: t`Save the recovery kit`,
     description: t`The node is set up. This is the last step.`,
   },
-  join: { short: t`Cluster`, title: t`Enter the join code`, description: t`You need an invitation from a cluster member.` },
+  join: {
+    short: t`Cluster`,
+    title: t`Enter the join code`,
+    description: t`You need an invitation from a cluster member.`,
+  },
   backup: {
     short: t`Backup`,
     title: t`Choose a backup`,
@@ -160,7 +168,10 @@ export function SetupPage() {
           title={t`The node that you were signed in to is no longer at this address`}
           className="hf-gap-below"
         >
-          <Trans>This node is new and empty. If it replaces a cluster member, join it to that cluster. A new facility would have none of your data.</Trans>
+          <Trans>
+            This node is new and empty. If it replaces a cluster member, join it to that cluster. A new
+            facility would have none of your data.
+          </Trans>
         </Alert>
       )}
       {step === 'code' && <SetupCodeStep {...props} refusal={refusal} />}

@@ -20,7 +20,10 @@ export function SetupWait({ facility, onStartOver }: { facility: string; onStart
     <div aria-live="polite">
       <p className="hf-gap-below">
         <Spinner size="md" aria-label={t`Joining`} />{' '}
-        <Trans>The node is restarting to join <strong dir="auto">{facility}</strong> and will copy the facility’s data from another node. You can then sign in here with your usual account.</Trans>
+        <Trans>
+          The node is restarting to join <strong dir="auto">{facility}</strong> and will copy the facility’s
+          data from another node. You can then sign in here with your usual account.
+        </Trans>
       </p>
       <NewCertificateNote />
       {!isSilent && now - startedAt > lateMs && (
@@ -34,7 +37,10 @@ export function SetupWait({ facility, onStartOver }: { facility: string; onStart
             </Button>
           }
         >
-          <Trans>Copying a large facility takes time. Check the progress in the node’s log or on a member’s Cluster page.</Trans>
+          <Trans>
+            Copying a large facility takes time. Check the progress in the node’s log or on a member’s Cluster
+            page.
+          </Trans>
         </Alert>
       )}
     </div>

@@ -48,7 +48,11 @@ export function StickBackups({ code, isDisabled, onTaken }: StickBackupsProps) {
   return (
     <FormGroup label={t`Or choose a backup on a USB stick in the appliance`}>
       <FailureAlert error={sticks.error ?? taking.error} />
-      {sticks.data?.length === 0 && <p className="hf-subtle"><Trans>No backups were found on USB sticks.</Trans></p>}
+      {sticks.data?.length === 0 && (
+        <p className="hf-subtle">
+          <Trans>No backups were found on USB sticks.</Trans>
+        </p>
+      )}
       <List isPlain>
         {sticks.data?.map((backup) => (
           <ListItem key={`${backup.device} ${backup.file}`}>

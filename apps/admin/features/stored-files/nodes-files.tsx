@@ -113,7 +113,12 @@ export function NodesFiles() {
 }
 
 function Scanner({ scanner }: { scanner: ScannerState | null }) {
-  if (scanner === null) return <span className="hf-subtle"><Trans>none</Trans></span>
+  if (scanner === null)
+    return (
+      <span className="hf-subtle">
+        <Trans>none</Trans>
+      </span>
+    )
   if (!scanner.answers) return <StatusLabel status="alert">{t`Not responding`}</StatusLabel>
   if (scanner.signaturesAt === null) return t`Signatures of unknown age`
   return (
@@ -124,7 +129,12 @@ function Scanner({ scanner }: { scanner: ScannerState | null }) {
 }
 
 function Check({ check }: { check: FileCheck | null }) {
-  if (check === null) return <span className="hf-subtle"><Trans>none yet</Trans></span>
+  if (check === null)
+    return (
+      <span className="hf-subtle">
+        <Trans>none yet</Trans>
+      </span>
+    )
   const { startedAt, finishedAt, files, bytes, repaired, lost } = check
   return (
     <>

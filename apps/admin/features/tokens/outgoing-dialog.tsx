@@ -37,7 +37,13 @@ export function OutgoingDialog({ onClose }: { onClose: () => void }) {
   })
   if (made !== null) return <NewTokenDialog made={made} onClose={onClose} />
   return (
-    <FormDialog form={form} title={t`Add an outgoing webhook`} confirm={t`Add`} variant="medium" onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`Add an outgoing webhook`}
+      confirm={t`Add`}
+      variant="medium"
+      onClose={onClose}
+    >
       <TextField
         field={form.field('name')}
         label={t`Name`}

@@ -40,12 +40,10 @@ export function RotateDialog({ program, onClose }: { program: ProgramView; onClo
       confirm={t`Create token`}
       onClose={onClose}
     >
-      <Content component="p"><Trans>Configure the program with the new token before the previous token expires.</Trans></Content>
-      <SelectField
-        field={form.field('overlapMs')}
-        label={t`Previous token expires`}
-        options={overlaps}
-      />
+      <Content component="p">
+        <Trans>Configure the program with the new token before the previous token expires.</Trans>
+      </Content>
+      <SelectField field={form.field('overlapMs')} label={t`Previous token expires`} options={overlaps} />
       <SelectField field={form.field('days')} label={t`New token lifetime`} options={lives} />
     </FormDialog>
   )

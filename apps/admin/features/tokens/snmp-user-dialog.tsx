@@ -43,7 +43,12 @@ export function SnmpUserDialog({ program, onClose }: { program: ProgramView; onC
   })
   const level = form.watch('level')
   return (
-    <FormDialog form={form} title={t`SNMPv3 user for ${{ name: program.name }}`} confirm={t`Save`} onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`SNMPv3 user for ${{ name: program.name }}`}
+      confirm={t`Save`}
+      onClose={onClose}
+    >
       <Content component="p">
         <Trans>Enter the same values as on the device. Saved passwords are never shown.</Trans>
       </Content>

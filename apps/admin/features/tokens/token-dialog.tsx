@@ -32,7 +32,13 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
   })
   if (made !== null) return <NewTokenDialog made={made} onClose={onClose} />
   return (
-    <FormDialog form={form} title={t`Add a program`} confirm={t`Create token`} variant="medium" onClose={onClose}>
+    <FormDialog
+      form={form}
+      title={t`Add a program`}
+      confirm={t`Create token`}
+      variant="medium"
+      onClose={onClose}
+    >
       <TextField
         field={form.field('name')}
         label={t`Name`}

@@ -39,7 +39,9 @@ const columns: Column<ProgramView>[] = [
     cell: (program) => (
       <>
         <Purpose program={program} />
-        {program.snmpUser && <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>}
+        {program.snmpUser && (
+          <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>
+        )}
       </>
     ),
   },
@@ -67,9 +69,7 @@ function Purpose({ program: { can, pushTo, waiting } }: { program: ProgramView }
   return (
     <>
       <Trans>Outgoing webhook</Trans>
-      <div className="hf-subtle">
-        {t`${{ host: new URL(pushTo).host }}, ${{ count: waiting }} queued`}
-      </div>
+      <div className="hf-subtle">{t`${{ host: new URL(pushTo).host }}, ${{ count: waiting }} queued`}</div>
     </>
   )
 }
@@ -105,7 +105,9 @@ export function TokensTab() {
   ]
   return (
     <Card>
-      <CardTitle component="h2"><Trans>Tokens for programs</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Tokens for programs</Trans>
+      </CardTitle>
       <CardBody>
         <Content component="p">
           <Trans>
@@ -119,7 +121,9 @@ export function TokensTab() {
         </Content>
         {may('tokens.create') && (
           <Flex gap={{ default: 'gapSm' }}>
-            <Button onClick={() => setIsAdding(true)}><Trans>Add a program</Trans></Button>
+            <Button onClick={() => setIsAdding(true)}>
+              <Trans>Add a program</Trans>
+            </Button>
             <Button variant="secondary" onClick={() => setIsAddingWebhook(true)}>
               <Trans>Add an outgoing webhook</Trans>
             </Button>

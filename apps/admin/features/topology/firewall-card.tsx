@@ -26,7 +26,9 @@ const columns: Column<Passage>[] = [
 export function FirewallCard({ view: { passages, nftables } }: { view: TopologyView }) {
   return (
     <Card isCompact>
-      <CardTitle component="h2"><Trans>Required firewall rules</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Required firewall rules</Trans>
+      </CardTitle>
       <CardBody>
         <DataTable
           label={t`Required firewall rules`}
@@ -37,7 +39,9 @@ export function FirewallCard({ view: { passages, nftables } }: { view: TopologyV
         />
         {nftables.length > 0 && (
           <div className={css.faults}>
-            <Content component="p"><Trans>The same rules for the nftables “forward” chain:</Trans></Content>
+            <Content component="p">
+              <Trans>The same rules for the nftables “forward” chain:</Trans>
+            </Content>
             <ClipboardCopy
               key={nftables.join()}
               variant={ClipboardCopyVariant.expansion}

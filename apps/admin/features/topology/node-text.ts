@@ -20,8 +20,7 @@ export function describeNode(
   const atHome = waiting.atHome ?? 0
   if (state === 'unreachable') return { text: t`Unreachable`, look: 'danger' }
   if (state === 'cut') {
-    const cut =
-      since === null ? t`Link down` : t`Link down for ${{ duration: formatDuration(now - since) }}`
+    const cut = since === null ? t`Link down` : t`Link down for ${{ duration: formatDuration(now - since) }}`
     return { text: atHome > 0 ? t`${{ state: cut }}, ${{ count: atHome }} queued` : cut, look: 'danger' }
   }
   // One that is off is told of at its own place.
@@ -30,9 +29,14 @@ export function describeNode(
     (path) => path.from === node.id && path.state === 'closed' && there.has(path.to),
   )
   const missed = new Set(closed.map(({ to }) => to)).size
-  if (missed > 0) return { text: plural(missed, { one: 'Cannot reach # node', other: 'Cannot reach # nodes' }), look: 'warning' }
+  if (missed > 0)
+    return {
+      text: plural(missed, { one: 'Cannot reach # node', other: 'Cannot reach # nodes' }),
+      look: 'warning',
+    }
   const waits = atHome + (waiting.there ?? 0)
-  if (waits > 0) return { text: plural(waits, { one: '# message queued', other: '# messages queued' }), look: 'warning' }
+  if (waits > 0)
+    return { text: plural(waits, { one: '# message queued', other: '# messages queued' }), look: 'warning' }
   if (node.kind === 'member') return { text: node.isLeader ? t`Leader` : t`Online`, look: 'ok' }
   return { text: delayMs === null ? t`Online` : t`Online, ${{ latency: formatMs(delayMs) }}`, look: 'ok' }
 }

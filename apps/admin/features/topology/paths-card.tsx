@@ -40,7 +40,9 @@ export function PathsCard({ view }: { view: TopologyView }) {
   const faults = faultsOf(paths)
   return (
     <Card isCompact>
-      <CardTitle component="h2"><Trans>Network paths</Trans></CardTitle>
+      <CardTitle component="h2">
+        <Trans>Network paths</Trans>
+      </CardTitle>
       <CardBody>
         <Content component="p">
           <Trans>Every 10 minutes, each node tests the ports that it needs on the other nodes.</Trans>
@@ -88,7 +90,8 @@ function Ways({ ways }: { ways: readonly PathView[] }) {
   const numbers = (state: PathView['state']) =>
     ways.filter((way) => way.state === state).map(({ number }) => number)
   const [closed, unknown] = [numbers('closed'), numbers('unknown')]
-  if (closed.length > 0) return <StatusLabel status="alert">{t`${{ ports: closed.join(', ') }} closed`}</StatusLabel>
+  if (closed.length > 0)
+    return <StatusLabel status="alert">{t`${{ ports: closed.join(', ') }} closed`}</StatusLabel>
   if (unknown.length > 0) return <StatusLabel status="offline">{t`Unknown`}</StatusLabel>
   return <StatusLabel status="ok" />
 }

@@ -116,7 +116,9 @@ export function TopologyPage() {
               )}
               <StackItem>
                 <Card isCompact>
-                  <CardTitle component="h2"><Trans>All nodes</Trans></CardTitle>
+                  <CardTitle component="h2">
+                    <Trans>All nodes</Trans>
+                  </CardTitle>
                   <CardBody>
                     <NodesTable view={view} />
                   </CardBody>

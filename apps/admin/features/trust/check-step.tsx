@@ -25,7 +25,12 @@ export function CheckStep({ host, code }: CheckStepProps) {
   const url = urlOf(host)
   if (isThere)
     return (
-      <Alert variant="success" isInline component="h3" title={t`If the browser showed no warning, you are done`}>
+      <Alert
+        variant="success"
+        isInline
+        component="h3"
+        title={t`If the browser showed no warning, you are done`}
+      >
         <Trans>This page opens without a warning only in browsers that trust the CA.</Trans>
       </Alert>
     )

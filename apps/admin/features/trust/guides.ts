@@ -62,7 +62,9 @@ export const guides = {
       {
         text: t`Open Settings > Profile Downloaded. Compare the certificate’s fingerprint under More Details, then choose Install.`,
       },
-      { text: t`Open Settings > General > About > Certificate Trust Settings, and turn on full trust for the CA.` },
+      {
+        text: t`Open Settings > General > About > Certificate Trust Settings, and turn on full trust for the CA.`,
+      },
     ],
   },
   android: {
@@ -129,7 +131,10 @@ export const guides = {
     file: crt,
     check: 'sha256sum holdfast-ca.crt',
     steps: [
-      { text: t`Convert it to PEM format for programs:`, command: 'openssl x509 -in holdfast-ca.crt -out holdfast-ca.pem' },
+      {
+        text: t`Convert it to PEM format for programs:`,
+        command: 'openssl x509 -in holdfast-ca.crt -out holdfast-ca.pem',
+      },
       {
         text: t`When you sign in, the command shows the fingerprint and asks you to confirm it. In a script, pass the file instead:`,
         command: 'holdfast login --url https://NODE --user NAME --password-file FILE --ca holdfast-ca.pem',

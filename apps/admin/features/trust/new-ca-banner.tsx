@@ -27,7 +27,9 @@ export function NewCaBanner() {
                 certificate warning.
               </Trans>
             </span>
-            <Link href={paths.trust(data.code)}><Trans>Show instructions</Trans></Link>
+            <Link href={paths.trust(data.code)}>
+              <Trans>Show instructions</Trans>
+            </Link>
           </span>
         </Banner>
       )}

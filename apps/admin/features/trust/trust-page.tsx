@@ -35,7 +35,11 @@ export function TrustPage() {
       title={facility === null ? t`Trust this node` : t`Trust ${facility}`}
       description={t`The facility works without the internet, so it has its own certificate authority (CA). Once your computer or phone trusts this CA, the browser warns you only if someone intercepts the connection.`}
       isWide
-      footer={<a href={paths.overview()}><Trans>Go to Holdfast</Trans></a>}
+      footer={
+        <a href={paths.overview()}>
+          <Trans>Go to Holdfast</Trans>
+        </a>
+      }
     >
       <Title headingLevel="h2" size="md" className="hf-gap-below">
         <Trans>1. Compare the fingerprint</Trans>

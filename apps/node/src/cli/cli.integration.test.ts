@@ -263,7 +263,11 @@ describe('talking', () => {
     expect(await json(['pin', 'ops', String(seq), '--profile', 'bob'])).toMatchObject([{ seq, pinned: true }])
     expect(await json(['pins', 'ops'])).toMatchObject([{ seq, body: 'the gate opens at six' }])
     await json(['pin', 'ops', String(seq), '--remove'])
-    expect(await holdfast(['pins', 'ops'])).toEqual({ code: 0, out: 'There are no pinned messages.\n', err: '' })
+    expect(await holdfast(['pins', 'ops'])).toEqual({
+      code: 0,
+      out: 'There are no pinned messages.\n',
+      err: '',
+    })
   })
 
   test('chat sends each line and shows who is here', async () => {

@@ -22,7 +22,8 @@ async function readShort<T>(
   try {
     await using file = await open(path, 'r')
     const { size } = await file.stat()
-    if (size > maxBytes) throw new CommandError(`${path} is too large (${size} bytes) to contain the ${what}.`)
+    if (size > maxBytes)
+      throw new CommandError(`${path} is too large (${size} bytes) to contain the ${what}.`)
     return decode(await file.readFile())
   } catch (cause) {
     if (cause instanceof CommandError) throw cause

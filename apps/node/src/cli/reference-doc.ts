@@ -42,7 +42,8 @@ function section(command: Command, parent: string, level: number): string {
     return `${heading}\n${command.commands.map((child) => section(child, path, level + 1)).join('\n')}`
   const usage = `\`\`\`\n${path} ${command.usage()}\n\`\`\`\n`
   const rows = [...command.registeredArguments.map(argumentRow), ...command.options.map(optionRow)]
-  const table = rows.length === 0 ? '' : `\n| Argument or option | Description |\n|---|---|\n${rows.join('\n')}\n`
+  const table =
+    rows.length === 0 ? '' : `\n| Argument or option | Description |\n|---|---|\n${rows.join('\n')}\n`
   return `${heading}\n${usage}${table}${remarks(command)}`
 }
 

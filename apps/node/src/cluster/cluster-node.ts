@@ -444,10 +444,7 @@ export class ClusterNode {
       this.divergenceNoted = true
       await row.update()
     } catch (error) {
-      this.o.logger.debug(
-        { err: error },
-        "could not update this node's cluster record; retrying",
-      )
+      this.o.logger.debug({ err: error }, "could not update this node's cluster record; retrying")
     } finally {
       this.announcing = false
     }

@@ -16,8 +16,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     mode: 'cluster',
     isGateway: false,
     leads: () => cluster.log.leads,
-    readOnly: () =>
-      cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster is read-only.'),
+    readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster is read-only.')),
     unfit: () => cluster.unfitBecause,
     leader: () => cluster.leader()?.id ?? null,
     voters: () => cluster.voterCount,
@@ -81,10 +80,7 @@ export class MemberPart implements Part {
     const { alerts, holds, logger } = core
     if (writable || holds.reason !== null) alerts.clear('quorum')
     else alerts.raise('alert', 'quorum', reason ?? 'The cluster is read-only.')
-    logger.warn(
-      { writable, reason },
-      writable ? 'the cluster is writable' : 'the cluster is read-only',
-    )
+    logger.warn({ writable, reason }, writable ? 'the cluster is writable' : 'the cluster is read-only')
     broadcast({
       t: 'notice',
       level: writable ? 'info' : 'alert',

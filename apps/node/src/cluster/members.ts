@@ -60,10 +60,7 @@ export class Members {
     assertOneState(this.cluster)
     // The keys of the authorities are given to nodes that vote, over the peer link, and to nobody who asks from outside.
     if (this.pinsKeys && (value.publicKey === undefined || value.webKey === undefined))
-      throw new HoldfastError(
-        'bad-request',
-        'The new node sent no keys; update it to this version.',
-      )
+      throw new HoldfastError('bad-request', 'The new node sent no keys; update it to this version.')
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
     this.admitting = true
@@ -394,7 +391,10 @@ export function assertOwnPlace(
 ): void {
   for (const other of nodes)
     if (other.id !== id && other.address === address && other.raftPort === raftPort)
-      throw new HoldfastError('conflict', `The node ${other.name} already uses ${address}; nothing was changed.`)
+      throw new HoldfastError(
+        'conflict',
+        `The node ${other.name} already uses ${address}; nothing was changed.`,
+      )
 }
 
 /** A new node takes the state of one of the others; while they differ nobody knows whether of the right one. */

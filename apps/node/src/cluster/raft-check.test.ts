@@ -69,7 +69,9 @@ test('regression: a new member whose list of members is out of date asks for its
   const check = new RaftCheck(neighbours as unknown as RaftCheckOptions)
   check.start()
   await started
-  check.ended('etcd exited (code 1): discovery failed: error validating peerURLs {…}: member count is unequal')
+  check.ended(
+    'etcd exited (code 1): discovery failed: error validating peerURLs {…}: member count is unequal',
+  )
   expect(restart).toHaveBeenCalledOnce()
   expect(places.loss).toBe('the cluster membership has changed since it was added')
 })

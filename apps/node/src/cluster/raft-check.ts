@@ -148,9 +148,7 @@ export class RaftCheck {
   async #examine(heard: RaftPlace, by: string): Promise<void> {
     const log = await this.#readLog(0)
     if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
-      this.#foundOut(
-        `its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`,
-      )
+      this.#foundOut(`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
   }
 
   /** Compares once more, as a member is connected again. */
@@ -208,8 +206,7 @@ export class RaftCheck {
         log.takePart()
         return
       }
-      if (loss === null)
-        log.wait('This node is waiting for the other nodes to verify its Raft log.')
+      if (loss === null) log.wait('This node is waiting for the other nodes to verify its Raft log.')
       else this.#tell(loss)
       const wasLeftOut = this.isLeftOut
       this.isLeftOut = start === 'rejoin'

@@ -98,10 +98,7 @@ export class RotationMember {
     folder.interconnect = await adoptInterconnect(folder.path, authority, { ...names, key, issued })
     await forgetNextAuthority(folder.path, authority)
     this.#cluster.reload()
-    logger.info(
-      { authority: authorityId(authority) },
-      'received a certificate from the cluster CA',
-    )
+    logger.info({ authority: authorityId(authority) }, 'received a certificate from the cluster CA')
   }
 
   async #restart(): Promise<void> {

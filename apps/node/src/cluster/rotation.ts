@@ -43,10 +43,7 @@ export class InterconnectRotation implements Part {
       if (this.#cluster.log.leads) await this.#leader.look()
       this.#tell()
     } catch (error) {
-      this.#core.logger.debug(
-        { err: error },
-        'a key rotation step failed; retrying',
-      )
+      this.#core.logger.debug({ err: error }, 'a key rotation step failed; retrying')
     } finally {
       this.#isBusy = false
     }

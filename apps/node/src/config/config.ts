@@ -179,7 +179,9 @@ export const configSchema = z
       .min(1)
       .max(1_000_000)
       .default(limits.connections)
-      .describe('Maximum number of concurrent TCP connections. Further connections are closed before the TLS handshake.'),
+      .describe(
+        'Maximum number of concurrent TCP connections. Further connections are closed before the TLS handshake.',
+      ),
     maxConnectionsPerAddress: z
       .int()
       .min(0)
@@ -190,7 +192,9 @@ export const configSchema = z
     headersTimeoutMs: timeoutSchema
       .default(10_000)
       .describe('Timeout in ms for the TLS handshake, and separately for the headers of a request.'),
-    requestTimeoutMs: timeoutSchema.default(60_000).describe('Timeout in ms for a complete request, including its body.'),
+    requestTimeoutMs: timeoutSchema
+      .default(60_000)
+      .describe('Timeout in ms for a complete request, including its body.'),
     hstsSeconds: z
       .int()
       .min(0)

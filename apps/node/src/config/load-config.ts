@@ -109,7 +109,9 @@ async function fromFile(path: string): Promise<Raw> {
   for (const key of Object.keys(value)) {
     if (!(configKeys as string[]).includes(key)) {
       const known = configKeys.filter((k) => k !== 'dataDir').join(', ')
-      throw new ConfigError(`The settings file ${path} has an unknown setting "${key}". Available settings: ${known}.`)
+      throw new ConfigError(
+        `The settings file ${path} has an unknown setting "${key}". Available settings: ${known}.`,
+      )
     }
   }
   return value as Raw

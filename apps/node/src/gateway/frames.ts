@@ -40,10 +40,7 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
   const type = (value as { t?: unknown } | null)?.t
   if (typeof type !== 'string' || !Object.hasOwn(clientFrames, type)) {
     return {
-      error: new HoldfastError(
-        'bad-request',
-        'A frame must be an object whose "t" is a known frame type.',
-      ),
+      error: new HoldfastError('bad-request', 'A frame must be an object whose "t" is a known frame type.'),
       id: undefined,
       counts: true,
     }

@@ -73,7 +73,7 @@ async function callerOf(
   if (caller.can === undefined)
     throw new HoldfastError(
       'forbidden',
-      "Webhooks require a program token. Create one with: holdfast webhook create CHANNEL",
+      'Webhooks require a program token. Create one with: holdfast webhook create CHANNEL',
     )
   const refusal = refusalOf('messages.post', caller)
   if (refusal === null) return caller

@@ -110,8 +110,7 @@ export class TrpcSockets {
 
   /** Closes every socket; the browsers come back and are told what holds then. */
   closeAll(): void {
-    for (const { socket } of this.#watchers)
-      socket.close(closeCodes.shuttingDown, 'the node is unavailable')
+    for (const { socket } of this.#watchers) socket.close(closeCodes.shuttingDown, 'the node is unavailable')
   }
 
   /** Looks at every session again; closes those that ended or whose person has another role now. */

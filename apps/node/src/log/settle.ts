@@ -41,4 +41,5 @@ export const noChanges = (reason: string) => new HoldfastError('no-quorum', reas
 export const isWithoutMajority = (error: unknown): boolean =>
   error instanceof HoldfastError && error.code === 'no-quorum'
 const busy = () => new HoldfastError('busy', 'The node is overloaded; send again in a moment.')
-export const lostWriter = () => new HoldfastError('internal', 'The writer thread failed; the node is restarting.')
+export const lostWriter = () =>
+  new HoldfastError('internal', 'The writer thread failed; the node is restarting.')

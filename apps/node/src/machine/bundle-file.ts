@@ -36,8 +36,5 @@ export async function openBundle(file: string): Promise<FileHandle> {
   if (about.isFile()) return handle
   await handle.close()
   const kind = about.isDirectory() ? 'a folder' : 'not a regular file'
-  throw new BundleError(
-    'unreadable',
-    `${file} is ${kind}: specify the bundle file, holdfast-VERSION.raucb.`,
-  )
+  throw new BundleError('unreadable', `${file} is ${kind}: specify the bundle file, holdfast-VERSION.raucb.`)
 }

@@ -206,8 +206,7 @@ function parseManifest(text: string, file: string): Manifest {
     manifest.root.length === 32 &&
     Number.isInteger(manifest.treeBytes) &&
     manifest.treeBytes > 0
-  if (!good)
-    throw new BundleError('not-a-bundle', `The bundle ${file} does not have a Holdfast manifest.`)
+  if (!good) throw new BundleError('not-a-bundle', `The bundle ${file} does not have a Holdfast manifest.`)
   return manifest
 }
 
@@ -241,7 +240,9 @@ const payload = ({ handle, file, tree }: { handle: FileHandle; file: string; tre
 
 async function readContents(handle: FileHandle, file: string, tree: VerityTree): Promise<BundleContents> {
   const wrong = (why: string, cause?: unknown) =>
-    new BundleError('not-a-bundle', `The contents list of the bundle ${file} is not valid: ${why}.`, { cause })
+    new BundleError('not-a-bundle', `The contents list of the bundle ${file} is not valid: ${why}.`, {
+      cause,
+    })
   let value: unknown
   try {
     const bytes = await (await payload({ handle, file, tree })).read(contentsFile, maxContentsBytes)

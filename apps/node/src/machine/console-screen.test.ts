@@ -68,7 +68,10 @@ test('a time server that is no address changes nothing', async () => {
 
 test('the log of all units of the machine is shown, and does not drive the terminal', async () => {
   const log = 'one\nSET-UP-REFUSED \x1b[2Jtwo\n'
-  const { text, ran } = await typing([[/Type a number, then press Enter/, '3'], [/Recover:/, '2'], goesOn], log)
+  const { text, ran } = await typing(
+    [[/Type a number, then press Enter/, '3'], [/Recover:/, '2'], goesOn],
+    log,
+  )
   expect(ran[0]?.join(' ')).toContain('-u holdfast* ')
   expect(text).toContain('one\r\nSET-UP-REFUSED \\x1b[2Jtwo')
 })

@@ -149,9 +149,7 @@ export class ConsoleScreen {
     if (typed === '') return set
     const servers = typed === '-' ? [] : typed.split(/\s+/)
     if (servers.length <= maxTimeServers && servers.every(isAddress)) return servers
-    await this.#tell(
-      `Enter at most ${maxTimeServers} time servers, as IP addresses such as 10.0.0.2.`,
-    )
+    await this.#tell(`Enter at most ${maxTimeServers} time servers, as IP addresses such as 10.0.0.2.`)
     return null
   }
 
@@ -162,8 +160,7 @@ export class ConsoleScreen {
     )
     if (typed === '') return
     const at = typedTime(typed)
-    if (at === null)
-      return await this.#tell(`Enter the date and time as YYYY-MM-DD HH:MM, such as ${now}.`)
+    if (at === null) return await this.#tell(`Enter the date and time as YYYY-MM-DD HH:MM, such as ${now}.`)
     // The node believes it at once, so a mistyped year would delete messages.
     const day = new Date(at).toUTCString().slice(0, 16)
     const sure = await this.#ask(

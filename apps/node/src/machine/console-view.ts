@@ -48,9 +48,7 @@ export function screenLines(
   ]
   if (facts.facility) lines.push(...row('Facility', `${facts.facility}, node ${facts.nodeName ?? '-'}`))
   const addresses = facts.addresses.map((address) => url(address, facts.port))
-  lines.push(
-    ...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: check the network cable'])),
-  )
+  lines.push(...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: check the network cable'])))
   lines.push(...row('CA fingerprint', ...fingerprintLines(facts.caFingerprint)))
   if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every boot needs the HF-KEY stick'))
   if (facts.setup) lines.push(...row('Set-up', facts.setup))

@@ -42,9 +42,7 @@ export async function decideHealth(options: HealthOptions): Promise<boolean> {
     // This comes first: once the version is confirmed, clients can connect at any start, and the other version may not be
     // able to read what they write.
     if (state !== null && state.phase !== 'installed')
-      await slots
-        .giveUpOther()
-        .catch((error: Error) => say(`${error.message}; will retry at the next start`))
+      await slots.giveUpOther().catch((error: Error) => say(`${error.message}; will retry at the next start`))
     if (trial) {
       await journal.enter({ ...state, phase: 'confirmed', reason: null })
       await options.open()

@@ -22,7 +22,8 @@ export const maxTimeServers = 8
 export function addressFault(address: string): string | null {
   const [host = '', prefix = '', more] = address.split('/')
   const family = ipFamily(host)
-  if (family === 0 || more !== undefined) return 'Enter an address with its prefix length, such as 10.0.0.5/24.'
+  if (family === 0 || more !== undefined)
+    return 'Enter an address with its prefix length, such as 10.0.0.5/24.'
   const bits = family === 4 ? 32 : 128
   if (!/^\d{1,3}$/.test(prefix) || Number(prefix) < 1 || Number(prefix) > bits)
     return `The prefix length must be 1 to ${bits}, such as 24.`

@@ -189,7 +189,8 @@ export function mustHaveRoom(bytes: number, freeBytes: number): void {
 function backup({ backupAgeHours }: PreflightFacts): PreflightFinding {
   const mend =
     'Create a backup and copy it to another machine: the update keeps copies of the databases, but on the same disk.'
-  if (backupAgeHours === null) return { check: 'backup', level: 'warn', found: 'No backup is recorded.', mend }
+  if (backupAgeHours === null)
+    return { check: 'backup', level: 'warn', found: 'No backup is recorded.', mend }
   if (backupAgeHours > oldBackupHours)
     return {
       check: 'backup',
@@ -210,7 +211,8 @@ export function quorum(cluster: VoterCount | null): PreflightFinding {
       mend: null,
     }
   const without = cluster.healthy - 1
-  if (without > cluster.voters / 2) return ok('quorum', `${without} of ${cluster.voters} nodes stay available`)
+  if (without > cluster.voters / 2)
+    return ok('quorum', `${without} of ${cluster.voters} nodes stay available`)
   if (mayPause(cluster))
     return {
       check: 'quorum',

@@ -30,9 +30,7 @@ export async function prepareMachine(options: {
     say,
     giveUpNew: () =>
       giveUpNew(slots).catch((error: Error) =>
-        say(
-          `Could not disable the new version; will retry once the node is serving: ${error.message}`,
-        ),
+        say(`Could not disable the new version; will retry once the node is serving: ${error.message}`),
       ),
   })
   const trial = update?.phase === 'trial' && update.slot === slot

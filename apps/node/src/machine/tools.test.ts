@@ -26,7 +26,5 @@ test('a program that is missing, or that does not end, is named', async () => {
   await expect(runTool('holdfast-none', [])).rejects.toThrow(
     'holdfast-none failed: spawn holdfast-none ENOENT',
   )
-  await expect(shell('echo begun; exec sleep 60', 100)).rejects.toThrow(
-    'sh failed: it timed out after 0.1 s',
-  )
+  await expect(shell('echo begun; exec sleep 60', 100)).rejects.toThrow('sh failed: it timed out after 0.1 s')
 })

@@ -116,9 +116,7 @@ export class PeerClient implements Disposable {
       { method: 'GET', path },
       { timeoutMs: streamStallMs, signal },
     )
-    response.setTimeout(streamStallMs, () =>
-      asked.destroy(this.#error('timeout', 'the transfer stalled')),
-    )
+    response.setTimeout(streamStallMs, () => asked.destroy(this.#error('timeout', 'the transfer stalled')))
     if (response.statusCode !== 200) throw await this.#refusal(response)
     return response
   }

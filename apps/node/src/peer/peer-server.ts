@@ -229,9 +229,7 @@ export class PeerServer implements AsyncDisposable {
       this.refused.notMembers += 1
       this.#log(
         nodeId,
-        member === null
-          ? 'it is not a member of the cluster'
-          : 'its key does not match its registered key',
+        member === null ? 'it is not a member of the cluster' : 'its key does not match its registered key',
       )
       const message = `Node ${nodeId} is not a member of this cluster.`
       return refusal(403, 'forbidden', message, { [notMemberHeader]: String(index()) })

@@ -221,7 +221,10 @@ async function checkDatabase(path: string, facts: SnapshotFacts, signal: AbortSi
     chain === facts.chain
   )
     return
-  throw new SnapshotError('wrong-log', "The snapshot's state differs from the state that its sender reported.")
+  throw new SnapshotError(
+    'wrong-log',
+    "The snapshot's state differs from the state that its sender reported.",
+  )
 }
 
 /** The check opened it as a database, which may leave empty files beside it. */

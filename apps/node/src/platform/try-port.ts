@@ -65,7 +65,11 @@ export function tryPort({ host, port, authorities, own, name }: Door): Promise<{
     })
     socket.once('secureConnect', () => {
       const shown = socket.getPeerCertificate().subject?.CN
-      end(name === undefined || shown === name ? null : 'a different node of this facility responds at this address')
+      end(
+        name === undefined || shown === name
+          ? null
+          : 'a different node of this facility responds at this address',
+      )
     })
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) => {
       const known = problems[code]

@@ -106,10 +106,7 @@ export class Passwords {
     const hasRoom =
       waiting.length < passwordLimits.waitingHashes || (rank === 'known' && waiting.of(who) === 0)
     if (!hasRoom)
-      throw new HoldfastError(
-        'busy',
-        'too many sign-ins are in progress: try again in a few seconds',
-      )
+      throw new HoldfastError('busy', 'too many sign-ins are in progress: try again in a few seconds')
     return new Promise((resolve) => waiting.push(who, resolve))
   }
 }

@@ -57,10 +57,7 @@ export class SetupCode {
     this.#take(key)
     const digits = normaliseCode(typed, codeCharacters)
     if (digits === null || !secretsEqual(groupCode(digits), code)) {
-      throw new HoldfastError(
-        'wrong-code',
-        'The set-up code is wrong: check it on the node console.',
-      )
+      throw new HoldfastError('wrong-code', 'The set-up code is wrong: check it on the node console.')
     }
     this.#forgive(key)
   }

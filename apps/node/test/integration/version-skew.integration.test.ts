@@ -77,9 +77,7 @@ test('nodes of two versions run together; what needs the newer one waits for the
     if (done === nodes.length - 1) break
     await expect(setKey(node)).rejects.toMatchObject({
       code: 'conflict',
-      message: expect.stringContaining(
-        `needs version ${newer} on every cluster node, but one runs ${older}`,
-      ),
+      message: expect.stringContaining(`needs version ${newer} on every cluster node, but one runs ${older}`),
     })
     // What both versions know still works, through either node.
     for (const each of nodes) {

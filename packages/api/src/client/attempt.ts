@@ -75,7 +75,8 @@ export class Attempt {
     }
     this.#socket = socket
     this.#timer = setTimeout(
-      () => this.#fail(new UnreachableError(`${url} did not respond within ${Math.round(timeoutMs / 1000)} s.`)),
+      () =>
+        this.#fail(new UnreachableError(`${url} did not respond within ${Math.round(timeoutMs / 1000)} s.`)),
       timeoutMs,
     )
     socket.onopen = () => {

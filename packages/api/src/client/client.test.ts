@@ -69,9 +69,7 @@ test('a page that no node lets in is told the setting: browsers say no reason', 
   const error = await new Promise<Error>((resolve) =>
     client.on('state', (change) => change.error && resolve(change.error)),
   )
-  expect(error.message).toContain(
-    'does not allow the origin https://wall.internal (setting allowedOrigins)',
-  )
+  expect(error.message).toContain('does not allow the origin https://wall.internal (setting allowedOrigins)')
 })
 
 test('a request for history too many is refused by its promise, as everything else is', async () => {

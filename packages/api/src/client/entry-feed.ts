@@ -156,7 +156,9 @@ export class EntryFeed {
     const cursor = typeof id === 'number' ? this.#fills.get(id) : undefined
     if (!cursor) return false
     this.#fills.delete(id as number)
-    this.#options.onFailure(new Error(`The node refused to send entries of ${cursor.channel}: ${error.message}`))
+    this.#options.onFailure(
+      new Error(`The node refused to send entries of ${cursor.channel}: ${error.message}`),
+    )
     this.#later(cursor)
     return true
   }

@@ -111,7 +111,8 @@ test('nodes are looked for when none of the known ones answers, for a mutation o
         : Promise.reject(new UnreachableError('a.', { mayHaveArrived: first === 'breaks' }))
     const call = createFailover({ nodes, send, hedgeMs: 10, repeatable: false })
     const answer = call('/x', { method }, () => {})
-    if (method === 'POST' && first === 'breaks') await expect(answer).rejects.toThrow(/outcome of this request is unknown/)
+    if (method === 'POST' && first === 'breaks')
+      await expect(answer).rejects.toThrow(/outcome of this request is unknown/)
     else expect(await (await answer).text()).toBe('found')
   }
   expect(looks).toBe(2)
@@ -197,7 +198,9 @@ describe('the fetch of Node knows whether a request can have arrived', () => {
       const nodes = new NodeList([await silent(2_000), await silent(10_000)])
       using send = createNodeFetch({})
       const call = createFailover({ nodes, send, hedgeMs: 2_000, repeatable: false })
-      await expect(call('/x', { method }, () => {})).rejects.toThrow(/^None of 2 .* no connection within 10 s$/)
+      await expect(call('/x', { method }, () => {})).rejects.toThrow(
+        /^None of 2 .* no connection within 10 s$/,
+      )
     },
   )
 })

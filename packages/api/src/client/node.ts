@@ -133,7 +133,9 @@ export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
         isConnected = true
         tellCertificate(trust, socket)
       })
-      request.on('timeout', () => request.destroy(new Error(`no response within ${requestTimeoutMs / 1000} s`)))
+      request.on('timeout', () =>
+        request.destroy(new Error(`no response within ${requestTimeoutMs / 1000} s`)),
+      )
       request.on('error', fail)
       request.end(body)
     })

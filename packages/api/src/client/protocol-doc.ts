@@ -13,7 +13,8 @@ const meanings: {
 } = {
   auth: {
     token: 'Session token; omitted in a browser, which sends its cookie.',
-    proof: 'DPoP proof of the device key over the nonce from `hello`; required for sessions bound to a device.',
+    proof:
+      'DPoP proof of the device key over the nonce from `hello`; required for sessions bound to a device.',
     client: 'Client name and version.',
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
@@ -136,18 +137,17 @@ function limitTable(): string {
     ],
     [`${limits.pageEntries}`, 'entries in one page'],
     [`${limits.pageBytes} bytes`, 'size of a page’s entries after which it ends early, with `more`'],
-    [
-      `${limits.connectionQueueBytes} bytes`,
-      'bytes queued on a connection before the node skips entries',
-    ],
+    [`${limits.connectionQueueBytes} bytes`, 'bytes queued on a connection before the node skips entries'],
     [`${limits.authTimeoutMs / 1000} s`, 'time from connecting to `auth`'],
     [`${limits.silenceMs / 1000} s`, 'idle time before the node pings; it disconnects after twice this time'],
     [`${limits.connections}`, 'connections per node'],
     [`${limits.connectionsPerPerson}`, 'connections per person'],
   ]
-  return ['| Limit | Applies to |', '|---|---|', ...rows.map(([bound, what]) => `| ${bound} | ${what} |`)].join(
-    '\n',
-  )
+  return [
+    '| Limit | Applies to |',
+    '|---|---|',
+    ...rows.map(([bound, what]) => `| ${bound} | ${what} |`),
+  ].join('\n')
 }
 
 function codeList(): string {

@@ -255,8 +255,7 @@ function uploadTo(
       // The rest of the rejected body would compete with the smaller parts.
       if (refusal instanceof ProxyLimitError) void running.abort()
       reject(
-        refusal ??
-          new UnreachableError(`The upload to ${node} failed: ${error.message}`, { cause: error }),
+        refusal ?? new UnreachableError(`The upload to ${node} failed: ${error.message}`, { cause: error }),
       )
     },
   })
@@ -284,8 +283,5 @@ function refusalIn(response: HttpResponse): HoldfastError | null {
   const code = response.getHeader('Holdfast-Error')
   if (!isErrorCode(code)) return response.getStatus() === 413 ? new ProxyLimitError() : null
   // An answer to HEAD has no words.
-  return new HoldfastError(
-    code,
-    response.getBody()?.trim() || 'The node cannot continue this upload now.',
-  )
+  return new HoldfastError(code, response.getBody()?.trim() || 'The node cannot continue this upload now.')
 }

@@ -23,10 +23,7 @@ export const mustChangePassword = () =>
   )
 
 export const deviceRequired = () =>
-  new HoldfastError(
-    'device-required',
-    'This facility allows only approved devices. Enrol this device.',
-  )
+  new HoldfastError('device-required', 'This facility allows only approved devices. Enrol this device.')
 
 /** Why the call is refused; null: it is not. `input` is as it came: what it means for the check is checked again after. */
 export function refusalOf(

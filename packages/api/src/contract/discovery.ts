@@ -26,10 +26,14 @@ const staticPeerSchema = z
 export const discoverySettingsSchema = z.object({
   enabled: z
     .boolean()
-    .describe('Announce this node and discover others. When off, the node sends no discovery packets and opens no discovery ports.'),
+    .describe(
+      'Announce this node and discover others. When off, the node sends no discovery packets and opens no discovery ports.',
+    ),
   interfaces: z
     .union([z.literal('lan'), z.array(interfaceNameSchema).max(maxInterfaces)])
-    .describe('`lan` selects the local network interfaces; a list of names selects exactly those interfaces.'),
+    .describe(
+      '`lan` selects the local network interfaces; a list of names selects exactly those interfaces.',
+    ),
   mdns: z.boolean().describe('Announce `_holdfast._tcp` by mDNS/DNS-SD on 5353/udp.'),
   beacon: z.boolean().describe('Send and answer signed beacons on 7447/udp.'),
   staticPeers: z

@@ -38,10 +38,20 @@ export const needs: readonly Need[] = [
     port: 'https',
     why: 'browsers, apps and programs that cannot reach other nodes',
   },
-  { from: 'edge', to: 'member', port: 'https', why: 'replication from one core node, with failover to the others' },
+  {
+    from: 'edge',
+    to: 'member',
+    port: 'https',
+    why: 'replication from one core node, with failover to the others',
+  },
   { from: 'relay', to: 'member', port: 'https', why: 'client connections forwarded to a core node' },
   { from: 'member', to: 'member', port: 'https', why: 'joining the cluster through any existing node' },
-  { from: 'member', to: 'member', port: 'peer', why: 'snapshots, presence, and writes forwarded to the leader' },
+  {
+    from: 'member',
+    to: 'member',
+    port: 'peer',
+    why: 'snapshots, presence, and writes forwarded to the leader',
+  },
   { from: 'member', to: 'member', port: 'raft', why: 'log replication' },
 ]
 

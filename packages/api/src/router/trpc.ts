@@ -61,10 +61,7 @@ export function toHoldfastError(error: TRPCError, httpStatus: number): HoldfastE
     cause && 'issues' in cause ? (cause.issues as { path: PropertyKey[]; message: string }[]) : []
   const faults = issues.map((i) => (i.path.length > 0 ? `${i.path.join('.')}: ${i.message}` : i.message))
   if (faults.length > 0) return new HoldfastError(code, faults.join('; ').slice(0, 500))
-  return new HoldfastError(
-    code,
-    code === 'internal' ? 'Internal error. See the node log.' : error.message,
-  )
+  return new HoldfastError(code, code === 'internal' ? 'Internal error. See the node log.' : error.message)
 }
 
 const t = initTRPC.context<Context>().create({

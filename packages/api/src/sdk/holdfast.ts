@@ -290,7 +290,10 @@ class ProgramClient implements Holdfast {
     const found = this.#client.channels.get(reference) ?? findNamed(all, reference.replace(/^#/, ''), nameOf)
     if (found) return found
     const names = all.map(nameOf).join(', ') || 'none'
-    throw new HoldfastError('not-found', `This program is not in channel "${reference}". Its channels: ${names}.`)
+    throw new HoldfastError(
+      'not-found',
+      `This program is not in channel "${reference}". Its channels: ${names}.`,
+    )
   }
 
   async #messageOf(entry: Entry): Promise<Message> {

@@ -73,7 +73,13 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
   const notify = useEffectEvent(() => {
     if (document.hasFocus() || !isSounding) return
     const text = isDirect ? t`From ${{ name: title }}` : t`In ${{ name: title }}`
-    showDesktopNotice({ title: t`Urgent message`, text, about: message.channel, isUrgent: true, onOpen: open })
+    showDesktopNotice({
+      title: t`Urgent message`,
+      text,
+      about: message.channel,
+      isUrgent: true,
+      onOpen: open,
+    })
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: once for each message
   useEffect(() => {

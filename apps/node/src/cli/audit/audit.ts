@@ -20,7 +20,10 @@ export function auditCommand(): Command {
         .description(
           'Verify that nothing in the audit log was changed, removed or reordered. Exits with 1 if verification fails.',
         )
-        .option('--data <dir>', 'verify the data folder of a stopped node on this machine, without signing in')
+        .option(
+          '--data <dir>',
+          'verify the data folder of a stopped node on this machine, without signing in',
+        )
         .option(
           '--against <source>',
           'also compare the log with a checkpoint: a file, or the address of another cluster node (https://NODE:7443)',
@@ -63,7 +66,11 @@ export function auditCommand(): Command {
         .option('--action <action>', 'only this action; a trailing dot matches a prefix')
         .option('--actor <name>', 'only events by this person')
         .option('--target <id>', 'only events with this target')
-        .option('--from <moment>', 'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h', moment)
+        .option(
+          '--from <moment>',
+          'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h',
+          moment,
+        )
         .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
         .option('--limit <n>', 'maximum number of results', rowCount, limitDefault)
         .action(search),

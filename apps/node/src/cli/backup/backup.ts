@@ -44,12 +44,12 @@ export function backupCommand(): Command {
           'leader: only the leader creates backups; all: every node creates its own',
           oneOf(['leader', 'all']),
         )
-        .option('--keep <n>', 'number of backups to keep per node', integer(backupKeep.least, backupKeep.most))
         .option(
-          '--files <on|off>',
-          'include attached files; default: on',
-          oneOf(['on', 'off']),
+          '--keep <n>',
+          'number of backups to keep per node',
+          integer(backupKeep.least, backupKeep.most),
         )
+        .option('--files <on|off>', 'include attached files; default: on', oneOf(['on', 'off']))
         .option(
           '--stick <on|off>',
           'appliance: copy each new backup to the USB stick labelled HF-BACKUP',
@@ -104,8 +104,7 @@ async function create(flags: NodeFlags): Promise<void> {
     if (now.failure !== null && now.failure.at >= startedAt) throw new CommandError(now.failure.message)
     const { files } = await api.backups.list.query()
     const made = files.find((file) => file.createdAt >= startedAt)
-    if (made === undefined)
-      throw new CommandError(`The backup is not in ${now.folder}. See the node's log.`)
+    if (made === undefined) throw new CommandError(`The backup is not in ${now.folder}. See the node's log.`)
     if (flags.json) return printJson({ ...made, folder: now.folder })
     print(`${now.folder}/${made.file}`)
     print(

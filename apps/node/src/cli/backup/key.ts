@@ -21,8 +21,14 @@ export function backupKeyCommand(): Command {
         .description(
           'Create the backup key on this machine and show it once. The facility receives only the public key and a signing key.',
         )
-        .option('--out <file>', 'write the key to a new file, for example on a USB stick, instead of printing it')
-        .option('--replace', 'replace the existing key without confirmation; older backups still need the old key')
+        .option(
+          '--out <file>',
+          'write the key to a new file, for example on a USB stick, instead of printing it',
+        )
+        .option(
+          '--replace',
+          'replace the existing key without confirmation; older backups still need the old key',
+        )
         .addHelpText(
           'after',
           '\nThe secret key is never sent to a node. Backups cannot be restored without it: keep 2 copies, on paper or on a USB stick.',
@@ -88,6 +94,7 @@ async function show(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { recipient } = (await remote.api.backups.status.query()).settings
   if (flags.json) return printJson({ recipient })
-  if (recipient === null) throw new CommandError('There is no backup key. Create one: holdfast backup key create')
+  if (recipient === null)
+    throw new CommandError('There is no backup key. Create one: holdfast backup key create')
   print(recipient)
 }

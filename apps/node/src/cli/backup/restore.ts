@@ -85,7 +85,8 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
   if (flags.json) printJson({ proven: isComplete, recorded, tookMs, ...summary(proven), problems })
   else {
     const seconds = (tookMs / 1000).toFixed(1)
-    if (proven.files.missing === 0) print(`${green('The backup can be restored')}: the trial restore took ${seconds} s.`)
+    if (proven.files.missing === 0)
+      print(`${green('The backup can be restored')}: the trial restore took ${seconds} s.`)
     else
       print(
         `The database was restored in ${seconds} s. A restore would lack ${count(proven.files.missing, 'attached file')}.`,
@@ -122,7 +123,8 @@ async function verifyOuter(file: string, flags: VerifyFlags): Promise<void> {
   if (flags.json) return
   print(`The file is intact (${bytes(size)}, SHA-256 ${sha256}).`)
   print('Restore NOT tested: a trial restore needs the backup key. Use --key-file FILE.')
-  if (files !== null && files.count > 0) print('The contents of attached files can be verified only with the key.')
+  if (files !== null && files.count > 0)
+    print('The contents of attached files can be verified only with the key.')
   const { facility, node, createdAt, index, recipient } = about
   print(
     `Header: ${facility}, ${node.name}, ${dateTime(createdAt)}, log index ${index}; ${contentText(files, bytes)}.`,
@@ -148,7 +150,9 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   print(`Restored node ${restored.nodeName} of ${restored.manifest.facility} into ${flags.data}.`)
   await tell(restored)
   for (const problem of problems) print(problem)
-  print('Everyone must sign in again. Repeat any revocations, suspensions and other changes made after the backup.')
+  print(
+    'Everyone must sign in again. Repeat any revocations, suspensions and other changes made after the backup.',
+  )
   print(`Start the node:  holdfast serve --data ${flags.data}`)
 }
 
@@ -166,12 +170,18 @@ async function tell({
   )
   print(`Restored ${contentText(files, bytes)}.`)
   if (files.missing > 0 && excludesFiles(manifest))
-    print('The backup was created without attached files. To include them: holdfast backup schedule --files on')
+    print(
+      'The backup was created without attached files. To include them: holdfast backup schedule --files on',
+    )
   if (files.missing > 0)
     print(
       'To add the missing files later, copy them into the "files" folder of the node. See docs/operating/backup.md.',
     )
-  print(manifest.signed ? 'The backup is signed by the facility.' : `The backup is NOT signed. ${unsignedBackupText}`)
+  print(
+    manifest.signed
+      ? 'The backup is signed by the facility.'
+      : `The backup is NOT signed. ${unsignedBackupText}`,
+  )
   print(`CA fingerprint ${caFingerprint}`)
   if (!manifest.caughtUp)
     print('The backup was created without a quorum, so it may lack writes that other nodes acknowledged.')

@@ -27,7 +27,9 @@ test('regression: a node that is cut off does not speak for the cluster', () => 
   const answers = [cutOff, answer('kaldvik-1'), answer('kaldvik-3')]
   const view = decisive(answers)
   expect(view?.nodeId).toBe('kaldvik-1')
-  expect(differences(view!, answers)).toEqual(['kaldvik-2 reports: no leader; 1 of 3 voters available; Cut off.'])
+  expect(differences(view!, answers)).toEqual([
+    'kaldvik-2 reports: no leader; 1 of 3 voters available; Cut off.',
+  ])
 })
 
 test('one that serves nobody or is not reached is named, one that is known to be away is not', () => {
@@ -37,7 +39,9 @@ test('one that serves nobody or is not reached is named, one that is known to be
     'kaldvik-2 reports: This node was removed.',
   ])
   const silent = { url: urlOf('kaldvik-3'), view: null, problem: new Error('no response within 3 s') }
-  expect(differences(view, [silent])).toEqual(['kaldvik-3 is unreachable from this machine: no response within 3 s'])
+  expect(differences(view, [silent])).toEqual([
+    'kaldvik-3 is unreachable from this machine: no response within 3 s',
+  ])
   view.members[2]!.state = 'unreachable'
   expect(differences(view, [silent])).toEqual([])
 })

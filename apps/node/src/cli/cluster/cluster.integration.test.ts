@@ -162,7 +162,8 @@ test(
     await cluster.settled()
     const used = (await status()).invitations.find((each) => each.usedBy === 'node2')
     expect(await done('cluster', 'invitations')).toMatch(new RegExp(`${used?.id}\\s+used by node2 at`))
-    const whole = /^Writable: 3 of 3 voters available, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/
+    const whole =
+      /^Writable: 3 of 3 voters available, 2 needed, 1 more may fail; led by node\d in term \d+\.\n/
     for (const node of cluster.nodes) expect((await statusSays(whole, '--url', node.url)).code).toBe(0)
     const other = cluster.nodes[1] as TestNode
     const { name } = await memberOf(other)

@@ -27,7 +27,9 @@ export function clusterCommand(): Command {
     .addCommand(clusterStatusCommand())
     .addCommand(
       provenCommand(nodeCommand('create'))
-        .description('Create a cluster with this single node as its first member. The node restarts within seconds.')
+        .description(
+          'Create a cluster with this single node as its first member. The node restarts within seconds.',
+        )
         .option(
           '--address <address>',
           'address at which other nodes reach this node; default: its first LAN address',
@@ -44,7 +46,10 @@ export function clusterCommand(): Command {
         .description('Add a node that is not set up yet, using the set-up code on its screen.')
         .argument('<address[:port]>', 'address of the new node, as shown by holdfast discover')
         .requiredOption('--node <name>', 'name of the new node')
-        .requiredOption('--setup-code-file <file>', "file with the new node's set-up code; - reads standard input")
+        .requiredOption(
+          '--setup-code-file <file>',
+          "file with the new node's set-up code; - reads standard input",
+        )
         .option('--no-wait', 'do not wait for the node to become a voter')
         .action(add),
     )
@@ -174,9 +179,7 @@ async function renewKeys(flags: NodeFlags): Promise<void> {
   const by = await remote.api.cluster.renewKeys.mutate()
   if (flags.json) printJson(by)
   else
-    print(
-      `The keys between nodes are being rotated (${carriedOut(by, view)}). See: holdfast cluster status`,
-    )
+    print(`The keys between nodes are being rotated (${carriedOut(by, view)}). See: holdfast cluster status`)
 }
 
 async function remove(reference: string, flags: RemoveFlags): Promise<void> {

@@ -33,7 +33,10 @@ export async function openNode(flags: NodeFlags): Promise<Remote> {
   // After a restore, and where nodes were replaced, a login knows addresses at which nobody is any more.
   const there = await answering(flags)
   if (there.length === 1) return openRemote(flags, there[0])
-  const which = there.length === 0 ? `this profile lists ${known.join(', ')}` : `these nodes are available: ${there.join(', ')}`
+  const which =
+    there.length === 0
+      ? `this profile lists ${known.join(', ')}`
+      : `these nodes are available: ${there.join(', ')}`
   throw new UsageError(`Specify the node with --url; ${which}.`)
 }
 
@@ -69,8 +72,7 @@ export function findMember(view: ClusterView, reference: string): ClusterMember 
   const found = view.members.filter((member) => member.nodeId === reference || member.name === reference)
   if (found.length === 1) return found[0]!
   const names = view.members.map((member) => member.name).join(', ')
-  if (found.length === 0)
-    throw new CommandError(`There is no member called ${reference}. Members: ${names}.`)
+  if (found.length === 0) throw new CommandError(`There is no member called ${reference}. Members: ${names}.`)
   throw new CommandError(
     `${found.length} members are called ${reference}. Specify one by id: ${found.map((each) => each.nodeId).join(', ')}.`,
   )

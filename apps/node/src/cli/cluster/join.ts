@@ -25,7 +25,10 @@ export function joinCommand(): Command {
     .requiredOption('--data <dir>', 'data folder of the node; created if missing')
     .requiredOption('--node <name>', 'name of this node')
     .option('--code-file <file>', 'file with the code; - reads standard input')
-    .option('--address <address>', 'address at which other nodes reach this node; default: detected automatically')
+    .option(
+      '--address <address>',
+      'address at which other nodes reach this node; default: detected automatically',
+    )
     .option('--port <n>', 'HTTPS port that serve will use, if different from the settings', port)
     .option('--peer-port <n>', 'peer link port that serve will use, if different from the settings', port)
     .option('--raft-port <n>', 'Raft port that serve will use, if different from the settings', port)
@@ -67,7 +70,5 @@ export async function readJoinCode(argument: string | undefined, file: string | 
     throw new UsageError('Specify the code or --code-file, not both.')
   if (argument === '-') return (await readStdin()).trim()
   if (argument !== undefined) return argument
-  return (
-    await readPassword({ file, flag: '--code-file', prompt: 'Join code: ', what: 'code' })
-  ).trim()
+  return (await readPassword({ file, flag: '--code-file', prompt: 'Join code: ', what: 'code' })).trim()
 }

@@ -52,7 +52,9 @@ async function recover(flags: RecoverFlags): Promise<void> {
   const { index } = await way.recover({ confirm, index: plan.index })
   if (flags.json) printJson({ index })
   else
-    print(`The node is restarting as the only member, at log index ${index}. Then add nodes: holdfast cluster invite`)
+    print(
+      `The node is restarting as the only member, at log index ${index}. Then add nodes: holdfast cluster invite`,
+    )
 }
 
 async function asPerson(flags: RecoverFlags): Promise<Way> {

@@ -180,8 +180,7 @@ export function paceLines(pace: Pace | undefined): string[] {
 /** Problems of one member, a line each. */
 function troubles(view: ClusterView, member: ClusterMember, nowMs: number): string[] {
   const lines: string[] = []
-  const seen =
-    member.lastSeenAt === null ? 'never seen' : `last seen ${age(member.lastSeenAt, nowMs)} ago`
+  const seen = member.lastSeenAt === null ? 'never seen' : `last seen ${age(member.lastSeenAt, nowMs)} ago`
   if (member.state === 'unreachable') lines.push(seen)
   const missing = missingContact(member)
   if (missing !== null) lines.push(missing)

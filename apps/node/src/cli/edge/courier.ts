@@ -20,9 +20,7 @@ export function courierCommand(): Command {
   return new Command('courier')
     .addCommand(
       carrying('export')
-        .description(
-          'On an edge node whose link is down: export the queued messages to a file for the core.',
-        )
+        .description('On an edge node whose link is down: export the queued messages to a file for the core.')
         .addHelpText(
           'after',
           '\nImport the file on any core node, which writes its reply into the file. Then import the file on this edge node.\nThe file is encrypted: only this edge node and the core can read it.',
@@ -78,9 +76,12 @@ async function give({ data }: CourierFlags, file: string): Promise<void> {
   try {
     await copyIn(file, courierFile(data), process.getuid?.() === 0 ? await stat(data) : null)
   } catch (error) {
-    throw new CommandError(`${file} cannot be copied to the node's data folder: ${(error as Error).message}`, {
-      cause: error,
-    })
+    throw new CommandError(
+      `${file} cannot be copied to the node's data folder: ${(error as Error).message}`,
+      {
+        cause: error,
+      },
+    )
   }
 }
 

@@ -24,11 +24,7 @@ export function edgeCommand(): Command {
         .description('Create a single-use join code for an edge node.')
         .argument('<name>', 'name of the edge node, such as the name of its site')
         .option('--channels <names>', 'channels to replicate, separated by commas; default: all', names)
-        .option(
-          '--groups <names>',
-          'groups at the site: the channels of their members are replicated',
-          names,
-        )
+        .option('--groups <names>', 'groups at the site: the channels of their members are replicated', names)
         .option(
           '--days <n>',
           'days of channel history to backfill; default: all',
@@ -67,11 +63,25 @@ export function edgeCommand(): Command {
     .addCommand(
       remoteCommand('line')
         .alias('link')
-        .description('Set the bandwidth limit and quotas of the link to an edge node. Without options, show them.')
+        .description(
+          'Set the bandwidth limit and quotas of the link to an edge node. Without options, show them.',
+        )
         .argument('<name>', 'edge node name or id')
-        .option('--speed <kbit/s>', `bandwidth limit of the link, or ${noBound} to measure it automatically`, bound)
-        .option('--text <KB>', `hourly quota for messages and API calls, in each direction, or ${noBound}`, bound)
-        .option('--marks <KB>', `hourly quota for delivery and read receipts and presence, or ${noBound}`, bound)
+        .option(
+          '--speed <kbit/s>',
+          `bandwidth limit of the link, or ${noBound} to measure it automatically`,
+          bound,
+        )
+        .option(
+          '--text <KB>',
+          `hourly quota for messages and API calls, in each direction, or ${noBound}`,
+          bound,
+        )
+        .option(
+          '--marks <KB>',
+          `hourly quota for delivery and read receipts and presence, or ${noBound}`,
+          bound,
+        )
         .option('--files <KB>', `hourly quota for files, or ${noBound}`, bound)
         .addHelpText(
           'after',
@@ -207,9 +217,7 @@ async function status(reference: string, flags: RemoteFlags): Promise<void> {
   if (edge.node !== null) print(`core node: ${edge.node}`)
   if (edge.remote !== '') print(`address:   ${edge.remote}`)
   if (edge.version !== '') print(`version:   ${edge.version}`)
-  print(
-    `channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${count(edge.days, 'day')} of history`}`,
-  )
+  print(`channels:  ${scopeText(edge)}${edge.days === null ? '' : `, ${count(edge.days, 'day')} of history`}`)
   if (!edge.isRelay) for (const fact of [`traffic:   ${costText(cost)}`, ...lineFacts(edge)]) print(fact)
   print(`invited:   ${dateTime(edge.createdAt)} by ${edge.createdBy}`)
   if (edge.joinedAt !== null) print(`joined:    ${dateTime(edge.joinedAt)}`)
@@ -268,7 +276,9 @@ async function remove(reference: string, flags: RemoveFlags): Promise<void> {
   const isRemoved = 'removedAt' in edge
   if (!flags.yes && !isRemoved) {
     if (!process.stdin.isTTY)
-      throw new CommandError(`Once removed, ${edge.name} would have to join again. Use --yes to remove it without confirmation.`)
+      throw new CommandError(
+        `Once removed, ${edge.name} would have to join again. Use --yes to remove it without confirmation.`,
+      )
     note(
       'Messages still queued on this edge node stay there until a courier returns them to their senders as undelivered.',
     )

@@ -26,7 +26,10 @@ export function joinEdgeCommand(): Command {
     .requiredOption('--data <dir>', 'data folder of the node; created if missing')
     .requiredOption('--node <name>', 'name of this node')
     .option('--code-file <file>', 'file with the code; - reads standard input')
-    .option('--address <address>', "address at which clients reach this node, if it is not one of the machine's own")
+    .option(
+      '--address <address>',
+      "address at which clients reach this node, if it is not one of the machine's own",
+    )
     .addOption(unusedPort('--port <n>'))
     .addOption(unusedPort('--peer-port <n>'))
     .addOption(unusedPort('--raft-port <n>'))

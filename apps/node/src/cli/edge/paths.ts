@@ -11,9 +11,7 @@ import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 export const pathsCommand = (): Command =>
   remoteCommand('paths')
-    .description(
-      'Test the network paths between nodes, and show the firewall rules that they need.',
-    )
+    .description('Test the network paths between nodes, and show the firewall rules that they need.')
     .addHelpText(
       'after',
       '\nTests connectivity from every node. The printed rules assume a default-deny firewall.',

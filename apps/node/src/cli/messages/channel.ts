@@ -270,7 +270,9 @@ async function set(
     ...retention(flags),
   }
   if (Object.keys(change).length === 0)
-    throw new UsageError('Specify at least one of --name, --topic, --retention-days or --file-retention-days.')
+    throw new UsageError(
+      'Specify at least one of --name, --topic, --retention-days or --file-retention-days.',
+    )
   const update = async (): Promise<ChannelView> => {
     if (flags.grantFile !== undefined) {
       if (name !== undefined || topic !== undefined)

@@ -18,9 +18,15 @@ interface ExportFlags extends RemoteFlags {
 
 export function exportCommand(): Command {
   return remoteCommand('export')
-    .description('Export the messages of a channel that you are a member of. The export is recorded in the audit log.')
+    .description(
+      'Export the messages of a channel that you are a member of. The export is recorded in the audit log.',
+    )
     .requiredOption('--channel <channel>', 'channel name or id')
-    .option('--from <moment>', 'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h', moment)
+    .option(
+      '--from <moment>',
+      'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h',
+      moment,
+    )
     .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
     .option('--format <format>', `${exportFormats.join(', ')}; default: csv`, oneOf(exportFormats))
     .option('--out <file>', 'write to a new file instead of standard output')

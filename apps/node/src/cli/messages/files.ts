@@ -35,13 +35,13 @@ export function filesCommand(): Command {
         .action(get),
     )
     .addCommand(
-      byId('delete', 'Delete a file from every message that it is attached to, or cancel an upload.').action(remove),
+      byId('delete', 'Delete a file from every message that it is attached to, or cancel an upload.').action(
+        remove,
+      ),
     )
     .addCommand(
       provenCommand(remoteCommand('renew-key'))
-        .description(
-          "Rotate the facility's file key, which encrypts the files stored on all nodes.",
-        )
+        .description("Rotate the facility's file key, which encrypts the files stored on all nodes.")
         .action(renewKey),
     )
 }

@@ -107,5 +107,6 @@ function tellOnce(): (refusal: { message: string }) => void {
 
 async function tellOfSuspension(api: Api, reference: string): Promise<void> {
   const { name, status } = await findPerson(api, reference)
-  if (status === 'suspended') note(`holdfast: ${name} is suspended and cannot read this message until the account is resumed.`)
+  if (status === 'suspended')
+    note(`holdfast: ${name} is suspended and cannot read this message until the account is resumed.`)
 }

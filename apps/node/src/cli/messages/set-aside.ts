@@ -22,7 +22,8 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
   const { messages } = remote.api
   const all = await messages.setAside.query()
   const unknown = ids.filter((wanted) => !all.some(({ id }) => id === wanted))
-  if (unknown.length > 0) throw new CommandError(`You have no undelivered message with the id ${unknown.join(', ')}.`)
+  if (unknown.length > 0)
+    throw new CommandError(`You have no undelivered message with the id ${unknown.join(', ')}.`)
   const waiting = ids.length === 0 ? all : all.filter(({ id }) => ids.includes(id))
   if (flags.post !== true && flags.discard !== true) {
     printRows(waiting, {

@@ -39,7 +39,9 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   const waits = 'Queued at this site. It will be sent as soon as the link allows.\n'
   expect(await run(['edit', channel, first.trim(), 'one, changed'])).toBe(waits)
   expect(JSON.parse(await run(['delete', channel, second.trim(), '--json']))).toMatchObject({ pending: true })
-  await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow('Files cannot be sent while the link to the core is down')
+  await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow(
+    'Files cannot be sent while the link to the core is down',
+  )
   const chat = await run(['chat', channel, '--lines', '0', '--json'], 'three\n')
   expect(
     chat
@@ -70,7 +72,9 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   })
   await home.owner.api.edges.remove.mutate({ id: edge.id })
   await client.next('notice', ({ code }) => code === 'quorum')
-  await expect(run(['send', channel, 'four'])).rejects.toThrow('The core no longer accepts messages from this site')
+  await expect(run(['send', channel, 'four'])).rejects.toThrow(
+    'The core no longer accepts messages from this site',
+  )
 })
 
 test('regression: who signs in while the site is cut off learns until when, and keeps the session of before', async () => {

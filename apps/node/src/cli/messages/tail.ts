@@ -68,9 +68,7 @@ async function tail(reference: string, flags: TailFlags): Promise<void> {
     if (to >= end) client.close()
   })
   onMissingEntry(client, id, (missing) => {
-    note(
-      `holdfast: ${missingText(reference, missing)} To read the later entries, use --since ${missing.to}.`,
-    )
+    note(`holdfast: ${missingText(reference, missing)} To read the later entries, use --since ${missing.to}.`)
     if (flags.follow) return
     process.exitCode = 1
     client.close()

@@ -31,7 +31,9 @@ export function applianceCommand(): Command {
     .action(setClock)
   command
     .command('stick')
-    .description('copy the latest backup to the backup USB stick, or handle a USB stick request from the node')
+    .description(
+      'copy the latest backup to the backup USB stick, or handle a USB stick request from the node',
+    )
     .action(useStick)
   return command
 }

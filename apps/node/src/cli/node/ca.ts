@@ -22,7 +22,9 @@ export function caCommand(): Command {
     )
     .addCommand(
       provenCommand(remoteCommand('replace'))
-        .description('Create a new CA, for a different domain or additional host names. Requires the owner role.')
+        .description(
+          'Create a new CA, for a different domain or additional host names. Requires the owner role.',
+        )
         .option('--domain <name>', 'domain of the facility; default: the current domain')
         .option(
           '--permit <name...>',
@@ -63,7 +65,9 @@ async function replace(flags: ReplaceFlags): Promise<void> {
   }
   tell(await remote.api.ca.replace.mutate(value), flags)
   if (!flags.json)
-    note('Existing invitation and grant codes, including gateway codes, refer to the previous CA. Create new ones now.')
+    note(
+      'Existing invitation and grant codes, including gateway codes, refer to the previous CA. Create new ones now.',
+    )
 }
 
 async function end(days: number, flags: RemoteFlags): Promise<void> {

@@ -21,10 +21,14 @@ async function openCopy({ url, ...flags }: CopyFlags): Promise<Remote> {
 
 export function copyCommand(): Command {
   return new Command('copy')
-    .addCommand(copyRemote('show').description('Show whether another copy of the node is running.').action(show))
+    .addCommand(
+      copyRemote('show').description('Show whether another copy of the node is running.').action(show),
+    )
     .addCommand(
       copyRemote('keep')
-        .description('Keep this copy as the real node: it accepts writes, and the other copy becomes read-only.')
+        .description(
+          'Keep this copy as the real node: it accepts writes, and the other copy becomes read-only.',
+        )
         .action(keep),
     )
     .addCommand(

@@ -70,7 +70,10 @@ export function placeFault(path: string): Cause | null {
       mend: 'Delete unneeded files, including small ones. df -i shows inode usage.',
     }
   if (bavail === 0)
-    return { found: 'its disk is full', mend: 'Free some disk space. The data is not damaged by a full disk.' }
+    return {
+      found: 'its disk is full',
+      mend: 'Free some disk space. The data is not damaged by a full disk.',
+    }
   return null
 }
 

@@ -150,13 +150,22 @@ async function checkCertificate(path: string, name: 'authority' | 'node'): Promi
     if (name === 'authority') return unusable(check, file, error, `Restore ${file} from a backup.`)
     return isGone(file)
       ? warning(check, `${file} is missing.`, 'The node creates a new certificate when it next starts.')
-      : unusable(check, file, error, 'Move the file out of the folder. The node creates a new certificate when it next starts.')
+      : unusable(
+          check,
+          file,
+          error,
+          'Move the file out of the folder. The node creates a new certificate when it next starts.',
+        )
   }
   const { from, until } = validity(pem)
   const now = Date.now()
   const dates = `The certificate is valid from ${new Date(from).toISOString()} to ${new Date(until).toISOString()}`
   if (now < from)
-    return wrong(check, `${dates}, so it is not valid yet.`, "This machine's clock is behind. Set the correct time.")
+    return wrong(
+      check,
+      `${dates}, so it is not valid yet.`,
+      "This machine's clock is behind. Set the correct time.",
+    )
   if (now > until)
     return wrong(
       check,

@@ -30,9 +30,7 @@ async function doctor(flags: DoctorFlags): Promise<void> {
   }
   if (wrong > 0) process.exitCode = exitCodes.refused
   if (!flags.json)
-    print(
-      wrong === 0 ? '\nNo checks failed.' : `\n${wrong} ${wrong === 1 ? 'check' : 'checks'} failed.`,
-    )
+    print(wrong === 0 ? '\nNo checks failed.' : `\n${wrong} ${wrong === 1 ? 'check' : 'checks'} failed.`)
 }
 
 function show(finding: Finding): void {

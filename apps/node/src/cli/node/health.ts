@@ -58,7 +58,9 @@ async function readAuthority(path: string): Promise<string> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === 'ENOENT')
-      throw new Error(`${path} does not exist. Use --data to specify the folder of a node that has been started before.`)
+      throw new Error(
+        `${path} does not exist. Use --data to specify the folder of a node that has been started before.`,
+      )
     throw new Error(`${path} cannot be read (${code}). Run this as the user that runs the node.`)
   }
   // The file may also hold the authority's key, which is of no use here.

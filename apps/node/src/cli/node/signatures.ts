@@ -14,10 +14,7 @@ export function signaturesCommand(): Command {
     .argument('<source>', 'folder with main.cvd, daily.cvd and bytecode.cvd, or an update bundle file')
     .option('--database <folder>', "clamd's signature database folder", debianClamav.database)
     .option('--clamd <file>', "clamd's configuration file", debianClamav.clamd)
-    .option(
-      '--release-root <file>',
-      'vendor certificate, if this installation does not include one',
-    )
+    .option('--release-root <file>', 'vendor certificate, if this installation does not include one')
     .action(take)
 }
 

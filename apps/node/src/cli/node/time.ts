@@ -47,7 +47,8 @@ async function set(when: string | undefined, flags: RemoteFlags): Promise<void> 
   const fault = impossibleDate(when?.trim() ?? '')
   if (fault !== null) throw new UsageError(fault)
   const { data } = timeInput.safeParse({ at: when === undefined ? Date.now() : Date.parse(when.trim()) })
-  if (data === undefined) throw new UsageError(`"${when}" is not a valid time. Use a format such as 2026-12-18T17:05.`)
+  if (data === undefined)
+    throw new UsageError(`"${when}" is not a valid time. Use a format such as 2026-12-18T17:05.`)
   await using remote = await openRemote(flags)
   tell(await remote.api.time.set.mutate(data), flags)
 }

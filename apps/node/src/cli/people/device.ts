@@ -11,9 +11,7 @@ const statuses = ['pending', 'approved', 'revoked'] as const
 
 export function deviceCommand(): Command {
   const named = (name: string, summary: string): Command =>
-    remoteCommand(name)
-      .description(summary)
-      .argument('<device>', 'device id, or its name if that is unique')
+    remoteCommand(name).description(summary).argument('<device>', 'device id, or its name if that is unique')
   return new Command('device')
     .addCommand(
       remoteCommand('list')
@@ -26,7 +24,10 @@ export function deviceCommand(): Command {
     .addCommand(named('show', 'Show a device and its certificate.').action(show))
     .addCommand(named('approve', 'Approve a pending device.').action(approve))
     .addCommand(
-      named('revoke', 'Revoke a device: its connections close immediately, and its key is never accepted again.')
+      named(
+        'revoke',
+        'Revoke a device: its connections close immediately, and its key is never accepted again.',
+      )
         .option('--reason <text>', 'reason, for the audit log')
         .option('--end-sessions', "also end all other sessions of the device's user")
         .action(revoke),

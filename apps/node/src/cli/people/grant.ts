@@ -29,9 +29,7 @@ export function grantCommand(): Command {
     .addCommand(remoteCommand('list').description('List grants and their usage.').action(list))
     .addCommand(
       remoteCommand('revoke')
-        .description(
-          'Revoke a grant. Its code and any open invitations created with it become invalid.',
-        )
+        .description('Revoke a grant. Its code and any open invitations created with it become invalid.')
         .argument('<id>', 'grant id, as shown by holdfast grant list')
         .action(revoke),
     )
@@ -50,8 +48,18 @@ function createCommand(): Command {
   const creating = (name: string, summary: string): Command =>
     provenCommand(remoteCommand(name))
       .description(summary)
-      .option('--uses <n>', 'maximum number of uses', integer(grantUses.least, grantUses.most), grantUses.usual)
-      .option('--days <n>', 'validity of the grant in days', integer(grantDays.least, grantDays.most), grantDays.usual)
+      .option(
+        '--uses <n>',
+        'maximum number of uses',
+        integer(grantUses.least, grantUses.most),
+        grantUses.usual,
+      )
+      .option(
+        '--days <n>',
+        'validity of the grant in days',
+        integer(grantDays.least, grantDays.most),
+        grantDays.usual,
+      )
   return new Command('create')
     .description('Let a script run a privileged operation without signing in. Only owners can create grants.')
     .addCommand(

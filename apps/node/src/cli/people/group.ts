@@ -38,9 +38,10 @@ export function groupCommand(): Command {
         ),
     )
     .addCommand(
-      named('delete', 'Delete a group. Its members lose the channel memberships that came from the group.').action(
-        remove,
-      ),
+      named(
+        'delete',
+        'Delete a group. Its members lose the channel memberships that came from the group.',
+      ).action(remove),
     )
 }
 
@@ -56,7 +57,9 @@ async function create(
   })
   if (flags.json) printJson(view)
   else
-    print(`Created the group ${view.name} (${view.id}) with ${count(view.members.length, 'person', 'people')}.`)
+    print(
+      `Created the group ${view.name} (${view.id}) with ${count(view.members.length, 'person', 'people')}.`,
+    )
 }
 
 async function list(flags: RemoteFlags & { text?: string }): Promise<void> {

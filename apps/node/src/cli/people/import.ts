@@ -73,7 +73,9 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   // Before anybody is added: a password that only this process knows would be lost with it.
   const written = file.people.some(({ isMade }) => isMade) ? await writeSheet(path, file.people, flags) : null
   if (written !== null && file.people.length > limits.importPeople)
-    note(`holdfast: the passwords are in ${written}. If this import is interrupted, import that file to resume.`)
+    note(
+      `holdfast: the passwords are in ${written}. If this import is interrupted, import that file to resume.`,
+    )
   const { added, refused } = await importPeople(remote.api, file.people, progressOf(file.people.length))
   const made = added.filter(({ isMade }) => isMade).length
   const sheet = made > 0 ? written : null

@@ -96,7 +96,10 @@ export function personCommand(): Command {
     )
     .addCommand(
       provenCommand(named('reset-factors', 'Remove the second factors of a person who has lost them.'))
-        .addHelpText('after', '\nFor the helpdesk role, 2 people must each run this command, one after the other.')
+        .addHelpText(
+          'after',
+          '\nFor the helpdesk role, 2 people must each run this command, one after the other.',
+        )
         .action(resetFactors),
     )
     .addCommand(
@@ -201,7 +204,10 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
     ['Presence', presence(view)],
     ['Added', dateTime(view.createdAt)],
     ['Second factors', view.factors.join(', ')],
-    ['Older messages', view.pastClosedAt === null ? 'readable' : `locked since ${dateTime(view.pastClosedAt)}`],
+    [
+      'Older messages',
+      view.pastClosedAt === null ? 'readable' : `locked since ${dateTime(view.pastClosedAt)}`,
+    ],
     ['Groups', view.groups.map((group) => group.name).join(', ')],
     ['Channels', view.channels.map((channel) => channel.name ?? 'direct').join(', ')],
     ['Devices', view.devices.map((device) => `${device.name} (${device.status})`).join(', ')],
@@ -257,9 +263,7 @@ async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean
   const mustChange = kind === 'person'
   if (flags.json) printJson({ id, mustChange })
   else
-    print(
-      `The password for ${known} is set${mustChange ? '; it must be changed at the next sign-in' : ''}.`,
-    )
+    print(`The password for ${known} is set${mustChange ? '; it must be changed at the next sign-in' : ''}.`)
 }
 
 async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {
@@ -268,7 +272,10 @@ async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {
   const { isDone } = await remote.api.people.resetFactors.mutate({ id })
   if (flags.json) printJson({ id, isDone })
   else if (isDone) print(`Removed the second factors of ${known}.`)
-  else print('Reset requested. A second helpdesk user, an owner or a security officer must run the same command.')
+  else
+    print(
+      'Reset requested. A second helpdesk user, an owner or a security officer must run the same command.',
+    )
 }
 
 async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Promise<void> {
@@ -279,10 +286,15 @@ async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Pr
   if (!flags.yes && pastClosedAt !== null && !mustChange) {
     const changed = `The account was last changed at ${dateTime(updatedAt)}.`
     if (!process.stdin.isTTY)
-      throw new CommandError(`${changed} Use --yes if ${known} confirms that they chose the password at that time.`)
-    note(`${changed} Check with the person now: whoever controls the account will be able to read all their older messages.`)
+      throw new CommandError(
+        `${changed} Use --yes if ${known} confirms that they chose the password at that time.`,
+      )
+    note(
+      `${changed} Check with the person now: whoever controls the account will be able to read all their older messages.`,
+    )
     const answer = await ask(`Did they choose the current password? Type the name ${known}: `)
-    if (answer.trim() !== known) throw new CommandError('The name does not match. Older messages remain locked.')
+    if (answer.trim() !== known)
+      throw new CommandError('The name does not match. Older messages remain locked.')
   }
   await remote.api.people.confirm.mutate({ id, updatedAt })
   if (flags.json) printJson(await remote.api.people.get.query({ id }))

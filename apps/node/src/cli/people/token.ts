@@ -62,7 +62,11 @@ const withLife = (command: Command): Command =>
 export const makingToken = (name: string, summary: string): Command =>
   withLife(provenCommand(remoteCommand(name)))
     .description(summary)
-    .option('--from <networks>', 'accept the token only from these networks, such as 10.0.1.0/24, separated by commas', names)
+    .option(
+      '--from <networks>',
+      'accept the token only from these networks, such as 10.0.1.0/24, separated by commas',
+      names,
+    )
 
 /** What the flags say of a new token. */
 export const madeFor = ({ from, expires }: TokenFlags) => ({

@@ -15,7 +15,10 @@ export function webhookCommand(): Command {
       makingToken('push', 'Create an outgoing webhook, which sends each new message in a channel to a URL.')
         .argument('<channel>', 'channel name or id')
         .argument('<url>', 'URL that receives each message as a JSON POST request')
-        .option('--name <name>', "login name of the webhook's program; default: derived from the channel name")
+        .option(
+          '--name <name>',
+          "login name of the webhook's program; default: derived from the channel name",
+        )
         .option('--ca-file <file>', 'also trust this CA certificate (PEM or DER) for the receiver')
         .addHelpText(
           'after',
@@ -24,9 +27,15 @@ export function webhookCommand(): Command {
         .action(push),
     )
     .addCommand(
-      makingToken('create', 'Create an incoming webhook: a URL that posts the requests it receives to a channel.')
+      makingToken(
+        'create',
+        'Create an incoming webhook: a URL that posts the requests it receives to a channel.',
+      )
         .argument('<channel>', 'channel name or id')
-        .option('--name <name>', "login name of the webhook's program; default: derived from the channel name")
+        .option(
+          '--name <name>',
+          "login name of the webhook's program; default: derived from the channel name",
+        )
         .option('--display-name <name>', 'display name')
         .addHelpText(
           'after',

@@ -43,7 +43,8 @@ async function list(flags: RemoteFlags): Promise<void> {
 }
 
 async function add(name: string, flags: RemoteFlags): Promise<void> {
-  if (!process.stdin.isTTY) throw new UsageError('Adding an authenticator app requires a terminal to show the QR code.')
+  if (!process.stdin.isTTY)
+    throw new UsageError('Adding an authenticator app requires a terminal to show the QR code.')
   await using remote = await openRemote(flags)
   const [{ facility }, { default: encodeQR }] = await Promise.all([
     remote.api.setup.state.query(),

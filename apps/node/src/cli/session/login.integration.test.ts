@@ -71,7 +71,10 @@ test('regression: signing in again leaves no session that the profile has forgot
   const others = async ({ api }: typeof anna) =>
     (await api.auth.sessions.query()).filter(({ current }) => !current)
   await login(anna.name)
-  expect(await login(anna.name)).toMatchObject({ code: 0, out: expect.stringContaining('is awaiting approval') })
+  expect(await login(anna.name)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('is awaiting approval'),
+  })
   expect(await others(anna)).toHaveLength(1)
 
   const [device] = await anna.api.devices.mine.query()
@@ -101,7 +104,9 @@ test('regression: who has to add a second factor is told, and until when', async
   await demand('factor', 14)
   expect((await login(name)).err).toMatch(/^Add a second factor by \d{4}-.*holdfast factor add/)
   await demand('passkey', 0)
-  expect((await login(name)).err).toMatch(/^Add a passkey now\. You cannot use your account without it.*My account/)
+  expect((await login(name)).err).toMatch(
+    /^Add a passkey now\. You cannot use your account without it.*My account/,
+  )
 })
 
 test('regression: revoking a device that waits ends the session of its second sign-in too', async () => {

@@ -59,8 +59,14 @@ export function loginCommand(): Command {
     .option('--passkey', 'sign in with a passkey in a browser instead of a password')
     .option('--new-password-file <file>', 'file with the new password, if a password change is required')
     .option('--recover', 'set a new password with a recovery code, then sign in')
-    .option('--recovery-code-file <file>', 'file with the recovery code; - reads standard input; prompts if omitted')
-    .option('--ca <file>', "file with the facility's CA certificate; if omitted, you are asked to confirm its fingerprint")
+    .option(
+      '--recovery-code-file <file>',
+      'file with the recovery code; - reads standard input; prompts if omitted',
+    )
+    .option(
+      '--ca <file>',
+      "file with the facility's CA certificate; if omitted, you are asked to confirm its fingerprint",
+    )
     .option('--fingerprint <sha256>', "accept the node's CA without confirmation if it has this fingerprint")
     .option('--no-device', 'do not enrol this machine as a device; the session is then not bound to it')
     .option('--profile <name>', 'profile in which to save the session', defaultProfile)
@@ -174,9 +180,7 @@ async function recover(options: {
 }): Promise<{ password: string; token: string; end: () => Promise<void> }> {
   const { nodes, name, fetch, flags } = options
   if (flags.passwordFile !== undefined)
-    throw new UsageError(
-      '--recover sets a new password: use --new-password-file instead of --password-file.',
-    )
+    throw new UsageError('--recover sets a new password: use --new-password-file instead of --password-file.')
   const code = await readPassword({
     file: flags.recoveryCodeFile,
     flag: '--recovery-code-file',
@@ -195,7 +199,9 @@ async function recover(options: {
     newPassword,
   })
   if (recovered.token === undefined)
-    throw new CommandError(`${nodes.best} returned no session token. Check whether a proxy is between this machine and the node.`)
+    throw new CommandError(
+      `${nodes.best} returned no session token. Check whether a proxy is between this machine and the node.`,
+    )
   const { token } = recovered
   const end = () => createApi({ urls: nodes, fetch, token }).auth.logout.mutate()
   return { password: newPassword, token, end }
@@ -310,7 +316,9 @@ async function trustedCa(
       `The CA of ${origin} is not trusted yet. Use --ca FILE, or compare the fingerprint with the node's console and use: --fingerprint ${fingerprint}`,
     )
   if (last?.urls.includes(origin))
-    note(`The CA of ${origin} has CHANGED since you last signed in. Someone may be intercepting the connection.`)
+    note(
+      `The CA of ${origin} has CHANGED since you last signed in. Someone may be intercepting the connection.`,
+    )
   note(
     `The CA of ${origin} has the fingerprint\n  ${fingerprint}\nCompare it with the one on the node's console.`,
   )

@@ -30,9 +30,7 @@ export function updateClusterCommand(): Command {
 }
 
 export function stopClusterCommand(): Command {
-  return remoteCommand('stop')
-    .description('stop the cluster update after the current node')
-    .action(stop)
+  return remoteCommand('stop').description('stop the cluster update after the current node').action(stop)
 }
 
 async function updateCluster(file: string, flags: Flags): Promise<void> {

@@ -98,7 +98,9 @@ test('regression: a file or folder that cannot be taken is refused in one line, 
 test('regression: a folder where the kernel takes none is refused, instead of tried for ever', async () => {
   const done = await holdfast(['update', 'unpack', bundle, '--to', '/proc/foo', '--release-root', root])
   expect(done.code).toBe(1)
-  expect(done.stderr).toContain('/proc/foo cannot be created: its parent folder does not exist or cannot contain folders')
+  expect(done.stderr).toContain(
+    '/proc/foo cannot be created: its parent folder does not exist or cannot contain folders',
+  )
 })
 
 test('in a checkout the certificate of the vendor must be named, and be one', async () => {
@@ -114,7 +116,9 @@ test('in a checkout the certificate of the vendor must be named, and be one', as
   const checked = await holdfast(['update', 'check', bundle])
   expect([checked.code, checked.stderr]).toEqual([
     1,
-    expect.stringMatching(/^holdfast: A source checkout .*holdfast update unpack FILE --to FOLDER --release-root/),
+    expect.stringMatching(
+      /^holdfast: A source checkout .*holdfast update unpack FILE --to FOLDER --release-root/,
+    ),
   ])
   const installed = await holdfast(['update', 'install', bundle])
   expect([installed.code, installed.stderr]).toEqual([

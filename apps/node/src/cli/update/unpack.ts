@@ -35,12 +35,13 @@ export function unpackCommand(): Command {
     .description('verify a bundle and unpack parts of it, such as the container image')
     .argument('<bundle>', 'update bundle file')
     .requiredOption('--to <folder>', 'destination folder')
-    .option('--kind <kinds...>', `parts to unpack (put this option after the bundle file): ${kinds.join(', ')}`, ['oci'])
-    .option('--load <engine>', `load the container image into ${engines.join(' or ')}`)
     .option(
-      '--release-root <file>',
-      'vendor certificate, if this installation does not include one',
+      '--kind <kinds...>',
+      `parts to unpack (put this option after the bundle file): ${kinds.join(', ')}`,
+      ['oci'],
     )
+    .option('--load <engine>', `load the container image into ${engines.join(' or ')}`)
+    .option('--release-root <file>', 'vendor certificate, if this installation does not include one')
     .option('--json', 'print JSON, one value per line')
     .action(unpack)
 }
@@ -105,7 +106,10 @@ async function takeOut(bundle: Bundle, wanted: readonly Kind[], folder: string):
   makeFolder(folder)
   const needed = artefacts.reduce((sum, { bytes }) => sum + bytes, 0)
   if (freeBytesAt(folder) < needed)
-    throw new BundleError('preflight', `${folder} does not have ${needed} bytes free. Specify another folder.`)
+    throw new BundleError(
+      'preflight',
+      `${folder} does not have ${needed} bytes free. Specify another folder.`,
+    )
   const unpacked: Unpacked[] = []
   for (const artefact of artefacts) {
     const to = join(folder, artefact.name)

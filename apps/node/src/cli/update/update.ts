@@ -35,7 +35,10 @@ export function updateCommand(): Command {
     .description('install a bundle on this machine; a version that does not become healthy is rolled back')
     .argument('<bundle>', 'update bundle file')
     .option('--again', 'install even if this bundle was rolled back before')
-    .option('--allow-pause', 'allow the update in a 2-node cluster, where writes pause while this node restarts')
+    .option(
+      '--allow-pause',
+      'allow the update in a 2-node cluster, where writes pause while this node restarts',
+    )
     .option('--by <who>', 'name of the requester, for the audit log', characters(1, updateByCharacters))
     .action(install)
   command.addCommand(updateClusterCommand())
@@ -86,7 +89,9 @@ async function check(file: string, flags: Flags): Promise<void> {
   if (findings.some((finding) => finding.level === 'stop')) process.exitCode = exitCodes.refused
   if (flags.json)
     return printJson({ version: bundle.version, id: bundle.id, contents: bundle.contents, findings })
-  print(`Holdfast ${bundle.version} (${bundle.contents.date.slice(0, 10)}): the bundle is intact and signed by the vendor.`)
+  print(
+    `Holdfast ${bundle.version} (${bundle.contents.date.slice(0, 10)}): the bundle is intact and signed by the vendor.`,
+  )
   for (const finding of findings) showFinding(finding)
 }
 

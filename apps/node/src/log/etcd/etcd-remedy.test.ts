@@ -7,7 +7,10 @@ test.each([
     'etcd exited (code 1): failed to start etcd: listen tcp 0.0.0.0:7446: bind: address already in use',
     /raftPort/,
   ],
-  ['etcd exited (SIGABRT): failed to update; persistent storage error: no space left on device', /free some space/],
+  [
+    'etcd exited (SIGABRT): failed to update; persistent storage error: no space left on device',
+    /free some space/,
+  ],
   ['etcd cannot be started: spawn /usr/bin/etcd ENOENT', /etcdPath/],
   ['etcd exited (code 0): the member has been permanently removed from the cluster', /join it again/],
   [

@@ -5,10 +5,7 @@ const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
     /address already in use/i,
     'Another program uses one of its ports: stop it, or change etcdPort or raftPort.',
   ],
-  [
-    /cannot be started/i,
-    'The etcd binary is missing or cannot be run: reinstall etcd, or set etcdPath.',
-  ],
+  [/cannot be started/i, 'The etcd binary is missing or cannot be run: reinstall etcd, or set etcdPath.'],
   [
     /permission denied/i,
     'etcd cannot read or write its files: make the user that runs Holdfast the owner of the data folder.',

@@ -12,7 +12,9 @@ const well: Situation = {
 
 test('a member says in plain words why it takes no changes', () => {
   expect(whyReadOnly(well)).toBeNull()
-  expect(whyReadOnly({ ...well, leader: null })).toMatch(/^This node cannot reach the other nodes\. For now you can read/)
+  expect(whyReadOnly({ ...well, leader: null })).toMatch(
+    /^This node cannot reach the other nodes\. For now you can read/,
+  )
   expect(whyReadOnly({ ...well, leader: undefined, fails: true })).toMatch(/its etcd is not running/)
   expect(whyReadOnly({ ...well, oldestMs: 7000 })).toMatch(/not committed a change for 7 s/)
 })

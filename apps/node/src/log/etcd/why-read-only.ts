@@ -23,7 +23,9 @@ export function whyReadOnly(now: Situation): string | null {
 }
 
 function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): string | null {
-  const stale = hasTakenPart ? '' : ' It has not synchronised since it started, so its data may be out of date.'
+  const stale = hasTakenPart
+    ? ''
+    : ' It has not synchronised since it started, so its data may be out of date.'
   const more = `${stale}${lost === null ? '' : ` ${lost}`}`
   // An etcd that starts without a majority does not answer either.
   if (leader === undefined)

@@ -80,7 +80,8 @@ export async function openCourier<Key extends Uint8Array>(
   return { header, key, frames: frames(key) }
 }
 
-const foreign = () => new HoldfastError('bad-request', 'This courier file is from another facility or was modified.')
+const foreign = () =>
+  new HoldfastError('bad-request', 'This courier file is from another facility or was modified.')
 
 function readHeader(text: string | undefined): CourierHeader {
   try {

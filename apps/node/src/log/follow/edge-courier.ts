@@ -40,7 +40,10 @@ export function edgeCourier({
       demand(proof)
       const { header, frames } = await openCourier(file, () => [readCourierKey(dataDir)])
       if (header.to !== 'edge' || header.edge !== edgeId)
-        throw new HoldfastError('conflict', 'This file is not for this edge node: import it at the core first.')
+        throw new HoldfastError(
+          'conflict',
+          'This file is not for this edge node: import it at the core first.',
+        )
       const before = log.state.waiting
       const refused = await log.carried.fromHome(header, frames as AsyncIterable<StateFrame>)
       return { isHome: false, entries: Math.max(0, before - log.state.waiting), refused }

@@ -350,8 +350,7 @@ export class FollowedState implements RowReader {
       'SELECT id, head FROM channel WHERE no = ?',
       channelNo,
     )[0]
-    if (channel === undefined)
-      throw new Error(`the core sent entries for unknown channel ${channelNo}`)
+    if (channel === undefined) throw new Error(`the core sent entries for unknown channel ${channelNo}`)
     const texts: string[] = []
     for (const [i, entry] of list.entries()) {
       const text = this.#storeEntry({ channelNo, channelId: channel.id, seq: first + i, at }, entry)

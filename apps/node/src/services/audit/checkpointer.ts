@@ -215,8 +215,7 @@ export class Checkpointer {
 
   #failed(error: unknown): void {
     if (this.#stopped) return
-    if (!this.#failing)
-      this.#options.logger.warn({ err: error }, 'audit: checkpointing failed; retrying')
+    if (!this.#failing) this.#options.logger.warn({ err: error }, 'audit: checkpointing failed; retrying')
     this.#failing = true
     this.#retry ??= setTimeout(() => {
       this.#retry = null

@@ -194,7 +194,10 @@ export class AuditSegments {
     this.#lacking.events += events
     if (this.#behind) return
     if (this.#lacking.events > 0) {
-      this.#options.logger.warn(this.#lacking, 'audit: restored events that were missing from the files at start')
+      this.#options.logger.warn(
+        this.#lacking,
+        'audit: restored events that were missing from the files at start',
+      )
       this.#options.onRestored?.(this.#lacking)
     }
     this.#lacking = null
@@ -270,9 +273,7 @@ export class AuditSegments {
       const expected = nextHash(hash, row.event)
       if (row.seq !== seq + 1) throw new AuditDamageError(`event ${seq + 1} is missing from the database`)
       if (!expected.equals(row.hash)) {
-        throw new AuditDamageError(
-          `event ${row.seq} in the database breaks the hash chain: it was modified`,
-        )
+        throw new AuditDamageError(`event ${row.seq} in the database breaks the hash chain: it was modified`)
       }
       seq = row.seq
       hash = expected

@@ -239,7 +239,10 @@ describe('checkpoints that were tampered with', () => {
       [kept.replace(/.$/s, 'x\n'), 'cannot be read'],
       [kept.replace(`\n${size}\n`, `\n${size - 1}\n`), 'has an invalid signature'],
       [withLine(`${checkpointText(made)}\n`, signCheckpoint(made, stranger)), 'not signed by any key'],
-      [withLine(`${checkpointText(foreign)}\n`, signCheckpoint(foreign, stranger)), 'belongs to another facility ('],
+      [
+        withLine(`${checkpointText(foreign)}\n`, signCheckpoint(foreign, stranger)),
+        'belongs to another facility (',
+      ],
     ] as const) {
       const { ok, faults } = await verify(folder, note)
       expect(ok).toBe(false)

@@ -111,7 +111,10 @@ export class CheckpointCheck {
   finish(): void {
     const { first, more } = this.#disagreeing
     if (first !== '') {
-      const others = more === 0 ? '' : `; ${more} later ${more === 1 ? 'checkpoint also differs' : 'checkpoints also differ'}`
+      const others =
+        more === 0
+          ? ''
+          : `; ${more} later ${more === 1 ? 'checkpoint also differs' : 'checkpoints also differ'}`
       this.#faults.add(`${this.#name}: ${first}${others}`)
     }
     // Missing events have been reported already.
@@ -139,13 +142,13 @@ export class CheckpointCheck {
     const signatures = signaturesOf(against, this.#keys)
     const title = `the given checkpoint of ${against.size} events`
     if (this.#origin !== null && against.origin !== this.#origin) {
-      this.#faults.add(`${title} belongs to another facility (${against.origin}); this facility is ${this.#origin}`)
+      this.#faults.add(
+        `${title} belongs to another facility (${against.origin}); this facility is ${this.#origin}`,
+      )
       return
     }
     if (signatures === null) {
-      this.#faults.add(
-        `${title} has an invalid signature: it was changed, or belongs to another facility`,
-      )
+      this.#faults.add(`${title} has an invalid signature: it was changed, or belongs to another facility`)
       return
     }
     this.#againstSigners = this.#names(signatures.map(({ key }) => key))

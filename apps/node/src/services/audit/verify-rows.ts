@@ -86,7 +86,9 @@ export class DatabaseChain implements Disposable {
   finish(allowedSeq: number): void {
     const missing = this.#skipTo(Math.min(this.headSeq, allowedSeq) + 1)
     if (missing) {
-      this.#faults.add(`at the end of the files: the database also contains ${missing}; the files were truncated or removed`)
+      this.#faults.add(
+        `at the end of the files: the database also contains ${missing}; the files were truncated or removed`,
+      )
     }
     for (let row = this.#peek(); row; row = this.#peek()) this.#take(row)
     if (this.#seq !== this.headSeq) {

@@ -76,7 +76,10 @@ export class SetupService {
   reserve(): Disposable {
     if (this.setUp) throw alreadySetUp()
     if (this.reserved)
-      throw new HoldfastError('already-set-up', 'This node is already being set up. Wait until set-up has finished.')
+      throw new HoldfastError(
+        'already-set-up',
+        'This node is already being set up. Wait until set-up has finished.',
+      )
     this.reserved = true
     return {
       [Symbol.dispose]: () => {

@@ -119,7 +119,9 @@ test('a head that says something else than the manifest is refused', async () =>
   const text = good.content.toString('latin1').replace('"version":"0.0.1"', '"version":"0.0.0"')
   writeFileSync(altered, resealed(Buffer.from(text, 'latin1')))
   const proving = proveBackup({ file: altered, key: facility.key, workFolder: facility.path })
-  await expect(proving).rejects.toThrow('version is "0.0.0" in its header but "0.0.1" in its encrypted manifest')
+  await expect(proving).rejects.toThrow(
+    'version is "0.0.0" in its header but "0.0.1" in its encrypted manifest',
+  )
 })
 
 describe('regression: what somebody made who knows the public key alone', () => {

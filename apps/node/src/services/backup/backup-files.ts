@@ -185,10 +185,7 @@ async function filesBehind(
   { content }: BackupHead,
   index: { start: number; end: number },
 ): Promise<Map<string, Place>> {
-  const unsound = new BackupError(
-    'unsound',
-    `${basename(path)} cannot be used: its file list is invalid.`,
-  )
+  const unsound = new BackupError('unsound', `${basename(path)} cannot be used: its file list is invalid.`)
   if (index.end - index.start > backupBounds.indexBytes) throw unsound
   const chunks: Buffer[] = []
   if (index.end > index.start)

@@ -148,7 +148,8 @@ export class MachineSticks {
       const chunk = Buffer.alloc(uploadChunkBytes)
       for (let offset = 0; offset < size; ) {
         const { bytesRead } = await source.read(chunk, 0, chunk.length, offset)
-        if (bytesRead === 0) throw new StickError('The backup could not be read completely from the USB stick.')
+        if (bytesRead === 0)
+          throw new StickError('The backup could not be read completely from the USB stick.')
         const data = chunk.subarray(0, bytesRead).toString('base64')
         await this.#node.mutate('restore.upload', { code, size, offset, data }, uploadPatienceMs)
         offset += bytesRead

@@ -90,7 +90,8 @@ export class SetupRestore implements Part, RestoreApi {
   /** Takes a part; 0 begins a new upload. @throws HoldfastError `disk-full`, `conflict`, `busy` */
   async upload({ code, size, offset, data }: RestoreUpload, origin: Origin): Promise<{ bytes: number }> {
     this.#allow(code, origin)
-    if (this.#writing) throw new HoldfastError('busy', 'Another part is being uploaded. Send one part at a time.')
+    if (this.#writing)
+      throw new HoldfastError('busy', 'Another part is being uploaded. Send one part at a time.')
     this.#writing = true
     try {
       const bytes = Buffer.from(data, 'base64')

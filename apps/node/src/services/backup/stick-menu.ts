@@ -76,7 +76,9 @@ async function restore(sticks: MachineSticks, node: LocalNode, dialogue: Dialogu
     const now = await progressOf(node, code)
     if (now === 'set-up') break
     if (now?.step === null && !now.isDone)
-      return await tell(`The backup was not restored: ${now.failure ?? 'the node restarted during the restore'}`)
+      return await tell(
+        `The backup was not restored: ${now.failure ?? 'the node restarted during the restore'}`,
+      )
     if (now?.step && now.step !== said) write(`Current step: ${now.step}`)
     said = now?.step ?? said
   }

@@ -172,7 +172,10 @@ test('a new node gets a backup from a stick, and its key', async () => {
     await sticks().serve()
     return stickAnswer(paths, 'take')
   }
-  expect(await take('early')).toMatchObject({ id: 'early', problem: expect.stringContaining('is already set up') })
+  expect(await take('early')).toMatchObject({
+    id: 'early',
+    problem: expect.stringContaining('is already set up'),
+  })
   appendFileSync(join(paths.node, 'setup-code'), 'ABCD-1234\n')
   expect(await take('outside', '../../etc/passwd')).toMatchObject({ problem: expect.any(String) })
   expect(sent).toEqual([])

@@ -159,9 +159,12 @@ function asBackupError(name: string, error: unknown): Error {
   if (error instanceof BackupError || error instanceof RestoreRefusedError) return error as Error
   const { message, code } = error as NodeJS.ErrnoException
   if (code === 'ENOSPC')
-    return new RestoreRefusedError('The disk ran out of space while the backup was being unpacked. Use a larger disk.', {
-      cause: error,
-    })
+    return new RestoreRefusedError(
+      'The disk ran out of space while the backup was being unpacked. Use a larger disk.',
+      {
+        cause: error,
+      },
+    )
   if (/no identity matched/.test(message))
     return new BackupError('wrong-key', `${name} is not encrypted for this backup key.`, { cause: error })
   return new BackupError('altered', `${name} cannot be decrypted completely: it was altered (${message}).`, {

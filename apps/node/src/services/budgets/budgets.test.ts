@@ -33,7 +33,9 @@ test('who is over a budget is told when it is worth trying again, and others are
 test('regression: a refusal names the line of the site where that is the reason, and a long wait in minutes', () => {
   const { budgets } = start()
   expect(budgets.refusal('lineCalls', 'ada', 327_000).message).toMatch(/your bandwidth quota .* in 6 min\b/)
-  expect(budgets.refusal('allLineHour', 'everybody', 9000).message).toMatch(/bandwidth quota .* not signed in .* in 9 s/)
+  expect(budgets.refusal('allLineHour', 'everybody', 9000).message).toMatch(
+    /bandwidth quota .* not signed in .* in 9 s/,
+  )
 })
 
 test('a service has a multiple of the budget of a person, an address has not', () => {

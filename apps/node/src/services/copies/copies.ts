@@ -119,7 +119,10 @@ export class Copies implements CopiesApi, Part {
       )
     this.#remember({ ...known, claim: known.claim + 1 })
     this.#goOn(known)
-    core.logger.warn({ by: caller.name, address: known.address }, 'this copy of the node was kept as the active node')
+    core.logger.warn(
+      { by: caller.name, address: known.address },
+      'this copy of the node was kept as the active node',
+    )
     await core.proposer.propose('copy.noted', callerActor(caller), { action: 'kept', address: known.address })
     this.#look()
   }

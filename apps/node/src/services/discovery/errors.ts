@@ -16,7 +16,8 @@ const remedies: Record<string, string> = {
     'Another program has exclusive use of the port. Find it with "ss -ulpn", then stop it or configure it to share the port.',
   EACCES: "Permission denied. Allow this UDP port in the service's sandbox and in the firewall.",
   EADDRNOTAVAIL: 'The address is no longer on this machine; the interfaces are scanned again within 30 s.',
-  ENODEV: 'The interface is missing or does not support multicast; the interfaces are scanned again within 30 s.',
+  ENODEV:
+    'The interface is missing or does not support multicast; the interfaces are scanned again within 30 s.',
   EAFNOSUPPORT: 'This IP version is disabled on this system; only the other version is used.',
 }
 

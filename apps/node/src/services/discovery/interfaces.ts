@@ -87,7 +87,8 @@ function decideByName(
 
 function decideByKind(name: string, infos: NetworkInterfaceInfo[], addresses: InterfaceAddress[]): Verdict {
   if (addresses.length === 0) return no('no-address', 'The interface is down or has no address.')
-  if (infos.every((info) => info.internal)) return no('loopback', 'Loopback: not reachable from other machines.')
+  if (infos.every((info) => info.internal))
+    return no('loopback', 'Loopback: not reachable from other machines.')
   if (virtualName.test(name))
     return no(
       'virtual',

@@ -105,6 +105,8 @@ export class UdpPort {
 
   #lose(error: Error): void {
     void this.close()
-    this.#options.onLost(new DiscoverySocketError(`The socket on port ${this.#options.port}/udp failed`, error))
+    this.#options.onLost(
+      new DiscoverySocketError(`The socket on port ${this.#options.port}/udp failed`, error),
+    )
   }
 }

@@ -29,7 +29,10 @@ export function homeCourier(
         keptAuthorities(folder.path).map((authority) => courierKey(authority.key, edge)),
       )
       if (header.to !== 'home')
-        throw new HoldfastError('conflict', 'This courier file is addressed to the edge node. Import it there.')
+        throw new HoldfastError(
+          'conflict',
+          'This courier file is addressed to the edge node. Import it there.',
+        )
       let [entries, refused] = [0, 0]
       async function* answers(): AsyncGenerator<StateFrame> {
         for await (const frame of edges.carried(header.edge, frames)) {
@@ -42,10 +45,7 @@ export function homeCourier(
         }
       }
       await writeCourier(file, { header: { ...header, to: 'edge' }, key }, answers())
-      logger.info(
-        { edge: header.edge, entries, refused },
-        'imported a courier file from an edge node',
-      )
+      logger.info({ edge: header.edge, entries, refused }, 'imported a courier file from an edge node')
       return { isHome: true, entries, refused }
     },
   }

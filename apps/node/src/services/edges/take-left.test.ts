@@ -72,6 +72,10 @@ test('what still waited at an edge node that was removed is set aside for who wr
   expect(setAside.map(({ id, channel, reason }) => [id, channel, reason])).toEqual([
     ['kept', idOf('c', 1), 'The edge node was removed before this message reached the core.'],
     ['guessed', '', 'The edge node was removed before this message reached the core.'],
-    ['edit', idOf('c', 1), 'It was to replace message 7. The edge node was removed before this message reached the core.'],
+    [
+      'edit',
+      idOf('c', 1),
+      'It was to replace message 7. The edge node was removed before this message reached the core.',
+    ],
   ])
 })

@@ -64,7 +64,10 @@ export class FactorDuties {
     const { directory, proposer, clock, logger, leads, factors } = this.o
     if (!leads()) return
     await factors.followAuthority().catch((error: unknown) => {
-      logger.debug({ err: error }, 'the second-factor key could not be re-encrypted for the new CA; retrying later')
+      logger.debug(
+        { err: error },
+        'the second-factor key could not be re-encrypted for the new CA; retrying later',
+      )
     })
     const people = [...directory.people.values()]
       .filter((person) => !isFactorTimeRight(directory, person, clock.now()))

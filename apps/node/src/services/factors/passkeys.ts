@@ -160,7 +160,8 @@ export class Passkeys {
         answered = given
         return this.#challenges.isOpen(given)
       })
-      if (result.verified && !this.#challenges.take(answered, owner)) throw new Error('its challenge was already used')
+      if (result.verified && !this.#challenges.take(answered, owner))
+        throw new Error('its challenge was already used')
       return result
     } catch (error) {
       throw error instanceof HoldfastError ? error : invalid((error as Error).message, error)

@@ -112,8 +112,7 @@ export class FileKeys {
       }
       values.write(wrappedKey, wanted)
     } catch (error) {
-      if (!this.#isStopping)
-        logger.warn({ err: error }, 'file key rotation failed; retrying')
+      if (!this.#isStopping) logger.warn({ err: error }, 'file key rotation failed; retrying')
       return
     } finally {
       this.#isRewrapping = false

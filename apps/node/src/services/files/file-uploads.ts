@@ -357,10 +357,14 @@ function sumsOf({ db }: Authority): Sum {
 const tooLong = (size: number) =>
   new HoldfastError('too-large', `The upload exceeds its declared size of ${size} bytes.`)
 
-const unknownUpload = () => new HoldfastError('not-found', 'This upload was not found on this node. Start it again.')
+const unknownUpload = () =>
+  new HoldfastError('not-found', 'This upload was not found on this node. Start it again.')
 
 function refusalOf(why: 'moved' | 'full' | 'unknown'): HoldfastError {
   if (why === 'full') return noRoom()
   if (why === 'unknown') return unknownUpload()
-  return new HoldfastError('conflict', 'The upload offset does not match. Request the current offset and resume from there.')
+  return new HoldfastError(
+    'conflict',
+    'The upload offset does not match. Request the current offset and resume from there.',
+  )
 }

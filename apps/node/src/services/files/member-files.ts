@@ -107,7 +107,9 @@ export class MemberFiles implements Part, FileCopies {
     // They may have been uploaded at another node just now.
     if (!areKnown())
       await this.#core.log.readIndex().catch((cause: unknown) => {
-        throw new HoldfastError('no-quorum', 'Too few nodes are responding. Send the message again.', { cause })
+        throw new HoldfastError('no-quorum', 'Too few nodes are responding. Send the message again.', {
+          cause,
+        })
       })
     const voters = this.#cluster.etcdMembers.filter(({ learner }) => !learner).map(({ name }) => name)
     const others = this.#cluster.peers().filter(({ nodeId }) => voters.includes(nodeId))

@@ -111,7 +111,10 @@ export class ReadableFiles {
       person === undefined ||
       !isReadable(directory, person, { personNo: file.personNo, uses })
     )
-      throw new HoldfastError('not-found', 'There is no such file, or you are not in a channel that contains it.')
+      throw new HoldfastError(
+        'not-found',
+        'There is no such file, or you are not in a channel that contains it.',
+      )
     if (file.held !== null)
       throw new HoldfastError(
         'forbidden',

@@ -86,7 +86,9 @@ test('regression: files wait for a scanner that was stopped, and took its socket
   )
   await expect(scanner.reasonToHold(large)).rejects.toMatchObject({ code: 'busy' })
   await scanner.look()
-  expect(alerts.list()).toMatchObject([{ level: 'alert', message: expect.stringContaining('files cannot be sent') }])
+  expect(alerts.list()).toMatchObject([
+    { level: 'alert', message: expect.stringContaining('files cannot be sent') },
+  ])
 })
 
 const sendsUnchecked = { uncheckedFiles: () => 'send' as const }
@@ -109,7 +111,9 @@ test.each([
   const work = async (scanner: Scanner, alerts: Alerts) => {
     await expect(scanner.reasonToHold(small)).rejects.toMatchObject({ code: 'busy' })
     await scanner.look()
-    expect(alerts.list()).toMatchObject([{ level: 'alert', message: expect.stringContaining('files cannot be sent') }])
+    expect(alerts.list()).toMatchObject([
+      { level: 'alert', message: expect.stringContaining('files cannot be sent') },
+    ])
     next = 'stream: OK\0'
     expect(await scanner.reasonToHold(small)).toBeNull()
   }

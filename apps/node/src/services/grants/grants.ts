@@ -92,7 +92,10 @@ export class GrantsService implements Part, GrantsApi {
     const giver = this.o.directory.people.get(row?.createdBy ?? '')
     // A wrong code is refused from memory: guessing writes nothing into the log.
     if (row === undefined || giver === undefined)
-      throw new HoldfastError('wrong-code', 'There is no such script approval (grant); it may have been revoked.')
+      throw new HoldfastError(
+        'wrong-code',
+        'There is no such script approval (grant); it may have been revoked.',
+      )
     const purpose = purposeOf(row)
     demandMatchingRequest(purpose, request)
     const { id: personId, name, displayName, role } = giver

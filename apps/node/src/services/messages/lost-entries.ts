@@ -183,10 +183,7 @@ export class LostEntries {
     this.wasBegunAgain ||= inThisRun
     this.reporters.clear()
     this.alert(lost, alertMs)
-    this.o.logger.error(
-      { lost },
-      'this node was rolled back: entries that clients had received are lost',
-    )
+    this.o.logger.error({ lost }, 'this node was rolled back: entries that clients had received are lost')
     // The branch of a cluster began long ago; the member that has the entries tells exactly where they part, if it returns.
     const branch = this.o.readIndex
       ? { again: null, fork: { id: forkId(), sureUntil: null } }

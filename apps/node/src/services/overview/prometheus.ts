@@ -46,7 +46,11 @@ export function prometheusText(input: PrometheusInput): string {
     ...stages.map((stage) =>
       log.stages.histograms[stage].render('holdfast_stage_seconds', `stage="${stage}"`),
     ),
-    head('holdfast_budget_exceeded_total', 'counter', 'Requests rejected or delayed by a rate limit or quota.'),
+    head(
+      'holdfast_budget_exceeded_total',
+      'counter',
+      'Requests rejected or delayed by a rate limit or quota.',
+    ),
     ...Object.entries(exceeded).map(
       ([budget, count]) => `holdfast_budget_exceeded_total{budget="${budget}"} ${count}\n`,
     ),
@@ -54,7 +58,12 @@ export function prometheusText(input: PrometheusInput): string {
     ...[...metrics.droppedAlarms].map(
       ([labels, count]) => `holdfast_alarms_dropped_total{${labels}} ${count}\n`,
     ),
-    ...byMember('holdfast_member_answer_seconds', "Response time of a cluster member's etcd.", pace, 'answerMs'),
+    ...byMember(
+      'holdfast_member_answer_seconds',
+      "Response time of a cluster member's etcd.",
+      pace,
+      'answerMs',
+    ),
     ...byMember(
       'holdfast_member_flush_seconds',
       "Time to flush a cluster member's log to disk.",

@@ -13,7 +13,10 @@ export async function importCsv(
   const refused = invalid.map(({ line, why }) => ({ line, why }))
   const added: CsvImport['added'] = []
   for (const { line } of people.slice(limits.listRows))
-    refused.push({ line, why: `a file may contain at most ${limits.listRows} people; import the rest from another file` })
+    refused.push({
+      line,
+      why: `a file may contain at most ${limits.listRows} people; import the rest from another file`,
+    })
   for (const { line, person, isMade } of people.slice(0, limits.listRows)) {
     try {
       const [refusal] = (await add(person)).refused

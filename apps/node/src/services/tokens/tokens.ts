@@ -54,9 +54,15 @@ export class TokensService implements Part, TokensApi {
   async create(value: TokenCreate, caller: Caller): Promise<NewToken> {
     const { name, displayName = name, can, networks, lifeMs, pushTo } = value
     if (pushTo !== undefined && can.join() !== 'read')
-      throw new HoldfastError('bad-request', 'A program with an outgoing webhook may have only the read permission.')
+      throw new HoldfastError(
+        'bad-request',
+        'A program with an outgoing webhook may have only the read permission.',
+      )
     if (can.includes('device') && networks.length === 0)
-      throw new HoldfastError('bad-request', "Specify the device's addresses. Nodes identify a device by its address.")
+      throw new HoldfastError(
+        'bad-request',
+        "Specify the device's addresses. Nodes identify a device by its address.",
+      )
     const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
     await refuseLookAlike(name, this.#directory.people.values())
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))

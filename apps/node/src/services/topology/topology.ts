@@ -313,7 +313,8 @@ export class Topology implements Part, TopologyApi {
     }
     // The line that is open now proves more than what was tried before.
     if (from.follows === to.id) return { ...path, state: 'open', problem: null, delayMs: from.delayMs }
-    if (found === undefined) return { ...path, state: 'unknown', problem: `${from.name} has not reported yet` }
+    if (found === undefined)
+      return { ...path, state: 'unknown', problem: `${from.name} has not reported yet` }
     const { problem, delayMs } = found
     return { ...path, state: problem === null ? 'open' : 'closed', problem, delayMs: shownMs(delayMs) }
   }

@@ -68,7 +68,10 @@ export class BundleStore {
    */
   async append(offset: number, bytes: Buffer, fetched: string | null = null): Promise<number> {
     if (this.#writing)
-      throw new HoldfastError('busy', 'Another part of the bundle is being uploaded. Send one part at a time.')
+      throw new HoldfastError(
+        'busy',
+        'Another part of the bundle is being uploaded. Send one part at a time.',
+      )
     this.#writing = true
     try {
       if (offset + bytes.length > maxBundleBytes)

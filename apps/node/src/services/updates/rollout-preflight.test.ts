@@ -30,7 +30,12 @@ test.each<[string, Partial<AskedMember>, string, string]>([
     'n3 cannot install bundles',
     'one at a time',
   ],
-  ['newer', { machine: { version: '0.3.0', installs: true } }, 'n3 already runs the newer version 0.3.0', '0.3.0 or later'],
+  [
+    'newer',
+    { machine: { version: '0.3.0', installs: true } },
+    'n3 already runs the newer version 0.3.0',
+    '0.3.0 or later',
+  ],
 ])(
   'a member that is %s stops an update before it begins, by name and with what to do',
   (_, change, found, mend) => {

@@ -55,10 +55,7 @@ export class UpdateAudit {
         await atomicWriteFile(this.#mark, `${state.at}\n`)
       }
     } catch (error) {
-      this.#options.logger.warn(
-        { err: error },
-        'an update could not be recorded in the audit log; retrying',
-      )
+      this.#options.logger.warn({ err: error }, 'an update could not be recorded in the audit log; retrying')
     } finally {
       this.#looking = false
     }

@@ -93,7 +93,8 @@ function insertGroup(applying: Applying, channelId: string, groupId: string): vo
 
 function nameFree(applying: Applying, name: string, exceptId?: string): void {
   const row = applying.get<{ id: string }>('SELECT id FROM channel WHERE name = ?', name)
-  if (row !== undefined && row.id !== exceptId) refuse('name-taken', `A channel named ${name} already exists.`)
+  if (row !== undefined && row.id !== exceptId)
+    refuse('name-taken', `A channel named ${name} already exists.`)
 }
 
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {

@@ -108,7 +108,10 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
   const spent: number[] = canResync ? [...JSON.parse(factor.spent), factor.counter].slice(-maxSpent) : []
   const isInSequence = (p.counter > factor.counter || isUncounted) && Math.abs(off) <= codeWindow
   if (spent.includes(p.counter) || !(isInSequence || isResync))
-    refuse('wrong-credentials', 'This code or passkey response was already used; wait for the next code, or try again.')
+    refuse(
+      'wrong-credentials',
+      'This code or passkey response was already used; wait for the next code, or try again.',
+    )
   applying.run(
     'UPDATE factor SET counter = ?, drift = ?, spent = ?, usedAt = ? WHERE id = ?',
     p.counter,

@@ -170,7 +170,8 @@ const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => 
 
 function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor): void {
   const all = confirmers(applying, person, null)
-  if (!all.some((each) => each.id === id)) refuse('forbidden', `You may not confirm ${person.name}'s identity.`)
+  if (!all.some((each) => each.id === id))
+    refuse('forbidden', `You may not confirm ${person.name}'s identity.`)
   const isOwner = (who: string | null) => applying.directory.people.get(who ?? '')?.role === 'owner'
   // A security officer can enter the account of every role below an owner's, and would be their own second person.
   if (!isOwner(id) && !isOwner(person.pastClosedBy))
