@@ -202,6 +202,8 @@ test('a direct conversation begins from the menu and from Presence, an open chan
   await expect(message(zoe.page, 'Only for you.')).toBeVisible()
   await write(zoe.page, 'Ana Keller', 'Thank you.')
   await expect(ana.page.getByRole('button', { name: 'Read', exact: true })).toBeVisible()
+  await zoe.page.goBack()
+  await expect(zoe.page.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
 
   await ana.page.getByRole('button', { name: 'New conversation' }).click()
   await ana.page.getByRole('menuitem', { name: 'Join an open channel…' }).click()

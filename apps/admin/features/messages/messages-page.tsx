@@ -13,12 +13,12 @@ import {
 } from '@patternfly/react-core'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { useMutation } from '@tanstack/react-query'
-import { useSearchParams } from 'next/navigation'
 import { useCallback, useContext, useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { useSettled } from '../../components/use-settled.ts'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { paths } from '../../lib/paths.ts'
 import { BrowserDeviceButton } from './browser-device.tsx'
 import { ChannelList } from './channel-list.tsx'
@@ -53,28 +53,28 @@ export function MessagesPage() {
 
 /** Where the address points: a channel, and a message in it. */
 function useAddress() {
-  const query = useSearchParams()
+  const query = usePageQuery()
   const seq = Number(query.get('seq') ?? Number.NaN)
-  const go = useCallback((address: string) => window.history.pushState(null, '', address), [])
   return {
     id: query.get('id'),
     person: query.get('person'),
     seq: Number.isSafeInteger(seq) && seq > 0 ? seq : null,
-    go,
+    go: changeQuery,
   }
 }
 
 /** Opens the direct channel with the person that the address names. */
-function useDirectFromAddress(person: string | null, onOpen: (channel: string) => void): void {
+function useDirectFromAddress(person: string | null): void {
   const toasts = useToasts()
   const { mutate } = useMutation(
     trpc.channels.direct.mutationOptions({
-      onSuccess: (channel) => onOpen(channel.id),
       onError: (error) => toasts.failure(failureOf(error)),
     }),
   )
   useEffect(() => {
-    if (person !== null) mutate({ person })
+    if (person === null) return
+    // Replacing the address lets Back leave the conversation instead of opening it again.
+    mutate({ person }, { onSuccess: ({ id }) => changeQuery(paths.messages(id), { replace: true }) })
   }, [person, mutate])
 }
 
@@ -106,7 +106,7 @@ function Talk() {
   const channel = id === null ? undefined : channels.get(id)
 
   const open = useCallback((next: string) => go(paths.messages(next)), [go])
-  useDirectFromAddress(person, open)
+  useDirectFromAddress(person)
   useSearchKey(useCallback(() => search.current?.focus(), []))
   const onJump = useCallback(
     (next: number | null) => {

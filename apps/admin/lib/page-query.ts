@@ -1,0 +1,33 @@
+'use client'
+
+import { usePathname, useSearchParams } from 'next/navigation'
+import { useSyncExternalStore } from 'react'
+
+const listeners = new Set<() => void>()
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener)
+  window.addEventListener('popstate', listener)
+  return () => {
+    listeners.delete(listener)
+    window.removeEventListener('popstate', listener)
+  }
+}
+
+/** Moves to another address of the open page. Nothing is loaded, so it also works while the node is unreachable. */
+export function changeQuery(address: string | URL, { replace = false } = {}): void {
+  window.history[replace ? 'replaceState' : 'pushState'](null, '', address)
+  for (const listener of listeners) listener()
+}
+
+/**
+ * The query string of the open page. It is read from the address bar, because Next's router can miss a history change that
+ * follows closely on a navigation.
+ */
+export function usePageQuery(): URLSearchParams {
+  const pathname = usePathname()
+  const routed = `?${useSearchParams()}`
+  // While a navigation renders, the address bar still shows the previous page.
+  const current = (): string => (window.location.pathname === pathname ? window.location.search : routed)
+  return new URLSearchParams(useSyncExternalStore(subscribe, current, () => routed))
+}
