@@ -24,6 +24,7 @@ const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
  * it comes first (Node 24.21).
  */
 const tlsFirst = '--import=node:tls'
+const setupFiles = ['apps/node/test/property-seed.ts']
 const folders = ['packages', 'apps/node', 'apps/admin', 'bench', 'appliance']
 const files = (suffix: string) => folders.map((folder) => `${folder}/**/*.${suffix}`)
 const ignored = ['**/node_modules/**', '**/out/**', '**/e2e/**', '**/.next/**']
@@ -63,6 +64,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          setupFiles,
           include: integration.flatMap(files),
           exclude: ignored,
           pool: 'forks',
@@ -78,6 +80,7 @@ export default defineConfig({
         oxc: { jsx: { runtime: 'automatic' } },
         test: {
           name: 'unit',
+          setupFiles,
           include: files('test.ts'),
           exclude: [...ignored, ...[...integration, ...packages, ...machines].flatMap(files)],
           pool: 'forks',

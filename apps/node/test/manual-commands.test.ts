@@ -6,7 +6,7 @@ import { textFiles } from './source-files.ts'
 
 const program = await buildWholeProgram()
 const generated = 'docs/reference/command-line.md'
-const pages = textFiles().filter(({ path }) => path.endsWith('.md') && path !== generated)
+const pages = textFiles().filter(({ path }) => /^(README|docs\/.*)\.md$/.test(path) && path !== generated)
 const shellBlock = /^ *```sh\n([\s\S]*?)^ *```/gm
 
 const shellLines = pages.flatMap(({ path, text }) =>

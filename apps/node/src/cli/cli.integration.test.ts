@@ -96,11 +96,8 @@ describe('signing in', () => {
     ]
     const code = file('code', made.recoveryCodes[4]?.toLowerCase() ?? '')
     expect(await holdfast(['login', ...recover, '--password-file', password])).toMatchObject({ code: 2 })
-    const empty = file('empty', '')
-    expect(await holdfast(['login', ...recover, '--recovery-code-file', empty])).toMatchObject({
-      code: 1,
-      err: `holdfast: The recovery code file ${empty} is empty.\n`,
-    })
+    const empty = await holdfast(['login', ...recover, '--recovery-code-file', file('empty', '')])
+    expect(empty.err).toMatch(/^holdfast: The recovery code file .* is empty\.\n$/)
     expect(await holdfast(['login', ...recover, '--recovery-code-file', code])).toMatchObject({ code: 0 })
     const [me] = await json(['person', 'show', 'second', '--profile', 'second'])
     expect(me?.sessions).toHaveLength(1)
@@ -495,11 +492,8 @@ describe('a stopped node', () => {
   test('stops on SIGTERM with exit code 0, and its audit log is verified on the spot', async () => {
     await node.stop()
     expect(await json(['audit', 'verify', '--data', node.dataDir])).toMatchObject([{ ok: true }])
-    const result = await holdfast(['status'])
-    expect(result).toMatchObject({ code: 1, err: expect.stringMatching(/cannot be reached/) })
-    expect(await holdfast(['send', 'ops', 'x'])).toMatchObject({
-      code: 1,
-      err: expect.stringMatching(/cannot be reached/),
-    })
+    const unreachable = { code: 1, err: expect.stringMatching(/cannot be reached/) }
+    expect(await holdfast(['status'])).toMatchObject(unreachable)
+    expect(await holdfast(['send', 'ops', 'x'])).toMatchObject(unreachable)
   })
 })

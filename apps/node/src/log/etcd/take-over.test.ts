@@ -23,7 +23,7 @@ test('regression: a start that a full disk holds up says so, and goes on once th
   await vi.advanceTimersByTimeAsync(40_000)
   expect(posts).toBeGreaterThan(30)
   // Once, and once again half a minute later.
-  expect(lines.filter((line) => line.includes('free some space'))).toHaveLength(2)
+  expect(lines.filter((line) => line.includes('free some disk space'))).toHaveLength(2)
   room = true
   await vi.advanceTimersByTimeAsync(1000)
   expect(await done).toEqual(position)

@@ -92,7 +92,7 @@ test.each([
   ['Username,Name\naberg,Anna Berg\nNight shift,', 'looks like a note'],
   ['name,enabled\na,yes\nb,perhaps', 'neither yes nor no'],
   ['SamAccountName,Name\na,A\nb,J?rgen', '-Encoding UTF8'],
-  ["sAMAccountName,displayName\na,A\nb,X'4aff'", 'could not be read'],
+  ["sAMAccountName,displayName\na,A\nb,X'4aff'", 'unreadable characters'],
 ])('%j adds the first person and refuses the next line: %s', (text, cause) => {
   expect(readPeopleFile(text)).toMatchObject({
     people: [{ line: 2 }],
