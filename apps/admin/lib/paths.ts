@@ -19,6 +19,12 @@ export const paths = {
   overview: () => '/',
   cluster: () => '/cluster',
   topology: () => '/topology',
+  /** All nodes, or one node's page by its name. */
+  nodes: (node?: string, tab?: string) =>
+    node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
+  alerts: () => '/alerts',
+  backups: () => '/backups',
+  updates: () => '/updates',
   /** `replaced`: for somebody who was signed in at this address, to another node. */
   setup: (reason?: 'replaced') => (reason === undefined ? '/setup' : `/setup?reason=${reason}`),
   login: (options: { next?: string; reason?: string } = {}) => {

@@ -1,4 +1,6 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
+import { systemPolicy } from './system-policy.ts'
+
 export const roles = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk', 'member'] as const
 export type Role = (typeof roles)[number]
 
@@ -300,6 +302,7 @@ export const policy = {
   'restore.look': { who: 'public', result: 'enters' },
   'restore.begin': { who: 'public', result: 'enters' },
   'restore.progress': { who: 'public', result: 'enters' },
+  ...systemPolicy,
   'frame.auth': { who: 'public', result: 'enters' },
   'frame.sync': { who: talkers, result: 'talks' },
   'frame.send': { who: talkers, result: 'talks' },
