@@ -151,6 +151,8 @@ export interface BackupStatus {
   stickLabel: string | null
   /** Null: none is known to be. */
   outside: BackupCopy | null
+  /** The newest off-node copy: the creation time of its backup, and its location for display. */
+  lastCopy: { at: number; location: string } | null
   /** When this node makes the next one; null: it makes none by itself. */
   nextAt: number | null
   /** When a backup was last proven, and the moment that it holds. */

@@ -133,6 +133,7 @@ export class Backups implements BackupsApi {
   status(): BackupStatus {
     const { directory } = this.o
     const proofs = Object.values(directory.setting<Proofs>(backupSettingKeys.proofs, {}))
+    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
     return {
       settings: this.settings(),
       folder: this.folder,
@@ -140,7 +141,8 @@ export class Backups implements BackupsApi {
       failure: this.failure,
       last: Object.values(this.made()).toSorted((a, b) => b.at - a.at),
       stickLabel: this.sticks.label,
-      outside: directory.setting<BackupCopy | null>(backupSettingKeys.outside, null),
+      outside,
+      lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
       nextAt: this.nextAt(),
       proven: proofs.toSorted((a, b) => b.at - a.at)[0] ?? null,
     }
@@ -335,6 +337,11 @@ export class Backups implements BackupsApi {
   private made(): Record<string, BackupMade> {
     return this.o.directory.setting<Record<string, BackupMade>>(backupSettingKeys.made, {})
   }
+}
+
+function locationOf({ to, place, by }: BackupCopy): string {
+  if (to === 'download') return `download by ${by}`
+  return to === 'stick' ? `USB stick ${place}` : place
 }
 
 const noKey = () =>
