@@ -40,7 +40,7 @@ export class NodeCalls {
       const node = this.find(name)
       if (node.id === this.#folder.identity.nodeId) return await handler(input)
       if (this.#transport === null)
-        throw new HoldfastError('unavailable', `The node ${node.name} cannot be reached from this node.`)
+        throw new HoldfastError('busy', `The node ${node.name} cannot be reached from this node.`)
       return (await this.#transport(node, operation, input)) as Result
     }
   }
