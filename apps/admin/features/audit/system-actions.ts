@@ -119,6 +119,10 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Topology diagram changed`,
     meaning: t`Node positions, network names or the background image changed.`,
   },
+  'settings.node-restarted': {
+    title: t`Node restart requested`,
+    meaning: t`A user requested a restart of the node’s Holdfast service.`,
+  },
   'settings.node-changed': {
     title: t`Node settings changed`,
     meaning: t`The node’s discovery settings changed. The details show the values.`,

@@ -20,6 +20,7 @@ import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -32,7 +33,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
-  { host, config, listeningSockets }: NodeRoleOptions,
+  { host, config, listeningSockets, ...service }: NodeRoleOptions,
   home: HomePlace,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
@@ -80,6 +81,7 @@ export async function edge(
     core.disk,
     presencePart(shared),
     shared.marks,
+    new NodeRestart(shared, service),
     accessPart(shared),
     localPart(core, edgeCourier({ dataDir: folder.path, edgeId, log })),
     signInPart(shared),

@@ -9,6 +9,8 @@ export interface NodeRoleOptions {
   listeningSockets: readonly number[]
   /** Stops this node and starts it again, in this process; used when it changes what it is. */
   restart: (reason: string) => void
+  /** Reads the settings as the next start would. @throws ConfigError */
+  checkSettings?: () => Promise<unknown>
 }
 
 /** A node that serves people. */

@@ -1,4 +1,5 @@
 /** Runs a node in this process, and restarts it when its cluster, its address or its whole state changes. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
@@ -37,18 +38,15 @@ export interface ServingNode {
  */
 export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
-  const config = await loadConfig({ flags, variables: environment.holdfast })
-  const logger = createLogger(
-    config.logFormat === 'auto'
-      ? { level: config.logLevel }
-      : { level: config.logLevel, readable: config.logFormat === 'text' },
-  )
+  const readConfig = () => loadConfig({ flags, variables: environment.holdfast })
+  const config = await readConfig()
+  const logger = loggerFor(config)
   const manager = new ServiceManager({
     socket: environment.notifySocket,
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(config, environment, logger)
+  const serving = new Serving(config, environment, logger, readConfig)
   const { port, caFingerprint, setupCode } = await serving.start()
   const url = urlOf(config.host, port)
   process.on('SIGUSR2', () => void serving.setBack())
@@ -69,11 +67,15 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   }
 }
 
+const loggerFor = ({ logLevel: level, logFormat }: Config): Logger =>
+  createLogger(logFormat === 'auto' ? { level } : { level, readable: logFormat === 'text' })
+
 type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
 
 class Serving {
   private readonly environment: Environment
-  private readonly logger: Logger
+  private readonly readConfig: () => Promise<Config>
+  private logger: Logger
   private config: Config
   private node: NodeRole | null = null
   private starting: Promise<unknown> | null = null
@@ -83,7 +85,8 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(config: Config, environment: Environment, logger: Logger) {
+  constructor(config: Config, environment: Environment, logger: Logger, readConfig: () => Promise<Config>) {
+    this.readConfig = readConfig
     this.config = config
     this.environment = environment
     this.logger = logger
@@ -136,7 +139,8 @@ class Serving {
     }
     try {
       const host = makeHost(folder, logger)
-      return await nodeRole({ host, config, listeningSockets: environment.listeningSockets, restart })
+      const { listeningSockets } = environment
+      return await nodeRole({ host, config, listeningSockets, restart, checkSettings: this.readConfig })
     } catch (error) {
       folder.close()
       throw error
@@ -194,11 +198,36 @@ class Serving {
 
   private async startAgain(): Promise<void> {
     try {
-      await this.start()
+      await this.startWithNewSettings()
     } catch (error) {
       // It waited for another process when it was told to stop.
       if (!this.stopping.signal.aborted) this.fail(error)
     }
+  }
+
+  /** Reads the settings again. If the node cannot start with them, it starts with the previous ones. */
+  private async startWithNewSettings(): Promise<void> {
+    const previous = this.config
+    try {
+      const config = await this.readConfig()
+      this.use({ ...config, port: config.port === 0 ? previous.port : config.port })
+      await this.start()
+    } catch (error) {
+      const isSame = this.config !== previous && isDeepStrictEqual(this.config, previous)
+      if (isSame || this.stopping.signal.aborted) throw error
+      this.use(previous)
+      this.logger.error(
+        { err: error },
+        'the node cannot start with its new settings and uses the previous ones',
+      )
+      await this.start()
+    }
+  }
+
+  private use(config: Config): void {
+    const { logLevel, logFormat } = this.config
+    if (config.logLevel !== logLevel || config.logFormat !== logFormat) this.logger = loggerFor(config)
+    this.config = config
   }
 
   private fail(error: unknown): never {

@@ -30,6 +30,7 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -51,6 +52,7 @@ export function single({
   config,
   listeningSockets,
   restart,
+  checkSettings = async () => {},
 }: NodeRoleOptions): NodeRole & { role: Role } {
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
@@ -102,6 +104,7 @@ export function single({
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, { restart, checkSettings }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

@@ -16,6 +16,7 @@ import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
+import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
@@ -47,6 +48,7 @@ const table = {
   ...copyHandlers,
   ...edgeHandlers,
   ...topologyHandlers,
+  ...restartHandlers,
   ...rotationHandlers,
   ...auditHandlers,
   ...backupHandlers,

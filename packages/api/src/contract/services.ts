@@ -16,6 +16,7 @@ import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
+import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -49,6 +50,7 @@ export interface Services {
   factors: FactorsApi
   terminals: TerminalsApi
   local: LocalApi
+  nodes: NodesApi
   notices: NoticesApi
   overview: OverviewApi
   presence: PresenceApi

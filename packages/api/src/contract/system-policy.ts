@@ -6,6 +6,8 @@ export const nodeAdmins: readonly Role[] = ['owner', 'operator', 'installer']
 
 export const systemPolicy = {
   // Restart.
+  'nodes.restartPlan': { who: nodeAdmins, result: 'shows' },
+  'nodes.restart': { who: nodeAdmins, result: 'runs' },
   // Node settings and inputs.
   // Logs and charts.
   // The appliance's network, time servers and power.

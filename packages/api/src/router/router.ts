@@ -14,6 +14,7 @@ import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
+import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -33,6 +34,7 @@ export const appRouter = router({
   setup,
   auth,
   local,
+  nodes,
   notices,
   overview,
   presence,
