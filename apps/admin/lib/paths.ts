@@ -7,8 +7,6 @@ export const settingsTabs = [
   'node',
   'clock',
   'certificates',
-  'backups',
-  'updates',
   'tokens',
   'grants',
   'account',
@@ -23,7 +21,8 @@ export const paths = {
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
   alerts: () => '/alerts',
-  backups: () => '/backups',
+  /** Singular, because the node serves backup files below `/backups/`. */
+  backups: () => '/backup',
   updates: () => '/updates',
   /** `replaced`: for somebody who was signed in at this address, to another node. */
   setup: (reason?: 'replaced') => (reason === undefined ? '/setup' : `/setup?reason=${reason}`),

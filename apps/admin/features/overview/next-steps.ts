@@ -36,14 +36,14 @@ export function nextSteps({ status, backups, may }: Known): NextStep[] {
       action: 'backups.setKey',
       title: t`Create a backup key`,
       text: t`Backups are encrypted with this key. Without it there are no backups, and a disk failure can destroy all data.`,
-      path: paths.settings('backups'),
+      path: paths.backups(),
     },
     {
       isOpen: backups !== undefined && backups.settings.recipient !== null && backups.last.length === 0,
       action: 'backups.create',
       title: t`Create the first backup`,
       text: t`Then set a backup schedule, and keep a copy on another machine.`,
-      path: paths.settings('backups'),
+      path: paths.backups(),
     },
     {
       isOpen: people <= 1,

@@ -140,7 +140,7 @@ function NewestBackup() {
   const age = <RelativeTime at={last[0]?.at ?? null} never={t`none yet`} />
   return (
     <>
-      {may('backups.list') ? <Link href={paths.settings('backups')}>{age}</Link> : age}
+      {may('backups.list') ? <Link href={paths.backups()}>{age}</Link> : age}
       {settings.schedule.kind === 'off' && <span className="hf-subtle"> · {t`no schedule`}</span>}
     </>
   )
