@@ -12,6 +12,7 @@ import { Web } from '../http/web.ts'
 import { edgeCourier } from '../log/follow/edge-courier.ts'
 import { FollowLog } from '../log/follow/follow-log.ts'
 import { version } from '../platform/version.ts'
+import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { keepSignIn } from '../services/auth/site-sign-in.ts'
@@ -64,6 +65,7 @@ export async function edge(
   const shared = sharedServices(core, { config, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
+  shareAlerts(shared)
   const line = linePart(shared)
   const requests = new HomeRequests({
     connect: (about, meter) => log.stream(about, meter),

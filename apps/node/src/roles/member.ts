@@ -15,6 +15,7 @@ import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -116,6 +117,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

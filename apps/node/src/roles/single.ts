@@ -9,6 +9,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -102,6 +103,7 @@ export function single({
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new AlertsService({ ...shared, edges, isReachable: () => true }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

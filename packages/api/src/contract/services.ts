@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
 import type { BackupsApi } from './backups.ts'
@@ -50,6 +51,7 @@ export interface Services {
   terminals: TerminalsApi
   local: LocalApi
   notices: NoticesApi
+  alerts: AlertsApi
   overview: OverviewApi
   presence: PresenceApi
   people: PeopleApi

@@ -11,4 +11,5 @@ export const systemPolicy = {
   // The appliance's network, time servers and power.
   // Backup targets.
   // Alerts.
+  'alerts.list': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
 } as const satisfies Record<string, Rule>

@@ -1,3 +1,4 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -34,6 +35,7 @@ export const appRouter = router({
   auth,
   local,
   notices,
+  alerts,
   overview,
   presence,
   factors,

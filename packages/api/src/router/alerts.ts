@@ -1,0 +1,5 @@
+import { procedure, router } from './trpc.ts'
+
+export const alerts = router({
+  list: procedure.query(({ ctx }) => ctx.services.alerts.list()),
+})
