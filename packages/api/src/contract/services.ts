@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
 import type { BackupsApi } from './backups.ts'
@@ -52,6 +53,7 @@ export interface Services {
   local: LocalApi
   nodes: NodesApi
   notices: NoticesApi
+  alerts: AlertsApi
   overview: OverviewApi
   presence: PresenceApi
   people: PeopleApi

@@ -1,3 +1,4 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -36,6 +37,7 @@ export const appRouter = router({
   local,
   nodes,
   notices,
+  alerts,
   overview,
   presence,
   factors,
