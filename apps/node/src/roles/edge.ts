@@ -21,6 +21,7 @@ import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
+import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -98,6 +99,7 @@ export async function edge(
     new Announced(shared),
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
+    edgeCallsPart(shared, log),
     shared.trial,
     // Home counts the messages itself.
     isGateway && loadTeller(log.peers, () => ({ ...gateway.status(), messages: 0 })),

@@ -37,6 +37,7 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -135,6 +136,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     updates,
     new ClusterRollout({ core, cluster, machines, updates }),
     { name: 'members', api: { cluster: service, others } },
+    new CoreTransport(shared, cluster),
     web,
     gateway,
     edges,

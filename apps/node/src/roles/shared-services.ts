@@ -12,6 +12,7 @@ import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
 import { LineShares } from '../services/budgets/line-shares.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { messageServices } from '../services/messages/message-services.ts'
+import { EdgeCalls } from '../services/nodes/edge-calls.ts'
 import { NodeCalls } from '../services/nodes/node-calls.ts'
 import { Overview } from '../services/overview/overview.ts'
 import { Presence } from '../services/presence/presence.ts'
@@ -101,6 +102,7 @@ export function sharedServices(
     closed,
     gateway,
     nodeCalls: new NodeCalls(core),
+    edgeCalls: new EdgeCalls(),
     snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),
     nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),

@@ -31,6 +31,7 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -132,6 +133,7 @@ export function single({
       name: 'cluster',
       api: { cluster, others: () => clientAddresses(core.directory, folder.identity.nodeId) },
     },
+    new CoreTransport(shared, null),
     web,
     shared.gateway,
     edges,

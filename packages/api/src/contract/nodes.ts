@@ -2,7 +2,7 @@
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
 
-/** The node, by name or id. Absent: the node that receives the call. */
+/** The node, by name or id. Absent: the node that the client is connected to. */
 export const nodeTarget = z.object({ node: reference.optional() })
 export type NodeTarget = z.infer<typeof nodeTarget>
 
@@ -22,6 +22,8 @@ export interface RestartPlan {
 }
 
 export interface NodesApi {
+  /** The id of the edge node that forwarded a call from this address; null: none, or a gateway. */
+  edgeOf(remote: string): string | null
   /** @throws HoldfastError `conflict` when the node's settings file is invalid */
   restartPlan(target: NodeTarget): Promise<RestartPlan>
   /** Answers before the node stops. */

@@ -8,11 +8,14 @@ import type { Part } from '../../data/part.ts'
 import type { Standing } from '../../data/standing.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { addressesOf } from '../../platform/networks.ts'
 import { callerActor } from '../../state/commands.ts'
+import type { Directory } from '../../state/directory.ts'
 import type { NodeCalls, NodeOperation, NodeRef } from './node-calls.ts'
 
 interface Options {
   nodeCalls: NodeCalls
+  directory: Pick<Directory, 'edges'>
   standing: Pick<Standing, 'voters'>
   proposer: Pick<Proposer, 'propose'>
   logger: Logger
@@ -52,6 +55,12 @@ export class NodeRestart implements Part, NodesApi {
       restart('an administrator requested a restart')
       return null
     })
+  }
+
+  edgeOf(remote: string): string | null {
+    const [, , name] = addressesOf(remote)
+    const edge = [...this.#o.directory.edges.values()].find((each) => each.name === name)
+    return edge === undefined || edge.isGateway ? null : edge.id
   }
 
   async restartPlan(target: NodeTarget): Promise<RestartPlan> {
