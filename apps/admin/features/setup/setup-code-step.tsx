@@ -7,6 +7,7 @@ import { RadioField } from '../../components/forms/choice-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
+import { CertificateCheck } from './certificate-check.tsx'
 import { stepsOf } from './draft.ts'
 import { codeStep } from './schemas.ts'
 import { StepForm, type StepProps } from './step-form.tsx'
@@ -77,6 +78,7 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
           to the machine, and is no longer valid after set-up.
         </Trans>
       </Content>
+      <CertificateCheck />
       <TextField
         field={form.field('code')}
         label={t`Set-up code`}

@@ -58,6 +58,7 @@ export class ConsoleScreen {
   readonly #run: RunTool
   readonly #more: readonly ConsoleAction[]
   #shown = ''
+  #hint = ''
   #busy = false
 
   constructor(
@@ -93,7 +94,7 @@ export class ConsoleScreen {
     const text = screenLines(facts, this.#more).join('\r\n')
     if (this.#busy || text === this.#shown) return
     this.#shown = text
-    this.#output.write(`${clear}${text}\r\n\r\n  Type a number, then press Enter: `)
+    this.#output.write(`${clear}${text}\r\n\r\n${this.#hint}  Type a number, then press Enter: `)
   }
 
   #redraw(): void {
@@ -110,6 +111,7 @@ export class ConsoleScreen {
     }
     for (const each of this.#more) actions[each.key] = () => each.run(this.#dialogue)
     const action = actions[key]
+    this.#hint = action || key === '' ? '' : '  That number is not in the menu.\r\n'
     if (!action) return this.#redraw()
     this.#busy = true
     try {
@@ -237,7 +239,7 @@ export class ConsoleScreen {
 
   async #factoryReset(): Promise<void> {
     const word = await this.#ask(
-      `Factory reset deletes every message, person, key and log on this machine.\r\nThis cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before disposal.\r\nType ${resetWord} to continue, or press Enter to cancel`,
+      `Factory reset deletes every message, person, key and log on this machine.\r\nThe network settings return to DHCP. This cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before disposal.\r\nType ${resetWord} to continue, or press Enter to cancel`,
     )
     if (word !== resetWord) return
     await this.#run('systemctl', ['stop', 'holdfast.service'])

@@ -23,6 +23,8 @@ export interface AppliancePaths {
   joinOffer: string
   /** Result of an unattended set-up, for the console; in memory. */
   setupState: string
+  /** The device of a stick with a set-up file, while it is plugged in. */
+  setupStick: string
   /** What the daemon asks root to do with a stick; the daemon's. */
   stickRequest: string
   /** What root answers; in memory. */
@@ -53,6 +55,7 @@ export function appliancePaths(root = '/'): AppliancePaths {
     clockRequest: at('var/lib/holdfast/set-clock.json'),
     joinOffer: at('run/holdfast-join.json'),
     setupState: at('run/holdfast-setup.state'),
+    setupStick: at('dev/disk/by-label/HOLDFAST'),
     stickRequest: at('var/lib/holdfast/stick-request.json'),
     stickAnswers: at('run/holdfast-stick'),
     network: at('data/network'),

@@ -16,8 +16,6 @@ import {
 import { type RunTool, ToolError } from './tools.ts'
 
 const credentialName = 'holdfast.setup'
-/** Label of a stick with a set-up file. */
-const stickLabel = 'HOLDFAST'
 export const stickFile = 'holdfast-setup.p7s'
 const mountPoint = '/run/holdfast-stick'
 
@@ -72,7 +70,7 @@ function fromCredential({ credentials }: UnattendedOptions): SetupFile | null {
 }
 
 async function fromStick({ paths, run }: UnattendedOptions): Promise<SetupFile | null> {
-  const device = `/dev/disk/by-label/${stickLabel}`
+  const device = paths.setupStick
   if (!existsSync(device)) return null
   mkdirSync(mountPoint, { recursive: true, mode: 0o700 })
   await run('mount', ['-t', 'vfat,exfat', '-o', 'ro,nosuid,nodev,noexec', device, mountPoint])
