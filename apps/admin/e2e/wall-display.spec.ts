@@ -33,7 +33,7 @@ test('a display from another server shows a channel live once the facility lets 
     })
     const url = `${origin}/#node=${node.url}&token=${token}`
     await page.goto(url)
-    await expect(page.getByText(`it does not let in pages of ${origin}`)).toBeVisible()
+    await expect(page.getByText(`does not allow the origin ${origin}`)).toBeVisible()
     await signIn(context, node)
     const settings = await (await context.request.get(`${node.url}/trpc/settings.get`)).json()
     const { version } = settings.result.data
