@@ -30,8 +30,8 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
         rowGap={{ default: 'rowGapSm' }}
       >
         <FlexItem className="hf-shrink">
-          <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapMd' }}>
-            <Title headingLevel="h1" size="2xl">
+          <Flex alignItems={{ default: 'alignItemsBaseline' }} columnGap={{ default: 'columnGapMd' }} rowGap={{ default: 'rowGapXs' }}>
+            <Title headingLevel="h1" size="xl">
               {title}
             </Title>
             {status}
@@ -40,8 +40,8 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
                 <Trans>Help</Trans>
               </HelpLink>
             )}
-          </Flex>
           {description !== undefined && <p className="hf-subtle">{description}</p>}
+          </Flex>
         </FlexItem>
         {actions !== undefined && <FlexItem>{actions}</FlexItem>}
       </Flex>

@@ -15,6 +15,8 @@ export interface BulkAction<Row> {
   /** The reason to skip a row, or null if the action applies to it. */
   skip?: (row: Row) => string | null
   run: (row: Row) => Promise<unknown>
+  /** An all-or-nothing call for up to `size` rows. If it is refused, `run` finds the rows that caused it. */
+  batch?: { size: number; run: (rows: readonly Row[]) => Promise<unknown> }
 }
 
 /** The `bulk` property of `DataTable`. A table without actions has no checkboxes. */

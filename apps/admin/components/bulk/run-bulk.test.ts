@@ -41,3 +41,18 @@ test('stopping completes the current row only', async () => {
   const { outcomes } = await run((_row, stop) => stop())
   expect(outcomes).toEqual(['done', 'not-run', 'skipped', 'not-run'])
 })
+
+test('a refused batch is retried row by row', async () => {
+  const calls: string[] = []
+  const send = async (rows: readonly string[]) => {
+    calls.push(rows.join(''))
+    rows.forEach(failAtB('not-found'))
+  }
+  const results = await runBulk(
+    ['a', 'b', 'c', 'd'],
+    { run: (row) => send([row]), batch: { size: 2, run: send } },
+    { signal: new AbortController().signal, onProgress: () => {}, onError: () => {} },
+  )
+  expect(calls).toEqual(['ab', 'a', 'b', 'cd'])
+  expect(results.map(({ outcome }) => outcome)).toEqual(['done', 'failed', 'done', 'done'])
+})

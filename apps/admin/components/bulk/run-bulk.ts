@@ -28,35 +28,51 @@ interface RunOptions {
 }
 
 /**
- * Runs an action on one row at a time, so the first call's re-authentication covers the others. The API client waits
+ * Runs an action on one row or batch at a time, so the first call's re-authentication covers the others. The API client waits
  * for the rate limit (`withinBudget`), and reports `rate-limited` only after 60 s.
  */
 export async function runBulk<Row>(
   rows: readonly Row[],
-  action: Pick<BulkAction<Row>, 'run' | 'skip'>,
+  action: Pick<BulkAction<Row>, 'run' | 'skip' | 'batch'>,
   { signal, onProgress, onError }: RunOptions,
 ): Promise<RowResult<Row>[]> {
-  const results: RowResult<Row>[] = []
+  const results = rows.map((row): RowResult<Row> => {
+    const reason = action.skip?.(row) ?? null
+    return reason === null ? { row, outcome: 'not-run', reason: t`Stopped` } : { row, outcome: 'skipped', reason }
+  })
+  const queue = results.filter(({ outcome }) => outcome === 'not-run')
   let finished = 0
-  let fatal: Failure | null = null
-  for (const row of rows) {
-    const skipped = action.skip?.(row) ?? null
-    if (skipped !== null) results.push({ row, outcome: 'skipped', reason: skipped })
-    else if (fatal !== null || signal.aborted)
-      results.push({ row, outcome: 'not-run', reason: fatal?.title ?? t`Stopped` })
-    else {
-      try {
-        await action.run(row)
-        results.push({ row, outcome: 'done', reason: '' })
-      } catch (error) {
-        onError(error)
-        const failure = failureOf(error)
-        if (fatalCodes.has(failure.code)) fatal = failure
-        results.push({ row, outcome: 'failed', reason: failure.text })
-      }
-      finished += 1
-      onProgress(finished)
+  let isFatal = false
+
+  async function attempt(part: RowResult<Row>[], call: () => Promise<unknown>): Promise<void> {
+    if (isFatal || signal.aborted) return
+    let failure: Failure | null = null
+    try {
+      await call()
+    } catch (error) {
+      onError(error)
+      failure = failureOf(error)
+      isFatal = fatalCodes.has(failure.code)
+      if (!isFatal && part.length > 1) return oneByOne(part)
     }
+    for (const result of part) {
+      result.outcome = failure === null ? 'done' : 'failed'
+      result.reason = failure?.text ?? ''
+    }
+    finished += part.length
+    onProgress(finished)
   }
+
+  async function oneByOne(part: RowResult<Row>[]): Promise<void> {
+    for (const result of part) await attempt([result], () => action.run(result.row))
+  }
+
+  const { batch } = action
+  if (batch === undefined) await oneByOne(queue)
+  else
+    for (let from = 0; from < queue.length; from += batch.size) {
+      const part = queue.slice(from, from + batch.size)
+      await attempt(part, () => batch.run(part.map(({ row }) => row)))
+    }
   return results
 }

@@ -19,6 +19,9 @@ import Link from 'next/link'
 import { useState } from 'react'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { DetailDrawer } from '../../components/detail-drawer.tsx'
+import { ExportButton } from '../../components/export-button.tsx'
+import type { LoadPage } from '../../components/all-rows.ts'
+import { channelActions, channelCsv } from './channels-bulk.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -28,7 +31,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
@@ -105,9 +108,11 @@ export function ChannelsPage() {
   const [archiving, setArchiving] = useState<ChannelView | null>(null)
   const [exporting, setExporting] = useState<ChannelView | null>(null)
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', kind: '' })
+  const wanted = { text: query.text, kind: filters.kind || undefined, archived: withArchived ? undefined : false }
+  const loadPage: LoadPage<ChannelView> = (page) => api.channels.listAll.query({ ...wanted, ...page })
   const list = useQuery(
     trpc.channels.listAll.queryOptions(
-      { ...query, kind: filters.kind || undefined, archived: withArchived ? undefined : false },
+      { ...query, ...wanted },
       { placeholderData: keepPreviousData },
     ),
   )
@@ -230,6 +235,7 @@ export function ChannelsPage() {
           onOpen={(row) => select(row.id)}
           openKey={selectedId}
           actions={act}
+bulk={{ actions: channelActions.filter(({ key }) => may(key)), nameOf: (row) => row.title, filters: wanted, loadPage, onDone: refreshChannels }}
           initialSort={{ key: 'title', direction: 'asc' }}
           empty={{
             title: t`No channels yet`,
@@ -262,6 +268,7 @@ export function ChannelsPage() {
                   change({})
                 }}
               />
+<ExportButton name="channels" columns={channelCsv} loadPage={loadPage} rowKey={(row) => row.id} />
             </TableToolbar>
           }
         />

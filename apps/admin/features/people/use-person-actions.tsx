@@ -8,7 +8,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useSession } from '../session/use-session.ts'
-import { PasswordShown } from './password-shown.tsx'
+import { type NewPassword, PasswordShown } from './password-shown.tsx'
 import {
   EndSessionsDialog,
   EraseDialog,
@@ -20,12 +20,14 @@ import {
   SuspendDialog,
 } from './person-dialogs.tsx'
 import { type PersonAction, personActions } from './person-rules.ts'
+import { InvitationDialog } from './invitation/invitation-dialog.tsx'
 import { refreshPeople } from './refresh.ts'
 
 const words: Record<PersonAction, string> = {
   update: t`Edit…`,
   setRole: t`Change role…`,
   setPassword: t`Set password…`,
+  invite: t`Invitation…`,
   resetFactors: t`Reset second factor…`,
   endSessions: t`End all sessions…`,
   unlock: t`Unlock`,
@@ -38,6 +40,7 @@ const dangerous: ReadonlySet<PersonAction> = new Set(['suspend', 'erase'])
 const dialogs: Partial<Record<PersonAction, ComponentType<PersonDialogProps>>> = {
   update: RenameDialog,
   setRole: RoleDialog,
+  invite: ({ person, onClose }) => <InvitationDialog person={{ ...person, password: null }} onClose={onClose} />,
   resetFactors: ResetFactorsDialog,
   endSessions: EndSessionsDialog,
   suspend: SuspendDialog,
@@ -56,7 +59,7 @@ export function usePersonActions() {
   const session = useSession()
   const toasts = useToasts()
   const [open, setOpen] = useState<{ action: PersonAction; person: PersonView } | null>(null)
-  const [made, setMade] = useState<{ name: string; password: string } | null>(null)
+  const [made, setMade] = useState<NewPassword | null>(null)
   const report = (title: string) => ({
     onSuccess: async () => {
       toasts.success(title)
@@ -87,7 +90,7 @@ export function usePersonActions() {
         <PasswordDialog
           person={open.person}
           onClose={close}
-          onMade={(name, password) => setMade({ name, password })}
+          onMade={setMade}
         />
       )}
       {made !== null && <PasswordShown {...made} onClose={() => setMade(null)} />}
