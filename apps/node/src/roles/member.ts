@@ -37,6 +37,7 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -117,6 +118,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, options),
     new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
     shared.use,
     new ChannelsService(shared),
