@@ -30,7 +30,11 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
         rowGap={{ default: 'rowGapSm' }}
       >
         <FlexItem className="hf-shrink">
-          <Flex alignItems={{ default: 'alignItemsBaseline' }} columnGap={{ default: 'columnGapMd' }} rowGap={{ default: 'rowGapXs' }}>
+          <Flex
+            alignItems={{ default: 'alignItemsBaseline' }}
+            columnGap={{ default: 'columnGapMd' }}
+            rowGap={{ default: 'rowGapXs' }}
+          >
             <Title headingLevel="h1" size="xl">
               {title}
             </Title>
@@ -40,7 +44,7 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
                 <Trans>Help</Trans>
               </HelpLink>
             )}
-          {description !== undefined && <p className="hf-subtle">{description}</p>}
+            {description !== undefined && <p className="hf-subtle">{description}</p>}
           </Flex>
         </FlexItem>
         {actions !== undefined && <FlexItem>{actions}</FlexItem>}

@@ -61,7 +61,9 @@ test('all matching people are exported, grouped and suspended, and a failed row 
   await page.getByRole('textbox', { name: 'Search people' }).fill('warden')
   await expect(bar).toBeHidden()
   await page.getByRole('tab', { name: 'Groups' }).click()
-  await expect(page.getByRole('row', { name: crew }).getByRole('cell', { name: '21', exact: true })).toBeVisible()
+  await expect(
+    page.getByRole('row', { name: crew }).getByRole('cell', { name: '21', exact: true }),
+  ).toBeVisible()
 })
 
 test('an import prints one invitation per person', async ({ page, context, node }) => {
@@ -74,7 +76,10 @@ test('an import prints one invitation per person', async ({ page, context, node 
     .getByRole('textbox', { name: 'CSV' })
     .fill(`name,password\n${name}-a,${password}\n${name}-b,${password} two`)
   await expect(page.getByText('2 people will be added')).toBeVisible()
-  await page.getByRole('dialog').getByRole('button', { name: /^Import/ }).click()
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: /^Import/ })
+    .click()
   await page.getByRole('button', { name: 'Print invitations' }).click()
   await page.emulateMedia({ media: 'print' })
   const sheet = page.locator('article', { hasText: `${name}-a` })

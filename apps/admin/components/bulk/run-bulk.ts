@@ -38,7 +38,9 @@ export async function runBulk<Row>(
 ): Promise<RowResult<Row>[]> {
   const results = rows.map((row): RowResult<Row> => {
     const reason = action.skip?.(row) ?? null
-    return reason === null ? { row, outcome: 'not-run', reason: t`Stopped` } : { row, outcome: 'skipped', reason }
+    return reason === null
+      ? { row, outcome: 'not-run', reason: t`Stopped` }
+      : { row, outcome: 'skipped', reason }
   })
   const queue = results.filter(({ outcome }) => outcome === 'not-run')
   let finished = 0

@@ -56,7 +56,14 @@ export function SchemaForm(props: SchemaFormProps) {
           )}
         </div>
       )}
-      {!form.isReadOnly && (isBlock ? buttons : <Flex gap={{ default: 'gapSm' }} className={props.isSticky ? 'hf-form-bar' : ''}>{buttons}</Flex>)}
+      {!form.isReadOnly &&
+        (isBlock ? (
+          buttons
+        ) : (
+          <Flex gap={{ default: 'gapSm' }} className={props.isSticky ? 'hf-form-bar' : ''}>
+            {buttons}
+          </Flex>
+        ))}
     </Form>
   )
 }

@@ -150,7 +150,7 @@ export function AuditPage() {
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {may('audit.checkpoint') && <CheckpointDisputes />}
-<TamperDetection />
+          <TamperDetection />
           <FailureAlert error={verify.error} onRetry={() => verify.mutate()} />
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
           {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
@@ -188,7 +188,11 @@ function TamperDetection() {
       isExpanded={isOpen}
       onToggle={(_event, open) => setIsOpen(open)}
     >
-{isOpen && may('audit.checkpoint') && <div className="hf-gap-below"><CheckpointPanel /></div>}
+      {isOpen && may('audit.checkpoint') && (
+        <div className="hf-gap-below">
+          <CheckpointPanel />
+        </div>
+      )}
       <Content component="p">
         <Trans>
           Each event has a hash of its content and of the previous event, and is written to an append-only

@@ -41,17 +41,17 @@ const useCheckpoint = () => useQuery(trpc.audit.checkpoint.queryOptions({}, { re
 
 /** Shown outside the collapsed section, so that a dispute cannot be missed. */
 export function CheckpointDisputes() {
- const disputes = useCheckpoint().data?.disputes ?? []
- if (disputes.length === 0) return null
- return (
-        <Alert variant="danger" isInline title={t`The audit log differs between nodes`}>
-          {disputes.map((each) => (
-            <p key={each.node}>
-              {t`${{ node: each.name }} disputes the checkpoint of ${plural({ count: each.size }, { one: '# event', other: '# events' })} (${{ time: formatDateTime(each.at) }}). Verify the log on every node, and preserve the data folder of any node that fails verification.`}
-            </p>
-          ))}
-        </Alert>
-      )
+  const disputes = useCheckpoint().data?.disputes ?? []
+  if (disputes.length === 0) return null
+  return (
+    <Alert variant="danger" isInline title={t`The audit log differs between nodes`}>
+      {disputes.map((each) => (
+        <p key={each.node}>
+          {t`${{ node: each.name }} disputes the checkpoint of ${plural({ count: each.size }, { one: '# event', other: '# events' })} (${{ time: formatDateTime(each.at) }}). Verify the log on every node, and preserve the data folder of any node that fails verification.`}
+        </p>
+      ))}
+    </Alert>
+  )
 }
 
 /** The newest signed checkpoint: which nodes vouch for it, and which do not. */

@@ -17,12 +17,11 @@ import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
 import { useState } from 'react'
+import type { LoadPage } from '../../components/all-rows.ts'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { DetailDrawer } from '../../components/detail-drawer.tsx'
-import { ExportButton } from '../../components/export-button.tsx'
-import type { LoadPage } from '../../components/all-rows.ts'
-import { channelActions, channelCsv } from './channels-bulk.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { ExportButton } from '../../components/export-button.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
@@ -43,6 +42,7 @@ import { ChannelArchive } from './channel-archive.tsx'
 import { ChannelCreate, ChannelEdit } from './channel-dialogs.tsx'
 import { ChannelExport } from './channel-export.tsx'
 import { ChannelMembers } from './channel-members.tsx'
+import { channelActions, channelCsv } from './channels-bulk.tsx'
 import { KindLabel } from './kind-label.tsx'
 import { refreshChannels } from './refresh.ts'
 
@@ -108,13 +108,14 @@ export function ChannelsPage() {
   const [archiving, setArchiving] = useState<ChannelView | null>(null)
   const [exporting, setExporting] = useState<ChannelView | null>(null)
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', kind: '' })
-  const wanted = { text: query.text, kind: filters.kind || undefined, archived: withArchived ? undefined : false }
+  const wanted = {
+    text: query.text,
+    kind: filters.kind || undefined,
+    archived: withArchived ? undefined : false,
+  }
   const loadPage: LoadPage<ChannelView> = (page) => api.channels.listAll.query({ ...wanted, ...page })
   const list = useQuery(
-    trpc.channels.listAll.queryOptions(
-      { ...query, ...wanted },
-      { placeholderData: keepPreviousData },
-    ),
+    trpc.channels.listAll.queryOptions({ ...query, ...wanted }, { placeholderData: keepPreviousData }),
   )
   const detail = useQuery(
     trpc.channels.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
@@ -235,7 +236,13 @@ export function ChannelsPage() {
           onOpen={(row) => select(row.id)}
           openKey={selectedId}
           actions={act}
-bulk={{ actions: channelActions.filter(({ key }) => may(key)), nameOf: (row) => row.title, filters: wanted, loadPage, onDone: refreshChannels }}
+          bulk={{
+            actions: channelActions.filter(({ key }) => may(key)),
+            nameOf: (row) => row.title,
+            filters: wanted,
+            loadPage,
+            onDone: refreshChannels,
+          }}
           initialSort={{ key: 'title', direction: 'asc' }}
           empty={{
             title: t`No channels yet`,
@@ -268,7 +275,12 @@ bulk={{ actions: channelActions.filter(({ key }) => may(key)), nameOf: (row) => 
                   change({})
                 }}
               />
-<ExportButton name="channels" columns={channelCsv} loadPage={loadPage} rowKey={(row) => row.id} />
+              <ExportButton
+                name="channels"
+                columns={channelCsv}
+                loadPage={loadPage}
+                rowKey={(row) => row.id}
+              />
             </TableToolbar>
           }
         />

@@ -7,17 +7,17 @@ import { Button } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { type Column, DataTable } from '../../components/data-table.tsx'
-import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import type { LoadPage } from '../../components/all-rows.ts'
 import type { BulkAction } from '../../components/bulk/bulk.ts'
-import { refreshPeople } from '../people/refresh.ts'
+import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { formatNumber } from '../../lib/format.ts'
+import { refreshPeople } from '../people/refresh.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { GroupCreate } from './group-dialogs.tsx'
 
@@ -62,7 +62,9 @@ const remove: BulkAction<GroupView> = {
   key: 'remove',
   title: t`Remove`,
   question: (count) => plural(count, { one: 'Remove # group?', other: 'Remove # groups?' }),
-  body: <p>{t`People who are in a channel only through these groups lose access to that channel. Their accounts are not affected.`}</p>,
+  body: (
+    <p>{t`People who are in a channel only through these groups lose access to that channel. Their accounts are not affected.`}</p>
+  ),
   isDanger: true,
   run: ({ id }) => api.groups.remove.mutate({ id }),
 }
@@ -92,7 +94,16 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
         rowKey={(row) => row.id}
         onOpen={(row) => onSelect(row.id)}
         openKey={selectedId}
-bulk={{ actions: may('groups.remove') ? [remove] : [], nameOf: (row) => row.name, filters: query.text, loadPage, onDone: () => { onSelect(null); return refreshPeople() } }}
+        bulk={{
+          actions: may('groups.remove') ? [remove] : [],
+          nameOf: (row) => row.name,
+          filters: query.text,
+          loadPage,
+          onDone: () => {
+            onSelect(null)
+            return refreshPeople()
+          },
+        }}
         initialSort={{ key: 'name', direction: 'asc' }}
         empty={{
           title: t`No groups yet`,
@@ -109,7 +120,7 @@ bulk={{ actions: may('groups.remove') ? [remove] : [], nameOf: (row) => row.name
             found={list.data && plural({ count: list.data.total }, { one: '# group', other: '# groups' })}
           >
             {create}
-<ExportButton name="groups" columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
+            <ExportButton name="groups" columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
           </TableToolbar>
         }
       />

@@ -31,7 +31,12 @@ export function ImportOutcome({
   const made = added.filter(({ isMade }) => isMade)
   const invitees = added
     .filter(({ person }) => person.kind === 'person')
-    .map(({ person: { name, displayName = name, password = null, mustChange } }) => ({ name, displayName, password, mustChange }))
+    .map(({ person: { name, displayName = name, password = null, mustChange } }) => ({
+      name,
+      displayName,
+      password,
+      mustChange,
+    }))
   const paging = usePaging(20)
   const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${why}` }))]
   return (
@@ -85,7 +90,7 @@ export function ImportOutcome({
         <Button onClick={onClose}>
           <Trans>Done</Trans>
         </Button>
-{invitees.length > 0 && <PrintInvitations people={invitees} />}
+        {invitees.length > 0 && <PrintInvitations people={invitees} />}
       </ModalFooter>
     </OnceDialog>
   )

@@ -1,14 +1,14 @@
 'use client'
 
 import type { PersonView } from '@holdfast/api/contract/people'
-import { InvitationDialog } from './invitation/invitation-dialog.tsx'
-import { PrintInvitations } from './invitation/print-invitations.tsx'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { Facts } from '../../components/facts.tsx'
+import { InvitationDialog } from './invitation/invitation-dialog.tsx'
+import { PrintInvitations } from './invitation/print-invitations.tsx'
 
 export interface NewPassword {
   person: Pick<PersonView, 'name' | 'displayName' | 'kind' | 'mustChange'>
@@ -17,7 +17,12 @@ export interface NewPassword {
 }
 
 /** Follows a new password: shows a generated one once, and offers a person's invitation. */
-export function PasswordShown({ person, password, isGenerated, onClose }: NewPassword & { onClose: () => void }) {
+export function PasswordShown({
+  person,
+  password,
+  isGenerated,
+  onClose,
+}: NewPassword & { onClose: () => void }) {
   const { name } = person
   const invitee = person.kind === 'person' ? { ...person, password } : null
   if (!isGenerated) return invitee && <InvitationDialog person={invitee} onClose={onClose} />
@@ -44,7 +49,7 @@ export function PasswordShown({ person, password, isGenerated, onClose }: NewPas
         <Button onClick={onClose}>
           <Trans>I have shared the password</Trans>
         </Button>
-{invitee && <PrintInvitations people={[invitee]} />}
+        {invitee && <PrintInvitations people={[invitee]} />}
       </ModalFooter>
     </OnceDialog>
   )

@@ -82,10 +82,7 @@ export function PeoplePage() {
         </Stack>
       }
     >
-      <PageHeader
-        title={t`People & groups`}
-        description={t`Accounts, roles and groups.`}
-      />
+      <PageHeader title={t`People & groups`} description={t`Accounts, roles and groups.`} />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={tab}
@@ -95,18 +92,22 @@ export function PeoplePage() {
             select(null)
           }}
         >
-{Object.entries(tabs).map(([key, title]) => (<Tab key={key} eventKey={key} tabContentId={`panel-${key}`} title={<TabTitleText>{title}</TabTitleText>} />))}
+          {Object.entries(tabs).map(([key, title]) => (
+            <Tab
+              key={key}
+              eventKey={key}
+              tabContentId={`panel-${key}`}
+              title={<TabTitleText>{title}</TabTitleText>}
+            />
+          ))}
         </Tabs>
       </PageSection>
       <PageSection hasBodyWrapper={false}>
-        <TabContent
-          id={`panel-${tab}`}
-          eventKey={tab}
-          activeKey={tab}
-          aria-label={tabs[tab]}
-        >
+        <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
           {tab !== 'groups' ? (
-            <PeopleTable key={tab} view={tab}
+            <PeopleTable
+              key={tab}
+              view={tab}
               selectedId={selectedId}
               onSelect={select}
               actionsOf={actionsOf}

@@ -8,21 +8,21 @@ import { Button, Label } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { type Column, DataTable } from '../../components/data-table.tsx'
-import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import type { LoadPage } from '../../components/all-rows.ts'
-import { refreshPeople } from './refresh.ts'
-import { usePeopleBulk } from './use-people-bulk.tsx'
-import type { NewPassword } from './password-shown.tsx'
+import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
+import type { NewPassword } from './password-shown.tsx'
 import { PersonAdd } from './person-add.tsx'
 import { PersonImport } from './person-import.tsx'
+import { refreshPeople } from './refresh.ts'
+import { usePeopleBulk } from './use-people-bulk.tsx'
 import type { OfferedAction } from './use-person-actions.tsx'
 
 const refetchMs = 15_000
@@ -133,13 +133,25 @@ interface PeopleTableProps {
   onPassword: (made: NewPassword) => void
 }
 
-export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow, onPassword }: PeopleTableProps) {
+export function PeopleTable({
+  view,
+  selectedId,
+  onSelect,
+  actionsOf,
+  presenceNow,
+  onPassword,
+}: PeopleTableProps) {
   const may = useAllowed()
   const [dialog, setDialog] = useState<'add' | 'import' | null>(null)
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', role: '', status: '' })
   const isProgram = view === 'programs'
   const { label, search, count, empty, columns } = views[view]
-  const wanted = { text: query.text, role: filters.role || undefined, status: filters.status || undefined, isProgram }
+  const wanted = {
+    text: query.text,
+    role: filters.role || undefined,
+    status: filters.status || undefined,
+    isProgram,
+  }
   const loadPage: LoadPage<PersonView> = (page) => api.people.list.query({ ...wanted, ...page })
   const bulkActions = usePeopleBulk()
   const list = useQuery(
@@ -159,7 +171,13 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
         onOpen={(row) => onSelect(row.id)}
         openKey={selectedId}
         actions={actionsOf}
- bulk={{ actions: bulkActions, nameOf: (row) => row.displayName, filters: wanted, loadPage, onDone: refreshPeople }}
+        bulk={{
+          actions: bulkActions,
+          nameOf: (row) => row.displayName,
+          filters: wanted,
+          loadPage,
+          onDone: refreshPeople,
+        }}
         initialSort={{ key: 'name', direction: 'asc' }}
         empty={{ ...empty, icon: UsersIcon }}
         toolbar={
@@ -170,13 +188,15 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
             onText={(text) => change({ text })}
             found={list.data && count(list.data.total)}
           >
-{!isProgram && <FilterSelect
-              label={t`Role`}
-              any={t`All roles`}
-              options={roles.map((role) => [role, roleTitles[role]])}
-              value={filters.role}
-              onChange={(role) => change({ role })}
-            />}
+            {!isProgram && (
+              <FilterSelect
+                label={t`Role`}
+                any={t`All roles`}
+                options={roles.map((role) => [role, roleTitles[role]])}
+                value={filters.role}
+                onChange={(role) => change({ role })}
+              />
+            )}
             <FilterSelect
               label={t`Status`}
               any={t`All statuses`}
@@ -194,7 +214,7 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
                 <Trans>Import…</Trans>
               </Button>
             )}
-<ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
+            <ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
           </TableToolbar>
         }
       />

@@ -16,7 +16,13 @@ const person = (more: Partial<Parameters<typeof personActions>[1]> = {}) => ({
 describe('what is offered for a person', () => {
   test('helpdesk looks after members and nobody else', () => {
     const helpdesk = { personId: 'p_1', role: 'helpdesk' as const }
-    expect(personActions(helpdesk, person())).toEqual(['update', 'setPassword', 'invite', 'endSessions', 'suspend'])
+    expect(personActions(helpdesk, person())).toEqual([
+      'update',
+      'setPassword',
+      'invite',
+      'endSessions',
+      'suspend',
+    ])
     expect(personActions(helpdesk, person({ factors: ['code'] }))).toContain('resetFactors')
     expect(personActions(helpdesk, person({ role: 'operator' }))).toEqual([])
   })
@@ -27,7 +33,7 @@ describe('what is offered for a person', () => {
       'update',
       'setRole',
       'setPassword',
-'invite',
+      'invite',
       'endSessions',
       'unlock',
       'suspend',
@@ -36,7 +42,7 @@ describe('what is offered for a person', () => {
     expect(personActions(owner, person({ id: 'p_1', role: 'owner' }))).toEqual([
       'update',
       'setPassword',
-'invite',
+      'invite',
       'endSessions',
     ])
   })

@@ -28,12 +28,16 @@ const accountActions: Record<BulkPersonAction, Words> = {
     title: t`End sessions`,
     question: (count) =>
       plural(count, { one: 'End all sessions of # account?', other: 'End all sessions of # accounts?' }),
-    body: <p>{t`Every browser, terminal and device is signed out within 1 second and must sign in again.`}</p>,
+    body: (
+      <p>{t`Every browser, terminal and device is signed out within 1 second and must sign in again.`}</p>
+    ),
   },
   suspend: {
     title: t`Suspend`,
     question: (count) => plural(count, { one: 'Suspend # account?', other: 'Suspend # accounts?' }),
-    body: <p>{t`All sessions end within 1 second, and sign-in is blocked. Messages and memberships are kept.`}</p>,
+    body: (
+      <p>{t`All sessions end within 1 second, and sign-in is blocked. Messages and memberships are kept.`}</p>
+    ),
     isDanger: true,
   },
 }
@@ -48,7 +52,8 @@ export function usePeopleBulk(): BulkAction<PersonView>[] {
   const addToGroup: BulkAction<PersonView> = {
     key: 'addToGroup',
     title: t`Add to group`,
-    question: (count) => plural(count, { one: 'Add # account to a group?', other: 'Add # accounts to a group?' }),
+    question: (count) =>
+      plural(count, { one: 'Add # account to a group?', other: 'Add # accounts to a group?' }),
     body: <GroupSelect value={groupId} onChange={setGroupId} />,
     isReady: groupId !== '',
     skip: ({ status }) => (status === 'erased' ? t`The account is erased.` : null),

@@ -8,6 +8,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useSession } from '../session/use-session.ts'
+import { InvitationDialog } from './invitation/invitation-dialog.tsx'
 import { type NewPassword, PasswordShown } from './password-shown.tsx'
 import {
   EndSessionsDialog,
@@ -20,7 +21,6 @@ import {
   SuspendDialog,
 } from './person-dialogs.tsx'
 import { type PersonAction, personActions } from './person-rules.ts'
-import { InvitationDialog } from './invitation/invitation-dialog.tsx'
 import { refreshPeople } from './refresh.ts'
 
 const words: Record<PersonAction, string> = {
@@ -40,7 +40,9 @@ const dangerous: ReadonlySet<PersonAction> = new Set(['suspend', 'erase'])
 const dialogs: Partial<Record<PersonAction, ComponentType<PersonDialogProps>>> = {
   update: RenameDialog,
   setRole: RoleDialog,
-  invite: ({ person, onClose }) => <InvitationDialog person={{ ...person, password: null }} onClose={onClose} />,
+  invite: ({ person, onClose }) => (
+    <InvitationDialog person={{ ...person, password: null }} onClose={onClose} />
+  ),
   resetFactors: ResetFactorsDialog,
   endSessions: EndSessionsDialog,
   suspend: SuspendDialog,
@@ -87,11 +89,7 @@ export function usePersonActions() {
     <>
       {open !== null && Dialog !== undefined && <Dialog person={open.person} onClose={close} />}
       {open?.action === 'setPassword' && (
-        <PasswordDialog
-          person={open.person}
-          onClose={close}
-          onMade={setMade}
-        />
+        <PasswordDialog person={open.person} onClose={close} onMade={setMade} />
       )}
       {made !== null && <PasswordShown {...made} onClose={() => setMade(null)} />}
     </>

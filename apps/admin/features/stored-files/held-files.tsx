@@ -4,9 +4,9 @@ import type { HeldDecision, HeldFile } from '@holdfast/api/contract/stored-files
 import { plural, t } from '@lingui/core/macro'
 import { Card, CardBody, CardHeader, CardTitle } from '@patternfly/react-core'
 import { useState } from 'react'
+import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { type Column, DataTable } from '../../components/data-table.tsx'
-import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { Ellipsis } from '../../components/ellipsis.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
@@ -94,7 +94,7 @@ export function HeldFiles({ files, onOpen }: HeldFilesProps) {
           rows={files}
           rowKey={(row) => row.id}
           onOpen={onOpen}
-bulk={{ actions: [deleteAll], nameOf: (row) => row.name, onDone: refresh }}
+          bulk={{ actions: [deleteAll], nameOf: (row) => row.name, onDone: refresh }}
           actions={(file) => [
             { title: t`Release…`, onClick: () => setAsked({ file, decision: 'release' }) },
             { title: t`Delete…`, isDanger: true, onClick: () => setAsked({ file, decision: 'delete' }) },

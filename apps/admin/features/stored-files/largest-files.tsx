@@ -5,8 +5,8 @@ import { plural, t } from '@lingui/core/macro'
 import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-open-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
-import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
@@ -87,8 +87,13 @@ export function LargestFiles({ selectedId, onSelect }: LargestFilesProps) {
           onText={(text) => change({ text })}
           found={list.data && plural({ count: list.data.total }, { one: '# file', other: '# files' })}
         >
-<ExportButton name="files" columns={csv} loadPage={(page) => api.storedFiles.list.query({ ...query, ...page })} rowKey={(row) => row.id} />
-</TableToolbar>
+          <ExportButton
+            name="files"
+            columns={csv}
+            loadPage={(page) => api.storedFiles.list.query({ ...query, ...page })}
+            rowKey={(row) => row.id}
+          />
+        </TableToolbar>
       }
     />
   )

@@ -36,7 +36,10 @@ export function TopologyPage() {
   const [draft, setDraft] = useState<DrawingView | null>(null)
   const { data, error } = topology
   // What was true before would show a site that is cut off as connected.
-  const view = data !== undefined && (error === null || draft !== null) ? withOwnAddress(data, window.location.hostname) : undefined
+  const view =
+    data !== undefined && (error === null || draft !== null)
+      ? withOwnAddress(data, window.location.hostname)
+      : undefined
   const chosen = view?.nodes.find(({ id }) => id === selected)
   const arrange = () => {
     if (view === undefined) return

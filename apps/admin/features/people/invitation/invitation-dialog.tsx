@@ -13,7 +13,9 @@ export function InvitationDialog({ person, onClose }: { person: Invitee; onClose
       <ModalHeader title={t`Invitation for ${{ name: person.displayName }}`} labelId="invitation-title" />
       <ModalBody>
         <Content component="p">
-          <Trans>The page shows the address, a QR code, the login name and how to trust the facility’s CA.</Trans>{' '}
+          <Trans>
+            The page shows the address, a QR code, the login name and how to trust the facility’s CA.
+          </Trans>{' '}
           {person.password === null
             ? t`It has no password. To include one, choose “Set password…”.`
             : t`It includes the password, so give it to the person directly.`}

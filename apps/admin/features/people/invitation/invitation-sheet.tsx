@@ -38,12 +38,14 @@ export function InvitationSheet({ person, facility, address, caFingerprint }: In
             </Trans>
           </li>
           <li>
-            <Trans>The browser warns about the certificate. Continue to the page, but enter no password yet.</Trans>
+            <Trans>
+              The browser warns about the certificate. Continue to the page, but enter no password yet.
+            </Trans>
           </li>
           <li>
             <Trans>
-              Follow the steps for your device. Add the CA only if the certificate’s fingerprint matches the one
-              below.
+              Follow the steps for your device. Add the CA only if the certificate’s fingerprint matches the
+              one below.
             </Trans>
           </li>
         </ol>
