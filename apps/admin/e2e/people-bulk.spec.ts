@@ -56,13 +56,13 @@ test('all matching people are exported, grouped and suspended, and a failed row 
   await expect(dialog.getByRole('row', { name: 'Deckhand 31' })).toContainText('Failed')
   await dialog.getByRole('button', { name: 'Done' }).click()
   await expect(bar).toContainText('1 selected')
-  await expect(page.getByRole('cell', { name: 'Suspended' })).toHaveCount(20)
+  await expect(page.getByRole('gridcell', { name: 'Suspended' })).toHaveCount(20)
 
   await page.getByRole('textbox', { name: 'Search people' }).fill('warden')
   await expect(bar).toBeHidden()
   await page.getByRole('tab', { name: 'Groups' }).click()
   await expect(
-    page.getByRole('row', { name: crew }).getByRole('cell', { name: '21', exact: true }),
+    page.getByRole('row', { name: crew }).getByRole('gridcell', { name: '21', exact: true }),
   ).toBeVisible()
 })
 
@@ -88,4 +88,19 @@ test('an import prints one invitation per person', async ({ page, context, node 
   await expect(sheet.locator('svg').first()).toBeVisible()
   await expect(page.getByRole('dialog')).toBeHidden()
   expect((await page.pdf()).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(2)
+})
+
+test('programs are listed apart from people', async ({ page, context, node }) => {
+  const name = `ups-${process.pid}`
+  await asOwner(node, async (call) => {
+    const channel = await call<{ id: string }>('channels.create', { name, kind: 'group' })
+    await call('tokens.create', { name, channels: [channel.id], can: ['post'] })
+  })
+  await signIn(context, node)
+  await page.goto(`${node.url}/people`)
+  await page.getByRole('textbox', { name: 'Search people' }).fill(name)
+  await expect(page.getByText('No results')).toBeVisible()
+  await page.getByRole('tab', { name: 'Programs' }).click()
+  await expect(page.getByRole('row', { name })).toBeVisible()
+  await expect(page.getByRole('row', { name: 'Wanda Warden' })).toHaveCount(0)
 })

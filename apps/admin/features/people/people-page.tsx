@@ -22,6 +22,7 @@ import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { GroupDetail, useGroup } from '../groups/group-detail.tsx'
 import { GroupsTable } from '../groups/groups-table.tsx'
 import { usePresenceNow } from '../presence/use-live-presence.ts'
+import { AddPeopleButtons } from './add-people-buttons.tsx'
 import { PeopleTable } from './people-table.tsx'
 import { PersonDetailView } from './person-detail.tsx'
 import { usePersonActions } from './use-person-actions.tsx'
@@ -82,7 +83,11 @@ export function PeoplePage() {
         </Stack>
       }
     >
-      <PageHeader title={t`People & groups`} description={t`Accounts, roles and groups.`} />
+      <PageHeader
+        title={t`People & groups`}
+        description={t`Accounts, roles and groups.`}
+        actions={<AddPeopleButtons onPassword={showPassword} />}
+      />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={tab}
@@ -112,7 +117,6 @@ export function PeoplePage() {
               onSelect={select}
               actionsOf={actionsOf}
               presenceNow={presenceNow}
-              onPassword={showPassword}
             />
           ) : (
             <GroupsTable selectedId={selectedId} onSelect={select} />

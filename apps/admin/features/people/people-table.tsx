@@ -4,10 +4,9 @@ import type { PersonView } from '@holdfast/api/contract/people'
 import { type Role, roles, roleTitles } from '@holdfast/api/contract/policy'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Label } from '@patternfly/react-core'
+import { Label } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
 import type { LoadPage } from '../../components/all-rows.ts'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
@@ -17,10 +16,6 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { api, trpc } from '../../lib/api.ts'
-import { useAllowed } from '../session/use-session.ts'
-import type { NewPassword } from './password-shown.tsx'
-import { PersonAdd } from './person-add.tsx'
-import { PersonImport } from './person-import.tsx'
 import { refreshPeople } from './refresh.ts'
 import { usePeopleBulk } from './use-people-bulk.tsx'
 import type { OfferedAction } from './use-person-actions.tsx'
@@ -130,19 +125,9 @@ interface PeopleTableProps {
   onSelect: (id: string) => void
   actionsOf: (person: PersonView) => OfferedAction[]
   presenceNow: (person: PersonView) => PersonView['presence']
-  onPassword: (made: NewPassword) => void
 }
 
-export function PeopleTable({
-  view,
-  selectedId,
-  onSelect,
-  actionsOf,
-  presenceNow,
-  onPassword,
-}: PeopleTableProps) {
-  const may = useAllowed()
-  const [dialog, setDialog] = useState<'add' | 'import' | null>(null)
+export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow }: PeopleTableProps) {
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', role: '', status: '' })
   const isProgram = view === 'programs'
   const { label, search, count, empty, columns } = views[view]
@@ -161,73 +146,51 @@ export function PeopleTable({
     ),
   )
   return (
-    <>
-      <DataTable
-        label={label}
-        columns={columns}
-        {...table(list)}
-        rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
-        rowKey={(row) => row.id}
-        onOpen={(row) => onSelect(row.id)}
-        openKey={selectedId}
-        actions={actionsOf}
-        bulk={{
-          actions: bulkActions,
-          nameOf: (row) => row.displayName,
-          filters: wanted,
-          loadPage,
-          onDone: refreshPeople,
-        }}
-        initialSort={{ key: 'name', direction: 'asc' }}
-        empty={{ ...empty, icon: UsersIcon }}
-        toolbar={
-          <TableToolbar
-            label={search}
-            placeholder={t`Name`}
-            text={filters.text}
-            onText={(text) => change({ text })}
-            found={list.data && count(list.data.total)}
-          >
-            {!isProgram && (
-              <FilterSelect
-                label={t`Role`}
-                any={t`All roles`}
-                options={roles.map((role) => [role, roleTitles[role]])}
-                value={filters.role}
-                onChange={(role) => change({ role })}
-              />
-            )}
+    <DataTable
+      label={label}
+      columns={columns}
+      {...table(list)}
+      rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
+      rowKey={(row) => row.id}
+      onOpen={(row) => onSelect(row.id)}
+      openKey={selectedId}
+      actions={actionsOf}
+      bulk={{
+        actions: bulkActions,
+        nameOf: (row) => row.displayName,
+        filters: wanted,
+        loadPage,
+        onDone: refreshPeople,
+      }}
+      initialSort={{ key: 'name', direction: 'asc' }}
+      empty={{ ...empty, icon: UsersIcon }}
+      toolbar={
+        <TableToolbar
+          label={search}
+          placeholder={t`Name`}
+          text={filters.text}
+          onText={(text) => change({ text })}
+          found={list.data && count(list.data.total)}
+        >
+          {!isProgram && (
             <FilterSelect
-              label={t`Status`}
-              any={t`All statuses`}
-              options={statuses}
-              value={filters.status}
-              onChange={(status) => change({ status })}
+              label={t`Role`}
+              any={t`All roles`}
+              options={roles.map((role) => [role, roleTitles[role]])}
+              value={filters.role}
+              onChange={(role) => change({ role })}
             />
-            {!isProgram && may('people.add') && (
-              <Button onClick={() => setDialog('add')}>
-                <Trans>Add a person</Trans>
-              </Button>
-            )}
-            {!isProgram && may('people.addMany') && (
-              <Button variant="secondary" onClick={() => setDialog('import')}>
-                <Trans>Import…</Trans>
-              </Button>
-            )}
-            <ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
-          </TableToolbar>
-        }
-      />
-      {dialog === 'add' && (
-        <PersonAdd
-          onClose={() => setDialog(null)}
-          onAdded={(added) => {
-            setDialog(null)
-            onPassword(added)
-          }}
-        />
-      )}
-      {dialog === 'import' && <PersonImport onClose={() => setDialog(null)} />}
-    </>
+          )}
+          <FilterSelect
+            label={t`Status`}
+            any={t`All statuses`}
+            options={statuses}
+            value={filters.status}
+            onChange={(status) => change({ status })}
+          />
+          <ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
+        </TableToolbar>
+      }
+    />
   )
 }
