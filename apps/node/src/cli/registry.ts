@@ -163,6 +163,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'find nodes on the LAN',
     load: async () => (await import('./node/discover.ts')).discoverCommand(),
   },
+  node: {
+    summary: "show and change a node's settings, read its log, or restart it",
+    load: async () => (await import('./node-admin/node.ts')).nodeCommand(),
+  },
   discovery: {
     summary: "print the DNS records for the facility's nodes",
     load: async () => (await import('./node/discovery.ts')).discoveryCommand(),

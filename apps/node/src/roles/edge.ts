@@ -23,6 +23,7 @@ import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { edgeClock } from '../services/time/edge-clock.ts'
@@ -34,7 +35,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
-  { host, config, listeningSockets, ...service }: NodeRoleOptions,
+  { host, config, flags, listeningSockets, ...service }: NodeRoleOptions,
   home: HomePlace,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
@@ -63,7 +64,7 @@ export async function edge(
   })
   const core = makeAuthority(host, log)
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
-  const shared = sharedServices(core, { config, standing, httpsPort: () => web.port })
+  const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
   shareAlerts(shared)
@@ -90,6 +91,7 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
+    nodeConfigPart(shared, null),
     devicesPart(shared),
     overviewPart(shared),
     web,

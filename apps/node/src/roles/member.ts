@@ -39,6 +39,7 @@ import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { SettingsService } from '../services/settings/settings.ts'
@@ -65,6 +66,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const core = makeAuthority(host, cluster.log)
   const shared = sharedServices(core, {
     config,
+    flags,
     standing: standingOf(cluster),
     httpsPort: () => web.port,
     spread: (ids) => fileCopies.spread(ids),
@@ -72,6 +74,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const { parts, gateway, httpsPort } = shared
   const lost = new LostEntries({ ...core, readIndex: () => core.log.readIndex() })
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: files.uploads })
   const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
   const backups = new Backups({ ...shared, snapshots: cluster.snapshots })
   const machines = new MemberMachines(core, cluster)
@@ -126,7 +129,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     lost,
     files,
     fileCopies,
-    new Intake({ ...shared, uploads: files.uploads }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),

@@ -1,5 +1,9 @@
 import { reachedAt } from '../cluster/client-addresses.ts'
-import type { Config } from '../config/config.ts'
+import type { Config, ConfigInput } from '../config/config.ts'
+import { readEnvironment } from '../config/env.ts'
+import { SettingsFile } from '../config/settings-file.ts'
+import { appliancePaths } from '../machine/paths.ts'
+import { readRelease } from '../machine/release.ts'
 import type { Authority } from '../data/authority.ts'
 import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
@@ -23,6 +27,7 @@ const siteName = 'main'
 
 interface SharedOptions {
   config: Config
+  flags?: ConfigInput | undefined
   standing: Standing
   /** Of the part `web`, which is made later. */
   httpsPort: () => number
@@ -36,10 +41,11 @@ interface SharedOptions {
  */
 export function sharedServices(
   core: Authority,
-  { config, standing, httpsPort, spread = async () => {} }: SharedOptions,
+  { config, flags = {}, standing, httpsPort, spread = async () => {} }: SharedOptions,
 ) {
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
+  const environment = readEnvironment()
   const parts = new Parts()
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
   const lineShares = new LineShares({
@@ -84,6 +90,8 @@ export function sharedServices(
     ...messaging,
     core,
     config,
+    settingsFile: new SettingsFile(config.dataDir, flags, environment.holdfast),
+    platform: readRelease(appliancePaths(environment.machineRoot)).kind,
     version,
     siteName,
     standing,

@@ -33,6 +33,7 @@ import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { processesPart } from '../services/processes/processes.ts'
@@ -51,6 +52,7 @@ import { sharedServices } from './shared-services.ts'
 export function single({
   host,
   config,
+  flags,
   listeningSockets,
   restart,
   checkSettings = async () => {},
@@ -58,7 +60,7 @@ export function single({
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
   const core = makeAuthority(host, log)
-  const shared = sharedServices(core, { config, standing: singleStanding(holds), httpsPort: () => web.port })
+  const shared = sharedServices(core, { config, flags, standing: singleStanding(holds), httpsPort: () => web.port })
   const { parts, setup } = shared
   const snapshots = new SnapshotMaker({
     dataFolder: folder.path,
@@ -69,6 +71,7 @@ export function single({
   })
   const lost = new LostEntries(core)
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null })
   const backups = new Backups({ ...shared, snapshots })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
@@ -112,7 +115,8 @@ export function single({
     messagesPart(shared, lost),
     lost,
     files,
-    new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),

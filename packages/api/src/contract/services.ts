@@ -18,6 +18,7 @@ import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
 import type { NodesApi } from './nodes.ts'
+import type { NodeConfigApi } from './node-config.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -66,6 +67,7 @@ export interface Services {
   devices: DevicesApi
   audit: AuditApi
   settings: SettingsApi
+  nodeConfig: NodeConfigApi
   ca: CaApi
   discovery: DiscoveryApi
   cluster: ClusterApi

@@ -9,6 +9,11 @@ export const systemPolicy = {
   'nodes.restartPlan': { who: nodeAdmins, result: 'shows' },
   'nodes.restart': { who: nodeAdmins, result: 'runs' },
   // Node settings and inputs.
+  'nodeConfig.get': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'nodeConfig.inputs': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'nodeConfig.set': { who: nodeAdmins, result: 'runs' },
+  'nodeConfig.createMetricsToken': { who: nodeAdmins, result: 'runs' },
+  'nodeConfig.revokeMetricsToken': { who: [...nodeAdmins, 'security'], result: 'runs' },
   // Logs and charts.
   // The appliance's network, time servers and power.
   // Backup targets.

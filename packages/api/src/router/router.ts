@@ -16,6 +16,7 @@ import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
 import { nodes } from './nodes.ts'
+import { nodeConfig } from './node-config.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -52,6 +53,7 @@ export const appRouter = router({
   devices,
   audit,
   settings,
+  nodeConfig,
   ca,
   discovery,
   cluster,
