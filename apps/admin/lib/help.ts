@@ -43,6 +43,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'foreign-names': 'operating/names#what-the-ca-may-sign',
   'former-keys': 'operating/cluster#remove-a-node',
   generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
+  'input-port': 'operating/node-settings#inputs',
   line: 'operating/edge#what-works-during-an-outage',
   'peer-key': 'operating/cluster#replace-a-node',
   quorum: 'operating/disaster-recovery#loss-of-quorum',

@@ -125,7 +125,7 @@ export const systemActions: Record<string, ActionWords> = {
   },
   'settings.node-changed': {
     title: t`Node settings changed`,
-    meaning: t`The node’s discovery settings changed. The details show the values.`,
+    meaning: t`A setting of the node changed. The details show the values.`,
   },
   'time.confirmed': { title: t`Time confirmed`, meaning: t`A user confirmed that the clocks are correct.` },
   'time.set-back': {

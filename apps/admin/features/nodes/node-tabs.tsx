@@ -1,5 +1,8 @@
 import type { Action } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import type { ComponentType } from 'react'
+import { InputsTab } from './inputs/inputs-tab.tsx'
+import { SettingsTab } from './settings/settings-tab.tsx'
 
 export interface NodeTab {
   /** The value of `tab` in the address. */
@@ -15,7 +18,20 @@ export interface NodeTab {
 /** The tabs of a node's page, in order. */
 export const nodeTabs: NodeTab[] = [
   // status
-  // settings, inputs
+  {
+    key: 'settings',
+    title: t`Settings`,
+    action: 'nodeConfig.get',
+    help: 'operating/node-settings',
+    Content: SettingsTab,
+  },
+  {
+    key: 'inputs',
+    title: t`Inputs`,
+    action: 'nodeConfig.inputs',
+    help: 'operating/node-settings#inputs',
+    Content: InputsTab,
+  },
   // network, time
   // logs
   // power

@@ -64,7 +64,10 @@ export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> 
 }
 
 /** @throws ConfigError */
-export function mergeLayers({ path, file, variables, flags }: ConfigLayers, { namesSource = true } = {}): Config {
+export function mergeLayers(
+  { path, file, variables, flags }: ConfigLayers,
+  { namesSource = true } = {},
+): Config {
   const parsed = configSchema.safeParse({ ...file, ...variables, ...flags })
   if (!parsed.success) {
     const origin = (key: ConfigKey) =>

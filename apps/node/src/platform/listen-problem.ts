@@ -11,7 +11,10 @@ const privilegedPortRemedies: Record<Platform, string> = {
 }
 
 /** Explains why a port could not be opened, and what to do. */
-export function listenProblem(error: unknown, place: { host: string; port: number; platform: Platform }): string {
+export function listenProblem(
+  error: unknown,
+  place: { host: string; port: number; platform: Platform },
+): string {
   const { code, message } = error as NodeJS.ErrnoException
   const { host, port, platform } = place
   if (code === 'EADDRINUSE') return `Port ${port} is already in use on this machine. Choose another port.`

@@ -37,9 +37,9 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
-import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { SettingsService } from '../services/settings/settings.ts'
@@ -55,7 +55,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that shares the log with the other members of a cluster. */
 export function member(options: NodeRoleOptions, membership: Membership): NodeRole {
-  const { host, listeningSockets, restart } = options
+  const { host, flags, listeningSockets, restart } = options
   // Its services cannot be in other processes: these would have to take part in the cluster.
   const config = { ...options.config, services: [...services] }
   const { folder, clock, machineClock, logger, holds, values, batchFailed } = host

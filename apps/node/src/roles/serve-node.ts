@@ -46,7 +46,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(config, environment, logger, readConfig)
+  const serving = new Serving(flags, config, environment, logger, readConfig)
   const { port, caFingerprint, setupCode } = await serving.start()
   const url = urlOf(config.host, port)
   process.on('SIGUSR2', () => void serving.setBack())
@@ -77,6 +77,7 @@ class Serving {
   private readonly readConfig: () => Promise<Config>
   private logger: Logger
   private config: Config
+  private readonly flags: ConfigInput
   private node: NodeRole | null = null
   private starting: Promise<unknown> | null = null
   private readonly stopping = new AbortController()
@@ -85,8 +86,15 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(config: Config, environment: Environment, logger: Logger, readConfig: () => Promise<Config>) {
+  constructor(
+    flags: ConfigInput,
+    config: Config,
+    environment: Environment,
+    logger: Logger,
+    readConfig: () => Promise<Config>,
+  ) {
     this.readConfig = readConfig
+    this.flags = flags
     this.config = config
     this.environment = environment
     this.logger = logger
@@ -140,7 +148,14 @@ class Serving {
     try {
       const host = makeHost(folder, logger)
       const { listeningSockets } = environment
-      return await nodeRole({ host, config, listeningSockets, restart, checkSettings: this.readConfig })
+      return await nodeRole({
+        host,
+        config,
+        flags: this.flags,
+        listeningSockets,
+        restart,
+        checkSettings: this.readConfig,
+      })
     } catch (error) {
       folder.close()
       throw error

@@ -31,9 +31,9 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
-import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { processesPart } from '../services/processes/processes.ts'
@@ -60,7 +60,12 @@ export function single({
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
   const core = makeAuthority(host, log)
-  const shared = sharedServices(core, { config, flags, standing: singleStanding(holds), httpsPort: () => web.port })
+  const shared = sharedServices(core, {
+    config,
+    flags,
+    standing: singleStanding(holds),
+    httpsPort: () => web.port,
+  })
   const { parts, setup } = shared
   const snapshots = new SnapshotMaker({
     dataFolder: folder.path,

@@ -56,5 +56,7 @@ async function change(key: string, value: string | null, flags: NodeFlags): Prom
   if (flags.json) return printJson(setting)
   const text = settingText(setting.configured) || 'not set'
   const restart = `holdfast node restart${flags.node === undefined ? '' : ` --node ${flags.node}`}`
-  print(setting.restartPending ? `${key} will be ${text} after a restart: ${restart}` : `${key} is now ${text}.`)
+  print(
+    setting.restartPending ? `${key} will be ${text} after a restart: ${restart}` : `${key} is now ${text}.`,
+  )
 }

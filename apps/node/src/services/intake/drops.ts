@@ -1,7 +1,7 @@
 import type { DropReason } from '@holdfast/api/contract/node-config'
-import type { Activity } from './activity.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { Metrics } from '../../platform/metrics.ts'
+import type { Activity } from './activity.ts'
 import type { ProtocolName, Sender } from './alarm.ts'
 
 /** Why input, or a part of it, did not reach a channel, with the level at which it is logged. */
@@ -45,7 +45,10 @@ export class Drops {
   readonly #lines = new Map<string, Line>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor({ metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger }, activity: Pick<Activity, 'refused'>) {
+  constructor(
+    { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
+    activity: Pick<Activity, 'refused'>,
+  ) {
     this.#activity = activity
     this.#metrics = metrics
     this.#logger = logger

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram'
-import { bindUdp } from './bind-udp.ts'
 import type { Duplex } from 'node:stream'
+import { bindUdp } from './bind-udp.ts'
 import { hearDevices } from './device-server.ts'
 import type { Protocol, ProtocolOptions } from './intake.ts'
 import { decodeLegacyText } from './legacy-text.ts'

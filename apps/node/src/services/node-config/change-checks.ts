@@ -13,10 +13,10 @@ const spareConnections = 2 * browserConnections
 
 /** Fetch Standard, "bad port". */
 const blockedByBrowsers = new Set([
-  1, 7, 9, 11, 13, 15, 17, 19, 20, 21, 22, 23, 25, 37, 42, 43, 53, 69, 77, 79, 87, 95, 101, 102, 103, 104, 109,
-  110, 111, 113, 115, 117, 119, 123, 135, 137, 139, 143, 161, 179, 389, 427, 465, 512, 513, 514, 515, 526, 530,
-  531, 532, 540, 548, 554, 556, 563, 587, 601, 636, 989, 990, 993, 995, 1719, 1720, 1723, 2049, 3659, 4045, 4190,
-  5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080,
+  1, 7, 9, 11, 13, 15, 17, 19, 20, 21, 22, 23, 25, 37, 42, 43, 53, 69, 77, 79, 87, 95, 101, 102, 103, 104,
+  109, 110, 111, 113, 115, 117, 119, 123, 135, 137, 139, 143, 161, 179, 389, 427, 465, 512, 513, 514, 515,
+  526, 530, 531, 532, 540, 548, 554, 556, 563, 587, 601, 636, 989, 990, 993, 995, 1719, 1720, 1723, 2049,
+  3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080,
 ])
 
 /** Ports that the node opens only when it starts. */
@@ -72,18 +72,25 @@ export function hostProblem(
   ).flatMap((list) => list ?? []),
 ): string | null {
   if (host === '::') return null
-  if (isIP(host) === 0) return 'The setting host must be an IP address of this machine, or :: for all addresses.'
+  if (isIP(host) === 0)
+    return 'The setting host must be an IP address of this machine, or :: for all addresses.'
   const lockout = `Listening only on ${host} could lock you out${client === null ? '' : `: you are connected from ${client}`}. Use :: for all addresses.`
   if (client !== null && isIP(client) !== isIP(host)) return lockout
   if (host === '0.0.0.0') return null
   const card = own.find(({ address }) => address === host)
-  if (card === undefined) return `This machine does not have the address ${host}, so the node would not start.`
+  if (card === undefined)
+    return `This machine does not have the address ${host}, so the node would not start.`
   if (client === null || card.internal !== isLoopback(client)) return lockout
-  const isOnlyAddress = own.every((other) => other === card || other.internal || isIP(other.address) !== isIP(host))
+  const isOnlyAddress = own.every(
+    (other) => other === card || other.internal || isIP(other.address) !== isIP(host),
+  )
   return isOnlyAddress || new Networks([card.cidr ?? host]).has(client) ? null : lockout
 }
 
-async function bindProblem(key: ConfigKey, { running, next, platform }: ChangeContext): Promise<string | null> {
+async function bindProblem(
+  key: ConfigKey,
+  { running, next, platform }: ChangeContext,
+): Promise<string | null> {
   if (key !== 'host' && !startPorts.includes(key)) return null
   const host = key === 'etcdPort' ? '127.0.0.1' : next.host
   // The node itself holds its current port, so a new address is tried with any free one.

@@ -10,7 +10,13 @@ import {
   settingText,
 } from '@holdfast/api/contract/node-config'
 import * as z from 'zod'
-import { type Config, type ConfigKey, configKeys, configSchema, settingsFileName } from '../../config/config.ts'
+import {
+  type Config,
+  type ConfigKey,
+  configKeys,
+  configSchema,
+  settingsFileName,
+} from '../../config/config.ts'
 import { ConfigError } from '../../config/errors.ts'
 import { fromText, mergeLayers, valueSchema, withClusterAddress } from '../../config/load-config.ts'
 import type { SettingsFile, StoredSettings } from '../../config/settings-file.ts'
@@ -72,7 +78,8 @@ export class LocalSettings {
     using _turn = await this.#turns.take('file')
     const stored = await this.#o.settingsFile.read().catch(rejectInvalid)
     const before = this.#row(key, stored)
-    if (before.locked) throw new HoldfastError('bad-request', `The setting ${key} is locked. ${before.lockReason}`)
+    if (before.locked)
+      throw new HoldfastError('bad-request', `The setting ${key} is locked. ${before.lockReason}`)
     const current = settingText(before.configured)
     if (expected !== undefined && expected !== current)
       throw new HoldfastError(
@@ -137,7 +144,10 @@ export class LocalSettings {
 function withValue({ layers }: StoredSettings, key: ConfigKey, text: string | null): StoredSettings {
   const { [key]: _previous, ...file } = layers.file
   const isNull = (text === '' || text === 'null') && configSchema.shape[key].safeParse(null).success
-  const changed = { ...layers, file: text === null || isNull ? file : { ...file, [key]: fromText(key, text.trim()) } }
+  const changed = {
+    ...layers,
+    file: text === null || isNull ? file : { ...file, [key]: fromText(key, text.trim()) },
+  }
   try {
     return { layers: changed, config: mergeLayers(changed, { namesSource: false }) }
   } catch (error) {
@@ -146,7 +156,9 @@ function withValue({ layers }: StoredSettings, key: ConfigKey, text: string | nu
 }
 
 function rejectInvalid(error: unknown): never {
-  throw error instanceof ConfigError ? new HoldfastError('bad-request', error.message, { cause: error }) : error
+  throw error instanceof ConfigError
+    ? new HoldfastError('bad-request', error.message, { cause: error })
+    : error
 }
 
 function rejectUnwritable(error: NodeJS.ErrnoException): never {

@@ -42,17 +42,22 @@ const locks: Record<ConfigKey, Lock> = {
   clamdSocket: onMachine('The node sends every uploaded file to this socket.'),
   metricsTokenFile: onMachine('The node reads this file as a secret.'),
   port: (node) => {
-    if (node.platform === 'container') return 'The container publishes this port. Change its port mapping instead.'
+    if (node.platform === 'container')
+      return 'The container publishes this port. Change its port mapping instead.'
     if (node.hasEdges) return onMachine('Edge nodes connect to this port.')(node)
     return applianceFirewall(node)
   },
   host: ({ platform, isMember, hasEdges }) => {
-    if (platform === 'appliance') return 'The appliance listens on all addresses. Change them on the Network tab.'
-    if (platform === 'container') return 'The container runtime assigns the address. Change its port mapping instead.'
+    if (platform === 'appliance')
+      return 'The appliance listens on all addresses. Change them on the Network tab.'
+    if (platform === 'container')
+      return 'The container runtime assigns the address. Change its port mapping instead.'
     return isMember || hasEdges ? `Other nodes connect to this address. Set it in ${settingsFileName}.` : null
   },
   clusterAddress: ({ isMember }) =>
-    isMember ? 'The other cluster nodes connect to this address. See “Change a node’s address” in the manual.' : null,
+    isMember
+      ? 'The other cluster nodes connect to this address. See “Change a node’s address” in the manual.'
+      : null,
   peerPort: clusterPort,
   raftPort: clusterPort,
   beaconPort: applianceFirewall,
@@ -76,7 +81,11 @@ const locks: Record<ConfigKey, Lock> = {
 }
 
 /** Why the API cannot change a setting; null: it can. */
-export function lockReason(key: ConfigKey, override: 'flag' | 'variable' | null, node: NodeFacts): string | null {
+export function lockReason(
+  key: ConfigKey,
+  override: 'flag' | 'variable' | null,
+  node: NodeFacts,
+): string | null {
   if (override === 'flag') return `The flag ${flagName(key)} sets this value.`
   if (override === 'variable') return `The environment variable ${variableName(key)} sets this value.`
   return locks[key](node)

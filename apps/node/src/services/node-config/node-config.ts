@@ -56,7 +56,10 @@ type Inputs = Pick<Intake, 'ports' | 'activity'>
 /** @param intake null on an edge node, which only answers the core's calls */
 export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null): Part {
   const operations = defineOperations(options, intake)
-  return { name: 'node-config', api: intake === null ? {} : { nodeConfig: nodeConfigApi(options, operations) } }
+  return {
+    name: 'node-config',
+    api: intake === null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
+  }
 }
 
 /** The target node's side. */
@@ -122,11 +125,18 @@ function nodeConfigApi(
   operations: ReturnType<typeof defineOperations>,
 ): NodeConfigApi {
   /** A change that cannot be audited, for example without a quorum, is reverted. */
-  const audit = async (node: string, caller: Caller, settings: Record<string, unknown>, revert: () => Promise<unknown>) => {
+  const audit = async (
+    node: string,
+    caller: Caller,
+    settings: Record<string, unknown>,
+    revert: () => Promise<unknown>,
+  ) => {
     try {
       await proposer.propose('settings.node', callerActor(caller), { node, settings })
     } catch (error) {
-      await revert().catch((err) => logger.error({ err, node, settings }, 'an unaudited change could not be reverted'))
+      await revert().catch((err) =>
+        logger.error({ err, node, settings }, 'an unaudited change could not be reverted'),
+      )
       throw error
     }
   }
@@ -152,7 +162,12 @@ function nodeConfigApi(
           expected: settingText(setting.configured),
           client,
         })
-      await audit(id, caller, { [setting.key]: { before: before.configured, after: setting.configured } }, revert)
+      await audit(
+        id,
+        caller,
+        { [setting.key]: { before: before.configured, after: setting.configured } },
+        revert,
+      )
       return setting
     },
     createMetricsToken: async ({ node }, caller) => {
