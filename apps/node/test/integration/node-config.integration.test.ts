@@ -72,7 +72,7 @@ test('the command line lists every setting with its source, and changes one', as
   expect(await setting('hstsSeconds')).toMatchObject({ value: 60, restartPending: false })
   await holdfast('node', 'unset', 'hstsSeconds')
   expect(await setting('hstsSeconds')).toMatchObject({ value: 60, source: 'default', restartPending: true })
-  const audit = JSON.stringify(await node.owner.api.audit.list.query({ action: 'settings.node-changed' }))
+  const audit = JSON.stringify(await node.owner.api.audit.search.query({ action: 'settings.node-changed' }))
   expect(audit).toMatch(/hstsSeconds.{1,20}(before\W+null\W+after\W+60|after\W+60\W+before\W+null)/)
 })
 
@@ -206,13 +206,13 @@ test('logLevel applies immediately', async () => {
 test('a generated metrics token works until it is replaced or revoked, and is not audited', async () => {
   const statusWith = async (token: string) =>
     (await node.http().call('/metrics', { headers: { authorization: `Bearer ${token}` } })).status
-  const first = (await api().createMetricsToken.mutate()).token
+  const first = (await api().createMetricsToken.mutate({})).token
   expect(await statusWith(first)).toBe(200)
-  const second = (await api().createMetricsToken.mutate()).token
+  const second = (await api().createMetricsToken.mutate({})).token
   expect([await statusWith(first), await statusWith(second)]).toEqual([401, 200])
-  await api().revokeMetricsToken.mutate()
+  await api().revokeMetricsToken.mutate({})
   expect(await statusWith(second)).toBe(401)
-  const audit = JSON.stringify(await node.owner.api.audit.list.query({ action: 'settings.node-changed' }))
+  const audit = JSON.stringify(await node.owner.api.audit.search.query({ action: 'settings.node-changed' }))
   expect(audit).toContain('revoked')
   expect(audit).not.toContain(second)
 })

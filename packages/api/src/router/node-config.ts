@@ -10,10 +10,10 @@ export const nodeConfig = router({
     .input(nodeSettingChange)
     .mutation(({ ctx, input }) => ctx.services.nodeConfig.set(input, ctx.caller)),
   inputs: onNode.query(({ ctx, input }) => ctx.services.nodeConfig.inputs(input)),
-  createMetricsToken: onNode.mutation(({ ctx, input }) =>
-    ctx.services.nodeConfig.createMetricsToken(input, ctx.caller),
-  ),
-  revokeMetricsToken: onNode.mutation(({ ctx, input }) =>
-    ctx.services.nodeConfig.revokeMetricsToken(input, ctx.caller),
-  ),
+  createMetricsToken: procedure
+    .input(nodeTarget)
+    .mutation(({ ctx, input }) => ctx.services.nodeConfig.createMetricsToken(input, ctx.caller)),
+  revokeMetricsToken: procedure
+    .input(nodeTarget)
+    .mutation(({ ctx, input }) => ctx.services.nodeConfig.revokeMetricsToken(input, ctx.caller)),
 })
