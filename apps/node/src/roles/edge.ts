@@ -22,6 +22,7 @@ import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -35,7 +36,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
-  { host, config, listeningSockets, ...service }: NodeRoleOptions,
+  { host, config, flags, listeningSockets, ...service }: NodeRoleOptions,
   home: HomePlace,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
@@ -64,7 +65,7 @@ export async function edge(
   })
   const core = makeAuthority(host, log)
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
-  const shared = sharedServices(core, { config, standing, httpsPort: () => web.port })
+  const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
   shareAlerts(shared)
@@ -91,6 +92,7 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
+    nodeConfigPart(shared, null),
     devicesPart(shared),
     overviewPart(shared),
     web,

@@ -38,6 +38,7 @@ import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { CoreTransport } from '../services/nodes/core-transport.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -55,7 +56,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that shares the log with the other members of a cluster. */
 export function member(options: NodeRoleOptions, membership: Membership): NodeRole {
-  const { host, listeningSockets, restart } = options
+  const { host, flags, listeningSockets, restart } = options
   // Its services cannot be in other processes: these would have to take part in the cluster.
   const config = { ...options.config, services: [...services] }
   const { folder, clock, machineClock, logger, holds, values, batchFailed } = host
@@ -66,6 +67,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const core = makeAuthority(host, cluster.log)
   const shared = sharedServices(core, {
     config,
+    flags,
     standing: standingOf(cluster),
     httpsPort: () => web.port,
     spread: (ids) => fileCopies.spread(ids),
@@ -73,6 +75,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const { parts, gateway, httpsPort } = shared
   const lost = new LostEntries({ ...core, readIndex: () => core.log.readIndex() })
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: files.uploads })
   const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
   const backups = new Backups({ ...shared, snapshots: cluster.snapshots })
   const machines = new MemberMachines(core, cluster)
@@ -127,7 +130,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     lost,
     files,
     fileCopies,
-    new Intake({ ...shared, uploads: files.uploads }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),

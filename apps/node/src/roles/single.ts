@@ -32,6 +32,7 @@ import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { CoreTransport } from '../services/nodes/core-transport.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -52,6 +53,7 @@ import { sharedServices } from './shared-services.ts'
 export function single({
   host,
   config,
+  flags,
   listeningSockets,
   restart,
   checkSettings = async () => {},
@@ -59,7 +61,12 @@ export function single({
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
   const core = makeAuthority(host, log)
-  const shared = sharedServices(core, { config, standing: singleStanding(holds), httpsPort: () => web.port })
+  const shared = sharedServices(core, {
+    config,
+    flags,
+    standing: singleStanding(holds),
+    httpsPort: () => web.port,
+  })
   const { parts, setup } = shared
   const snapshots = new SnapshotMaker({
     dataFolder: folder.path,
@@ -70,6 +77,7 @@ export function single({
   })
   const lost = new LostEntries(core)
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null })
   const backups = new Backups({ ...shared, snapshots })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
@@ -113,7 +121,8 @@ export function single({
     messagesPart(shared, lost),
     lost,
     files,
-    new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),

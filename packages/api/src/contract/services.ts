@@ -17,6 +17,7 @@ import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
+import type { NodeConfigApi } from './node-config.ts'
 import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
@@ -66,6 +67,7 @@ export interface Services {
   devices: DevicesApi
   audit: AuditApi
   settings: SettingsApi
+  nodeConfig: NodeConfigApi
   ca: CaApi
   discovery: DiscoveryApi
   cluster: ClusterApi

@@ -15,6 +15,7 @@ import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
+import { nodeConfig } from './node-config.ts'
 import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
@@ -52,6 +53,7 @@ export const appRouter = router({
   devices,
   audit,
   settings,
+  nodeConfig,
   ca,
   discovery,
   cluster,
