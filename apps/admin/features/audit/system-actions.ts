@@ -193,6 +193,10 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Dispute settled`,
     meaning: t`The node confirmed a later checkpoint, so its log matches the other nodes again.`,
   },
+  'node.support-bundle': {
+    title: t`Support bundle downloaded`,
+    meaning: t`A user downloaded the settings, status and log of the node shown in the details.`,
+  },
   'audit.exported': { title: t`Audit log exported`, meaning: t`A user exported a copy of the audit log.` },
   'facility.ca-replaced': {
     title: t`CA replaced`,

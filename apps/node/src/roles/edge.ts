@@ -21,6 +21,7 @@ import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { loadTeller } from '../services/overview/loads.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { edgeClock } from '../services/time/edge-clock.ts'
@@ -88,6 +89,7 @@ export async function edge(
     messagesPart(shared, null),
     devicesPart(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     web,
     gateway,
     certificatesPart(shared, trust),

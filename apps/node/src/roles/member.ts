@@ -37,6 +37,7 @@ import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { NoticesService } from '../services/notices/notices.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { SettingsService } from '../services/settings/settings.ts'
@@ -126,6 +127,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     new Retention(shared),
     backupsPart(backups),
     updates,

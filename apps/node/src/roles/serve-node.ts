@@ -7,6 +7,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { homePlace } from '../data/home-place.ts'
 import { makeHost } from '../data/host.ts'
 import { systemClock } from '../platform/clock.ts'
+import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
 import { Restarts } from '../platform/restarts.ts'
 import { ServiceManager } from '../platform/sd-notify.ts'
@@ -38,18 +39,24 @@ export interface ServingNode {
 export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
   const config = await loadConfig({ flags, variables: environment.holdfast })
-  const logger = createLogger(
-    config.logFormat === 'auto'
-      ? { level: config.logLevel }
-      : { level: config.logLevel, readable: config.logFormat === 'text' },
-  )
+  const logFiles = new LogFiles()
+  process.on('uncaughtExceptionMonitor', (error) => logFiles.writeFatal('the node crashed', error))
+  process.on('exit', () => logFiles.flushAtExit())
+  const logger = createLogger({
+    level: config.logLevel,
+    copy: logFiles,
+    ...(config.logFormat !== 'auto' && { readable: config.logFormat === 'text' }),
+  })
   const manager = new ServiceManager({
     socket: environment.notifySocket,
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(config, environment, logger)
-  const { port, caFingerprint, setupCode } = await serving.start()
+  const serving = new Serving(config, environment, logger, logFiles)
+  const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
+    logFiles.writeFatal('the node could not start', error)
+    throw error
+  })
   const url = urlOf(config.host, port)
   process.on('SIGUSR2', () => void serving.setBack())
   await manager.ready(`serving ${url}`)
@@ -65,6 +72,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
       await serving.stop()
       await manager[Symbol.asyncDispose]()
       logger.info('stopped')
+      await logFiles.flush()
     },
   }
 }
@@ -74,6 +82,7 @@ type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
 class Serving {
   private readonly environment: Environment
   private readonly logger: Logger
+  private readonly logFiles: LogFiles
   private config: Config
   private node: NodeRole | null = null
   private starting: Promise<unknown> | null = null
@@ -83,10 +92,11 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(config: Config, environment: Environment, logger: Logger) {
+  constructor(config: Config, environment: Environment, logger: Logger, logFiles: LogFiles) {
     this.config = config
     this.environment = environment
     this.logger = logger
+    this.logFiles = logFiles
   }
 
   start(): Promise<Started> {
@@ -127,6 +137,7 @@ class Serving {
         clock: systemClock,
       })
     let folder = await openFolder()
+    await this.logFiles.open(folder.path)
     if (await finishNewIdentity(folder, logger)) folder = await openFolder()
     if (config.gatewayCodeFile !== null && folder.identity.facility === '') {
       folder.close()

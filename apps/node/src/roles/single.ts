@@ -31,6 +31,7 @@ import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { NoticesService } from '../services/notices/notices.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { processesPart } from '../services/processes/processes.ts'
@@ -111,6 +112,7 @@ export function single({
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     new Retention(shared),
     backupsPart(backups),
     new SetupRestore({

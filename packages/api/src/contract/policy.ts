@@ -369,6 +369,9 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'messages.setAside',
   'devices.mine',
   'overview.status',
+  'nodeStatus.get',
+  'nodeStatus.charts',
+  'nodeLogs.read',
 ] satisfies Action[])
 
 /** Whether `role` (null: nobody is signed in) may do `action`; an action outside the table is refused. */

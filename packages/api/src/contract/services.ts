@@ -16,6 +16,8 @@ import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
+import type { NodeLogsApi } from './node-logs.ts'
+import type { NodeStatusApi } from './node-status.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -51,6 +53,8 @@ export interface Services {
   local: LocalApi
   notices: NoticesApi
   overview: OverviewApi
+  nodeStatus: NodeStatusApi
+  nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
   tokens: TokensApi

@@ -8,6 +8,10 @@ export const systemPolicy = {
   // Restart.
   // Node settings and inputs.
   // Logs and charts.
+  'nodeStatus.get': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
+  'nodeStatus.charts': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
+  'nodeLogs.read': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'nodeLogs.supportReport': { who: [...nodeAdmins, 'security'], result: 'shows' },
   // The appliance's network, time servers and power.
   // Backup targets.
   // Alerts.

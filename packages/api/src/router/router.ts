@@ -14,6 +14,8 @@ import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
+import { nodeLogs } from './node-logs.ts'
+import { nodeStatus } from './node-status.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -35,6 +37,8 @@ export const appRouter = router({
   local,
   notices,
   overview,
+  nodeStatus,
+  nodeLogs,
   presence,
   factors,
   terminals,
