@@ -15,6 +15,7 @@ import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -36,6 +37,7 @@ import { Intake } from '../services/intake/intake.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -117,6 +119,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, options),
+    new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

@@ -1,4 +1,5 @@
 /** Runs a node in this process, and restarts it when its cluster, its address or its whole state changes. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
@@ -38,21 +39,18 @@ export interface ServingNode {
  */
 export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
-  const config = await loadConfig({ flags, variables: environment.holdfast })
+  const readConfig = () => loadConfig({ flags, variables: environment.holdfast })
+  const config = await readConfig()
   const logFiles = new LogFiles()
   process.on('uncaughtExceptionMonitor', (error) => logFiles.writeFatal('the node crashed', error))
   process.on('exit', () => logFiles.flushAtExit())
-  const logger = createLogger({
-    level: config.logLevel,
-    copy: logFiles,
-    ...(config.logFormat !== 'auto' && { readable: config.logFormat === 'text' }),
-  })
+  const logger = loggerFor(config, logFiles)
   const manager = new ServiceManager({
     socket: environment.notifySocket,
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(config, environment, logger, logFiles)
+  const serving = new Serving(config, { environment, logger, logFiles, readConfig })
   const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
     logFiles.writeFatal('the node could not start', error)
     throw error
@@ -77,12 +75,23 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   }
 }
 
+const loggerFor = ({ logLevel: level, logFormat }: Config, copy: LogFiles): Logger =>
+  createLogger(logFormat === 'auto' ? { level, copy } : { level, copy, readable: logFormat === 'text' })
+
 type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
+
+interface ServingOptions {
+  environment: Environment
+  logger: Logger
+  logFiles: LogFiles
+  readConfig: () => Promise<Config>
+}
 
 class Serving {
   private readonly environment: Environment
-  private readonly logger: Logger
+  private readonly readConfig: () => Promise<Config>
   private readonly logFiles: LogFiles
+  private logger: Logger
   private config: Config
   private node: NodeRole | null = null
   private starting: Promise<unknown> | null = null
@@ -92,7 +101,8 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(config: Config, environment: Environment, logger: Logger, logFiles: LogFiles) {
+  constructor(config: Config, { environment, logger, logFiles, readConfig }: ServingOptions) {
+    this.readConfig = readConfig
     this.config = config
     this.environment = environment
     this.logger = logger
@@ -147,7 +157,8 @@ class Serving {
     }
     try {
       const host = makeHost(folder, logger)
-      return await nodeRole({ host, config, listeningSockets: environment.listeningSockets, restart })
+      const { listeningSockets } = environment
+      return await nodeRole({ host, config, listeningSockets, restart, checkSettings: this.readConfig })
     } catch (error) {
       folder.close()
       throw error
@@ -205,11 +216,36 @@ class Serving {
 
   private async startAgain(): Promise<void> {
     try {
-      await this.start()
+      await this.startWithNewSettings()
     } catch (error) {
       // It waited for another process when it was told to stop.
       if (!this.stopping.signal.aborted) this.fail(error)
     }
+  }
+
+  /** Reads the settings again. If the node cannot start with them, it starts with the previous ones. */
+  private async startWithNewSettings(): Promise<void> {
+    const previous = this.config
+    try {
+      const config = await this.readConfig()
+      this.use({ ...config, port: config.port === 0 ? previous.port : config.port })
+      await this.start()
+    } catch (error) {
+      const isSame = this.config !== previous && isDeepStrictEqual(this.config, previous)
+      if (isSame || this.stopping.signal.aborted) throw error
+      this.use(previous)
+      this.logger.error(
+        { err: error },
+        'the node cannot start with its new settings and uses the previous ones',
+      )
+      await this.start()
+    }
+  }
+
+  private use(config: Config): void {
+    const { logLevel, logFormat } = this.config
+    if (config.logLevel !== logLevel || config.logFormat !== logFormat) this.logger = loggerFor(config, this.logFiles)
+    this.config = config
   }
 
   private fail(error: unknown): never {

@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
 import type { BackupsApi } from './backups.ts'
@@ -18,6 +19,7 @@ import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
 import type { NodeLogsApi } from './node-logs.ts'
 import type { NodeStatusApi } from './node-status.ts'
+import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -51,7 +53,9 @@ export interface Services {
   factors: FactorsApi
   terminals: TerminalsApi
   local: LocalApi
+  nodes: NodesApi
   notices: NoticesApi
+  alerts: AlertsApi
   overview: OverviewApi
   nodeStatus: NodeStatusApi
   nodeLogs: NodeLogsApi

@@ -6,6 +6,8 @@ export const nodeAdmins: readonly Role[] = ['owner', 'operator', 'installer']
 
 export const systemPolicy = {
   // Restart.
+  'nodes.restartPlan': { who: nodeAdmins, result: 'shows' },
+  'nodes.restart': { who: nodeAdmins, result: 'runs' },
   // Node settings and inputs.
   // Logs and charts.
   'nodeStatus.get': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
@@ -15,4 +17,5 @@ export const systemPolicy = {
   // The appliance's network, time servers and power.
   // Backup targets.
   // Alerts.
+  'alerts.list': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
 } as const satisfies Record<string, Rule>

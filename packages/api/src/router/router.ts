@@ -1,3 +1,4 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -16,6 +17,7 @@ import { local } from './local.ts'
 import { messages } from './messages.ts'
 import { nodeLogs } from './node-logs.ts'
 import { nodeStatus } from './node-status.ts'
+import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -35,7 +37,9 @@ export const appRouter = router({
   setup,
   auth,
   local,
+  nodes,
   notices,
+  alerts,
   overview,
   nodeStatus,
   nodeLogs,
