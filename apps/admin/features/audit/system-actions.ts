@@ -197,7 +197,7 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Dispute settled`,
     meaning: t`The node confirmed a later checkpoint, so its log matches the other nodes again.`,
   },
-  'node.support-bundle': {
+  'settings.support-bundle': {
     title: t`Support bundle downloaded`,
     meaning: t`A user downloaded the settings, status and log of the node shown in the details.`,
   },

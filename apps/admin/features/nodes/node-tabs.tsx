@@ -1,5 +1,8 @@
 import type { Action } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import type { ComponentType } from 'react'
+import { LogsTab } from './logs/logs-tab.tsx'
+import { StatusTab } from './status/status-tab.tsx'
 
 export interface NodeTab {
   /** The value of `tab` in the address. */
@@ -14,9 +17,15 @@ export interface NodeTab {
 
 /** The tabs of a node's page, in order. */
 export const nodeTabs: NodeTab[] = [
-  // status
+  {
+    key: 'status',
+    title: t`Status`,
+    action: 'nodeStatus.get',
+    help: 'operating/node-logs#status',
+    Content: StatusTab,
+  },
   // settings, inputs
   // network, time
-  // logs
+  { key: 'logs', title: t`Logs`, action: 'nodeLogs.read', help: 'operating/node-logs#log', Content: LogsTab },
   // power
 ]

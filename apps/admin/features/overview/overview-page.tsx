@@ -8,8 +8,6 @@ import { PageHeader } from '../../components/page-header.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { formatDuration } from '../../lib/format.ts'
-import { OverviewCharts } from './overview-charts.tsx'
-import { OverviewFacts } from './overview-facts.tsx'
 import { OverviewHealth } from './overview-health.tsx'
 import { OverviewNextSteps } from './overview-next-steps.tsx'
 import { useOverview } from './use-overview.ts'
@@ -17,8 +15,7 @@ import { useOverview } from './use-overview.ts'
 /** How the node is: health first, then what it does right now, then what it is. */
 export function OverviewPage() {
   const overview = useOverview()
-  const { status, samples, lastAt, isStale } = overview
-  const sample = samples.at(-1) ?? status?.sample
+  const { status, lastAt, isStale } = overview
   return (
     <>
       <PageHeader
@@ -45,16 +42,6 @@ export function OverviewPage() {
             )}
           </StackItem>
           {status !== undefined && <OverviewNextSteps status={status} />}
-          <StackItem>
-            <OverviewCharts samples={samples} />
-          </StackItem>
-          <StackItem>
-            {status === undefined || sample === undefined ? (
-              <Skeleton height="16rem" screenreaderText={t`Loading the node details`} />
-            ) : (
-              <OverviewFacts status={status} sample={sample} />
-            )}
-          </StackItem>
         </Stack>
       </PageSection>
     </>

@@ -118,7 +118,8 @@ export class LogFiles {
   async #append(folder: string, current: { number: number; bytes: number }): Promise<void> {
     if (current.bytes + this.#queuedBytes > this.#limits.fileBytes && current.bytes > 0) {
       const numbers = await logFileNumbers(folder)
-      for (const old of numbers.slice(0, 1 - this.#limits.files)) await rm(logFile(folder, old), { force: true })
+      for (const old of numbers.slice(0, 1 - this.#limits.files))
+        await rm(logFile(folder, old), { force: true })
       current.number += 1
       current.bytes = 0
     }

@@ -244,7 +244,8 @@ class Serving {
 
   private use(config: Config): void {
     const { logLevel, logFormat } = this.config
-    if (config.logLevel !== logLevel || config.logFormat !== logFormat) this.logger = loggerFor(config, this.logFiles)
+    if (config.logLevel !== logLevel || config.logFormat !== logFormat)
+      this.logger = loggerFor(config, this.logFiles)
     this.config = config
   }
 

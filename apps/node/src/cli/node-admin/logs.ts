@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { passes } from '@holdfast/api/client/errors'
 import { createSupportBundle, readNodeLog } from '@holdfast/api/client/node-logs'
 import {
   type LogLine,
@@ -17,8 +18,6 @@ import { exitCodes } from '../run.ts'
 const pollMs = 1000
 const linesDefault = 100
 const linesMax = 1_000_000
-/** Error codes after which `--follow` ends. It waits out the others, such as those of a restart. */
-const finalCodes = new Set(['unauthenticated', 'session-ended', 'forbidden', 'not-found', 'bad-request'])
 const nodeOption = ['--node <name>', 'node name or id; default: the node that answers'] as const
 
 interface NodeFlags extends RemoteFlags {
@@ -45,7 +44,9 @@ export function nodeLogsCommand(): Command {
 
 export function nodeSupportBundleCommand(): Command {
   return remoteCommand('support-bundle')
-    .description("Save a node's versions, settings, status and log to a file, without secrets or message text.")
+    .description(
+      "Save a node's versions, settings, status and log to a file, without secrets or message text.",
+    )
     .argument('[file]', 'file to create; default: holdfast-support-NODE-TIME.json')
     .option(...nodeOption)
     .action(supportBundle)
@@ -75,7 +76,7 @@ async function logs(flags: LogsFlags): Promise<void> {
       isReachable = true
       if (page.isFull) continue
     } catch (error) {
-      if (finalCodes.has(String((error as { data?: { holdfast?: string } }).data?.holdfast))) throw error
+      if (!passes(error)) throw error
       if (isReachable) note('holdfast: The node does not respond; retrying.')
       isReachable = false
     }

@@ -34,7 +34,7 @@ function nodeLogsPart(options: NodeLogsOptions): Part {
   async function audit(caller: Caller, node: string): Promise<void> {
     try {
       await proposer.propose('audit.used', callerActor(caller), {
-        action: 'node.support-bundle',
+        action: 'settings.support-bundle',
         detail: { node },
       })
     } catch (error) {
@@ -61,7 +61,11 @@ function nodeLogsPart(options: NodeLogsOptions): Part {
 
 async function supportReport({ config, nodeStatus }: NodeLogsOptions): Promise<SupportReport> {
   return {
-    versions: { holdfast: version, nodejs: process.version, system: `${type()} ${release()} ${process.arch}` },
+    versions: {
+      holdfast: version,
+      nodejs: process.version,
+      system: `${type()} ${release()} ${process.arch}`,
+    },
     machine: { cpus: availableParallelism(), memoryBytes: totalmem(), loadAverage: loadavg() },
     // Settings hold no secrets, only the paths of secret files.
     settings: { ...config },

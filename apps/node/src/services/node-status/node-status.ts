@@ -106,7 +106,8 @@ export class NodeStatus implements Part {
           this.#testWrite = { flushMs, writeError: null }
         },
         ({ code = 'unknown' }: NodeJS.ErrnoException) => {
-          if (code !== this.#testWrite.writeError) this.#o.logger.warn({ code }, 'the charts could not be saved')
+          if (code !== this.#testWrite.writeError)
+            this.#o.logger.warn({ code }, 'the charts could not be saved')
           this.#testWrite = { flushMs: null, writeError: code }
         },
       )

@@ -1,6 +1,6 @@
 import type { Pace } from '@holdfast/api/contract/overview'
 import { t } from '@lingui/core/macro'
-import { formatMs } from '../../lib/format.ts'
+import { formatMs } from '../../../lib/format.ts'
 
 /** How long a message takes to be acknowledged. */
 export function PaceText({ pace }: { pace: Pace | undefined }) {
