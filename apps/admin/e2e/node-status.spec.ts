@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { startNode } from './node.ts'
+import { nodeName, startNode } from './node.ts'
 
 test('the Status tab shows the node, its disk and its charts, and follows changes', async ({
   page,
@@ -10,10 +10,10 @@ test('the Status tab shows the node, its disk and its charts, and follows change
 }) => {
   await asOwner(node, (call) => call('channels.create', { name: 'rate-check', kind: 'open' }))
   await signIn(context, node)
-  await page.goto(`${node.url}/nodes?id=${await nameOf(node)}`)
+  await page.goto(`${node.url}/nodes?id=${nodeName}`)
   const fact = (term: string) =>
     page.locator('dt', { hasText: new RegExp(`^${term}$`) }).locator('xpath=following-sibling::dd')
-  const count = async (term: string) => Number((await fact(term).innerText()).replaceAll(',', ''))
+  const count = async (term: string) => Number((await fact(term).textContent())?.replaceAll(',', ''))
   await expect(fact('Role')).toHaveText('Single node')
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
   await expect(fact('Database')).toHaveText(/^[1-9][\d.]* [kKM]B$/)
@@ -55,7 +55,7 @@ test('the Logs tab follows the log across a restart, filters it and downloads it
 }) => {
   await using node = await startNode()
   await signIn(context, node)
-  await page.goto(`${node.url}/nodes?id=${await nameOf(node)}&tab=logs`)
+  await page.goto(`${node.url}/nodes?id=${nodeName}&tab=logs`)
   const lines = page.getByRole('list', { name: /^Log lines/ }).getByRole('listitem')
   await expect(lines.first()).toBeVisible()
   await node.stop()
