@@ -60,8 +60,8 @@ test('a support bundle has no secrets or message text, even at the trace level, 
   expect(keys.length).toBeGreaterThan(1)
   const forbidden = ['planted', testPassword, token, ...node.recoveryCodes, ...keys]
   expect(forbidden.filter((secret) => text.includes(secret))).toEqual([])
-  const { events } = await api.audit.search.query({ action: 'settings.support-bundle' })
-  expect(events).toMatchObject([{ detail: { node: 'node1' } }])
+  const { rows } = await api.audit.search.query({ action: 'settings.support-bundle' })
+  expect(rows).toMatchObject([{ detail: { node: 'node1' } }])
 })
 
 test('the charts survive a restart', async () => {
