@@ -3,6 +3,8 @@ import { t } from '@lingui/core/macro'
 import type { ComponentType } from 'react'
 import { InputsTab } from './inputs/inputs-tab.tsx'
 import { SettingsTab } from './settings/settings-tab.tsx'
+import { LogsTab } from './logs/logs-tab.tsx'
+import { StatusTab } from './status/status-tab.tsx'
 
 export interface NodeTab {
   /** The value of `tab` in the address. */
@@ -32,7 +34,15 @@ export const nodeTabs: NodeTab[] = [
     help: 'operating/node-settings#inputs',
     Content: InputsTab,
   },
+  {
+    key: 'status',
+    title: t`Status`,
+    action: 'nodeStatus.get',
+    help: 'operating/node-logs#status',
+    Content: StatusTab,
+  },
+  // settings, inputs
   // network, time
-  // logs
+  { key: 'logs', title: t`Logs`, action: 'nodeLogs.read', help: 'operating/node-logs#log', Content: LogsTab },
   // power
 ]

@@ -23,6 +23,7 @@ import { Announced } from '../services/discovery/announced.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
 import { nodeConfigPart } from '../services/node-config/node-config.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -95,6 +96,7 @@ export async function edge(
     nodeConfigPart(shared, null),
     devicesPart(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     web,
     gateway,
     certificatesPart(shared, trust),

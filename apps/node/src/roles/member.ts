@@ -39,6 +39,7 @@ import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
 import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { nodeConfigPart } from '../services/node-config/node-config.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -135,6 +136,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     devicesPart(shared),
     new SettingsService(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     new Retention(shared),
     backupsPart(backups),
     updates,

@@ -8,6 +8,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { homePlace } from '../data/home-place.ts'
 import { makeHost } from '../data/host.ts'
 import { systemClock } from '../platform/clock.ts'
+import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
 import { Restarts } from '../platform/restarts.ts'
 import { ServiceManager } from '../platform/sd-notify.ts'
@@ -40,7 +41,10 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
   const readConfig = () => loadConfig({ flags, variables: environment.holdfast })
   const config = await readConfig()
-  const logger = loggerFor(config)
+  const logFiles = new LogFiles()
+  process.on('uncaughtExceptionMonitor', (error) => logFiles.writeFatal('the node crashed', error))
+  process.on('exit', () => logFiles.flushAtExit())
+  const logger = loggerFor(config, logFiles)
   const manager = new ServiceManager({
     socket: environment.notifySocket,
     watchdogMs: environment.watchdogMs,
@@ -48,6 +52,11 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   })
   const serving = new Serving(flags, config, environment, logger, readConfig)
   const { port, caFingerprint, setupCode } = await serving.start()
+  const serving = new Serving(config, { environment, logger, logFiles, readConfig })
+  const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
+    logFiles.writeFatal('the node could not start', error)
+    throw error
+  })
   const url = urlOf(config.host, port)
   process.on('SIGUSR2', () => void serving.setBack())
   await manager.ready(`serving ${url}`)
@@ -63,18 +72,27 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
       await serving.stop()
       await manager[Symbol.asyncDispose]()
       logger.info('stopped')
+      await logFiles.flush()
     },
   }
 }
 
-const loggerFor = ({ logLevel: level, logFormat }: Config): Logger =>
-  createLogger(logFormat === 'auto' ? { level } : { level, readable: logFormat === 'text' })
+const loggerFor = ({ logLevel: level, logFormat }: Config, copy: LogFiles): Logger =>
+  createLogger(logFormat === 'auto' ? { level, copy } : { level, copy, readable: logFormat === 'text' })
 
 type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
+
+interface ServingOptions {
+  environment: Environment
+  logger: Logger
+  logFiles: LogFiles
+  readConfig: () => Promise<Config>
+}
 
 class Serving {
   private readonly environment: Environment
   private readonly readConfig: () => Promise<Config>
+  private readonly logFiles: LogFiles
   private logger: Logger
   private config: Config
   private readonly flags: ConfigInput
@@ -93,11 +111,13 @@ class Serving {
     logger: Logger,
     readConfig: () => Promise<Config>,
   ) {
+  constructor(config: Config, { environment, logger, logFiles, readConfig }: ServingOptions) {
     this.readConfig = readConfig
     this.flags = flags
     this.config = config
     this.environment = environment
     this.logger = logger
+    this.logFiles = logFiles
   }
 
   start(): Promise<Started> {
@@ -138,6 +158,7 @@ class Serving {
         clock: systemClock,
       })
     let folder = await openFolder()
+    await this.logFiles.open(folder.path)
     if (await finishNewIdentity(folder, logger)) folder = await openFolder()
     if (config.gatewayCodeFile !== null && folder.identity.facility === '') {
       folder.close()
@@ -241,7 +262,8 @@ class Serving {
 
   private use(config: Config): void {
     const { logLevel, logFormat } = this.config
-    if (config.logLevel !== logLevel || config.logFormat !== logFormat) this.logger = loggerFor(config)
+    if (config.logLevel !== logLevel || config.logFormat !== logFormat)
+      this.logger = loggerFor(config, this.logFiles)
     this.config = config
   }
 

@@ -18,6 +18,8 @@ import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
 import type { NodeConfigApi } from './node-config.ts'
+import type { NodeLogsApi } from './node-logs.ts'
+import type { NodeStatusApi } from './node-status.ts'
 import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
@@ -56,6 +58,8 @@ export interface Services {
   notices: NoticesApi
   alerts: AlertsApi
   overview: OverviewApi
+  nodeStatus: NodeStatusApi
+  nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
   tokens: TokensApi

@@ -15,6 +15,10 @@ export const systemPolicy = {
   'nodeConfig.createMetricsToken': { who: nodeAdmins, result: 'runs' },
   'nodeConfig.revokeMetricsToken': { who: [...nodeAdmins, 'security'], result: 'runs' },
   // Logs and charts.
+  'nodeStatus.get': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
+  'nodeStatus.charts': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
+  'nodeLogs.read': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'nodeLogs.supportReport': { who: [...nodeAdmins, 'security'], result: 'shows' },
   // The appliance's network, time servers and power.
   // Backup targets.
   // Alerts.

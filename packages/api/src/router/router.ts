@@ -16,6 +16,8 @@ import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
 import { nodeConfig } from './node-config.ts'
+import { nodeLogs } from './node-logs.ts'
+import { nodeStatus } from './node-status.ts'
 import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
@@ -40,6 +42,8 @@ export const appRouter = router({
   notices,
   alerts,
   overview,
+  nodeStatus,
+  nodeLogs,
   presence,
   factors,
   terminals,
