@@ -20,6 +20,7 @@ const readers: Record<string, string> = {
   'gateway/access-part.ts': 'tells clients of it',
   'cluster/join.ts': 'a node that has no state yet',
   'cluster/join-edge.ts': 'a node that has no state yet',
+  'services/machine/machine-part.ts': 'shows it beside the time servers',
   'services/time/timekeeper.ts': 'compares and sets it',
   'services/discovery/discover.ts': 'runs without a node',
   'services/discovery/discovery.ts': 'how long a sighting lasts',

@@ -27,8 +27,16 @@ export interface AppliancePaths {
   stickRequest: string
   /** What root answers; in memory. */
   stickAnswers: string
-  /** Network settings from the console, one systemd.network file. */
+  /** The daemon's request to change the network, time servers or power state; the daemon's. */
+  machineRequest: string
+  /** Root's answers to those requests; in memory. */
+  machineStatus: string
+  /** The saved network settings and time servers. */
   network: string
+  /** The network settings in effect, as files of systemd-networkd; in memory. */
+  networkd: string
+  /** The kernel's list of network interfaces. */
+  cards: string
   /** The product: Node, the daemon, the UI. */
   product: string
   /** Version of what runs. */
@@ -55,7 +63,11 @@ export function appliancePaths(root = '/'): AppliancePaths {
     setupState: at('run/holdfast-setup.state'),
     stickRequest: at('var/lib/holdfast/stick-request.json'),
     stickAnswers: at('run/holdfast-stick'),
+    machineRequest: at('var/lib/holdfast/machine-request.json'),
+    machineStatus: at('run/holdfast-machine.json'),
     network: at('data/network'),
+    networkd: at('run/systemd/network'),
+    cards: at('sys/class/net'),
     product: at('usr/lib/holdfast'),
     release,
     releaseRoot: at('usr/lib/holdfast/keys/release-ca.pem'),

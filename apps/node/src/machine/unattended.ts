@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { SignatureError, verifiedContent } from './cms.ts'
 import { leaveJoinOffer, noteSetup } from './join-offer.ts'
-import { setNetwork } from './network.ts'
+import { setUpNetwork } from './network/setup-network.ts'
 import type { AppliancePaths } from './paths.ts'
 import {
   type FacilitySetup,
@@ -43,7 +43,7 @@ export async function setUpUnattended(options: UnattendedOptions): Promise<boole
   try {
     const offered = fromCredential(options) ?? (await fromStick(options))
     if (offered === null) return false
-    if (offered.network) await setNetwork(paths, offered.network, options.run)
+    if (offered.network) await setUpNetwork(paths, offered.network, options.run)
     if ('join' in offered) {
       await leaveJoinOffer(paths, offered)
       say(`SET-UP-JOIN node ${offered.nodeName} will join the cluster with the supplied code`)

@@ -19,6 +19,7 @@ import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
+import { edgeMachinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
@@ -76,6 +77,7 @@ export async function edge(
   const members = () => [...core.directory.nodes.values()]
   const list = [
     edgeClock(host),
+    edgeMachinePart(shared),
     indexPart(core),
     core.disk,
     presencePart(shared),

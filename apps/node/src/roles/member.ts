@@ -33,6 +33,7 @@ import { Files } from '../services/files/files.ts'
 import { MemberFiles } from '../services/files/member-files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
+import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
@@ -102,6 +103,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id))
   parts.use([
     new Timekeeper(core),
+    machinePart(shared),
     indexPart(core),
     new AuditLog(core, shared.standing),
     core.disk,

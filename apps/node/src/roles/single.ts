@@ -27,6 +27,7 @@ import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
+import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
@@ -88,6 +89,7 @@ export function single({
   const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
   const list = [
     new Timekeeper(core),
+    machinePart(shared),
     indexPart(core),
     new AuditLog(core, shared.standing),
     core.disk,

@@ -15,6 +15,7 @@ import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
+import type { MachineApi } from './machine.ts'
 import type { MessagesApi } from './messages.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
@@ -71,6 +72,7 @@ export interface Services {
   grants: GrantsApi
   backups: BackupsApi
   restore: RestoreApi
+  machine: MachineApi
   updates: UpdatesApi
   time: TimeApi
 }

@@ -9,6 +9,17 @@ export const systemPolicy = {
   // Node settings and inputs.
   // Logs and charts.
   // The appliance's network, time servers and power.
+  'machine.platform': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'machine.network': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  'machine.changeNetwork': { who: nodeAdmins, result: 'runs' },
+  'machine.confirmNetwork': { who: nodeAdmins, result: 'runs' },
+  // Proved by the token that `machine.changeNetwork` returned.
+  'machine.confirmNetworkByToken': { who: 'public', result: 'enters' },
+  'machine.revertNetwork': { who: nodeAdmins, result: 'runs' },
+  'machine.timeServers': { who: [...nodeAdmins, 'security'], result: 'shows' },
+  // Like `time.set`: retention deletes messages by the server's time.
+  'machine.setTimeServers': { who: ['owner', 'operator'], result: 'erases' },
+  'machine.power': { who: nodeAdmins, result: 'runs' },
   // Backup targets.
   // Alerts.
 } as const satisfies Record<string, Rule>

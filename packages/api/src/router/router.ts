@@ -13,6 +13,7 @@ import { files } from './files.ts'
 import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
+import { machine } from './machine.ts'
 import { messages } from './messages.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
@@ -57,6 +58,7 @@ export const appRouter = router({
   grants,
   backups,
   restore,
+  machine,
   updates,
   time,
 })

@@ -1,0 +1,116 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { confirmWithinMs, type MachineApi } from '@holdfast/api/contract/machine'
+import * as z from 'zod'
+import type { Config } from '../../config/config.ts'
+import { readEnvironment } from '../../config/env.ts'
+import type { Authority } from '../../data/authority.ts'
+import type { Part, Parts } from '../../data/part.ts'
+import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../machine/machine-request.ts'
+import { appliancePaths } from '../../machine/paths.ts'
+import { runTool } from '../../machine/tools.ts'
+import { randomToken } from '../../platform/random.ts'
+import { callerActor } from '../../state/commands.ts'
+import type { NodeCalls } from '../nodes/node-calls.ts'
+import { LocalMachine } from './local-machine.ts'
+
+interface MachineOptions extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock'> {
+  config: Pick<Config, 'trustedProxies'>
+  nodeCalls: NodeCalls
+  parts: Pick<Parts, 'tell'>
+}
+
+const nothing = z.object({})
+const submission = z.object({ request: machineRequestSchema, client: z.string().max(64).nullable() })
+const idBytes = 9
+const tokenBytes = 24
+/** Covers the time that root needs to start. Root's own deadline decides whether a confirmation is in time. */
+const tokenLifeMs = 2 * confirmWithinMs
+
+function machineOperations({ folder, directory, machineClock, nodeCalls, parts }: MachineOptions) {
+  const { machineRoot, inherited } = readEnvironment()
+  const local = new LocalMachine({
+    paths: appliancePaths(machineRoot),
+    run: runTool,
+    clock: machineClock,
+    isKubernetes: 'KUBERNETES_SERVICE_HOST' in inherited,
+    clusterAddress: () =>
+      directory.nodes.size > 1 ? (directory.nodes.get(folder.identity.nodeId)?.address ?? null) : null,
+    onNewAddresses: () => void parts.tell('addresses'),
+  })
+  return {
+    stop: () => local.stop(),
+    platform: nodeCalls.define('machine.platform', nothing, () => local.platform()),
+    network: nodeCalls.define('machine.network', nothing, () => local.network()),
+    timeServers: nodeCalls.define('machine.timeServers', nothing, () => local.timeServers()),
+    check: nodeCalls.define('machine.check', submission, ({ request, client }) => {
+      local.check(request, client)
+      return null
+    }),
+    submit: nodeCalls.define('machine.submit', submission, async ({ request, client }) => {
+      await local.submit(request, client)
+      return null
+    }),
+  }
+}
+
+/** An edge node only runs the operations; its core answers the API. */
+export function edgeMachinePart(options: MachineOptions): Part {
+  return { name: 'machine', stop: machineOperations(options).stop }
+}
+
+/** Network, time servers and power of any node's machine. */
+export function machinePart(options: MachineOptions): Part {
+  const { folder, proposer, nodeCalls, config } = options
+  const operations = machineOperations(options)
+  /** The latest network change that was requested through this node, by the ID of its target. */
+  const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
+
+  /** The audit event precedes the request, because afterwards the machine may be off or unreachable. */
+  async function submit(
+    node: string | undefined,
+    request: MachineRequest,
+    caller: Caller,
+    settings: Record<string, unknown>,
+  ): Promise<void> {
+    const target = nodeCalls.find(node).id
+    const isDirect = target === folder.identity.nodeId && config.trustedProxies.length === 0
+    const input = { request, client: isDirect ? caller.remote : null }
+    await operations.check(target, input)
+    await proposer.propose('settings.node', callerActor(caller), { node: target, settings })
+    await operations.submit(target, input)
+  }
+
+  const machine: MachineApi = {
+    platform: ({ node }) => operations.platform(node, {}),
+    network: ({ node }) => operations.network(node, {}),
+    timeServers: ({ node }) => operations.timeServers(node, {}),
+
+    async changeNetwork({ node, version, cards }, caller) {
+      const [id, token] = [randomToken(idBytes), randomToken(tokenBytes)]
+      await submit(node, { do: 'network', id, version, cards }, caller, { network: 'requested', cards })
+      changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
+      return { id, token }
+    },
+    confirmNetwork: ({ node, id }, caller) => submit(node, { do: 'confirm', id }, caller, { network: 'confirmed' }),
+    revertNetwork: ({ node, id }, caller) => submit(node, { do: 'revert', id }, caller, { network: 'reverted' }),
+
+    async confirmNetworkByToken({ token }) {
+      const found = [...changes].find(([, change]) => change.token === token && monotonicMs() < change.expiresMs)
+      if (found === undefined)
+        throw new HoldfastError('not-found', 'This confirmation link is not valid. Sign in and open the Network tab.')
+      const [node, { id, caller }] = found
+      await machine.confirmNetwork({ node, id }, caller)
+      changes.delete(node)
+      return { node: nodeCalls.find(node).name }
+    },
+
+    async setTimeServers({ node, version, servers }, caller) {
+      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller, { timeServers: servers })
+      return await operations.timeServers(node, {})
+    },
+    power: ({ node, action }, caller) =>
+      submit(node, { do: 'power', id: randomToken(idBytes), action }, caller, { power: action }),
+  }
+  return { name: 'machine', api: { machine }, stop: operations.stop }
+}
