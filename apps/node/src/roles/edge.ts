@@ -12,6 +12,7 @@ import { Web } from '../http/web.ts'
 import { edgeCourier } from '../log/follow/edge-courier.ts'
 import { FollowLog } from '../log/follow/follow-log.ts'
 import { version } from '../platform/version.ts'
+import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { keepSignIn } from '../services/auth/site-sign-in.ts'
@@ -21,6 +22,7 @@ import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { edgeMachinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -33,7 +35,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
-  { host, config, listeningSockets }: NodeRoleOptions,
+  { host, config, listeningSockets, ...service }: NodeRoleOptions,
   home: HomePlace,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
@@ -65,6 +67,7 @@ export async function edge(
   const shared = sharedServices(core, { config, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
+  shareAlerts(shared)
   const line = linePart(shared)
   const requests = new HomeRequests({
     connect: (about, meter) => log.stream(about, meter),
@@ -82,6 +85,7 @@ export async function edge(
     core.disk,
     presencePart(shared),
     shared.marks,
+    new NodeRestart(shared, service),
     accessPart(shared),
     localPart(core, edgeCourier({ dataDir: folder.path, edgeId, log })),
     signInPart(shared),

@@ -15,6 +15,7 @@ import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -37,6 +38,7 @@ import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -118,6 +120,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, options),
+    new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

@@ -9,6 +9,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -31,6 +32,7 @@ import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -52,6 +54,7 @@ export function single({
   config,
   listeningSockets,
   restart,
+  checkSettings = async () => {},
 }: NodeRoleOptions): NodeRole & { role: Role } {
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
@@ -104,6 +107,8 @@ export function single({
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, { restart, checkSettings }),
+    new AlertsService({ ...shared, edges, isReachable: () => true }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

@@ -1,3 +1,4 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -15,6 +16,7 @@ import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { machine } from './machine.ts'
 import { messages } from './messages.ts'
+import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -34,7 +36,9 @@ export const appRouter = router({
   setup,
   auth,
   local,
+  nodes,
   notices,
+  alerts,
   overview,
   presence,
   factors,
