@@ -20,6 +20,8 @@ export const paths = {
   /** All nodes, or one node's page by its name. */
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
+  /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */
+  confirmNetwork: (token: string) => `/confirm-network#${token}`,
   alerts: () => '/alerts',
   /** Singular, because the node serves backup files below `/backups/`. */
   backups: () => '/backup',

@@ -1,5 +1,9 @@
 import type { Action } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
 import type { ComponentType } from 'react'
+import { NetworkTab } from './machine/network-tab.tsx'
+import { PowerTab } from './machine/power-tab.tsx'
+import { TimeTab } from './machine/time-tab.tsx'
 
 export interface NodeTab {
   /** The value of `tab` in the address. */
@@ -16,7 +20,26 @@ export interface NodeTab {
 export const nodeTabs: NodeTab[] = [
   // status
   // settings, inputs
-  // network, time
+  {
+    key: 'network',
+    title: t`Network`,
+    action: 'machine.network',
+    help: 'operating/node-network',
+    Content: NetworkTab,
+  },
+  {
+    key: 'time',
+    title: t`Time`,
+    action: 'machine.timeServers',
+    help: 'operating/node-network#time-servers',
+    Content: TimeTab,
+  },
   // logs
-  // power
+  {
+    key: 'power',
+    title: t`Power`,
+    action: 'machine.power',
+    help: 'operating/node-network#reboot-and-shut-down',
+    Content: PowerTab,
+  },
 ]

@@ -18,7 +18,10 @@ async function wantedPorts(paths: AppliancePaths): Promise<string> {
     const { syslogPort, snmpPort, smtpPort, mqttPort } = portsSchema.parse(JSON.parse(text))
     const elements = (protocol: string, ports: number[]) =>
       [...new Set(ports)].filter((each) => each > 0).map((each) => `${protocol} . ${each}`)
-    return [...elements('tcp', [syslogPort, smtpPort, mqttPort]), ...elements('udp', [syslogPort, snmpPort])].join(', ')
+    return [
+      ...elements('tcp', [syslogPort, smtpPort, mqttPort]),
+      ...elements('udp', [syslogPort, snmpPort]),
+    ].join(', ')
   } catch {
     return ''
   }

@@ -69,5 +69,9 @@ export function machineStatus(paths: AppliancePaths): MachineStatus {
 
 /** Called by root. */
 export async function reportStatus(paths: AppliancePaths, change: MachineStatus): Promise<void> {
-  await atomicWriteFile(paths.machineStatus, `${JSON.stringify({ ...machineStatus(paths), ...change })}\n`, 0o644)
+  await atomicWriteFile(
+    paths.machineStatus,
+    `${JSON.stringify({ ...machineStatus(paths), ...change })}\n`,
+    0o644,
+  )
 }

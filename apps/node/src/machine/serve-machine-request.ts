@@ -10,7 +10,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { confirmWithinMs } from '@holdfast/api/contract/machine'
-import { type MachineRequest, machineStatus, monotonicMs, reportStatus, takeMachineRequest } from './machine-request.ts'
+import {
+  type MachineRequest,
+  machineStatus,
+  monotonicMs,
+  reportStatus,
+  takeMachineRequest,
+} from './machine-request.ts'
 import { networkCards } from './network/cards.ts'
 import { lockOutFault, settingsFault, timeServersFault } from './network/check.ts'
 import { applyNetwork } from './network/networkd.ts'
@@ -70,7 +76,8 @@ async function tryNetwork(
     version === networkVersion(paths)
       ? (settingsFault(cards, present) ?? lockOutFault(cards, present, null))
       : changedMeanwhile
-  if (fault !== null) return await reportStatus(paths, { network: { ...change, state: 'failed', problem: fault } })
+  if (fault !== null)
+    return await reportStatus(paths, { network: { ...change, state: 'failed', problem: fault } })
 
   await reportStatus(paths, { network: { ...change, state: 'pending', problem: null } })
   try {
@@ -88,7 +95,10 @@ async function tryNetwork(
   say('NETWORK-CONFIRMED the new settings are saved')
 }
 
-async function isConfirmed(change: { id: string; deadlineMs: number }, options: ServeOptions): Promise<boolean> {
+async function isConfirmed(
+  change: { id: string; deadlineMs: number },
+  options: ServeOptions,
+): Promise<boolean> {
   while (monotonicMs() < change.deadlineMs) {
     const request = await takeMachineRequest(options.paths)
     if (request === null) await sleep(pollMs)
@@ -99,10 +109,15 @@ async function isConfirmed(change: { id: string; deadlineMs: number }, options: 
 }
 
 /** Applies the saved settings if a change is pending. @param problem null: the change was cancelled or timed out */
-export async function revertNetwork({ paths, run, say }: ServeOptions, problem: string | null): Promise<void> {
+export async function revertNetwork(
+  { paths, run, say }: ServeOptions,
+  problem: string | null,
+): Promise<void> {
   const { network } = machineStatus(paths)
   if (network?.state !== 'pending') return
   await applyNetwork(paths, savedCards(paths), run)
-  await reportStatus(paths, { network: { ...network, state: problem === null ? 'reverted' : 'failed', problem } })
+  await reportStatus(paths, {
+    network: { ...network, state: problem === null ? 'reverted' : 'failed', problem },
+  })
   say(`NETWORK-REVERTED ${problem ?? 'the new settings were not confirmed'}`)
 }

@@ -96,7 +96,11 @@ export function CardDialog({ card: { name, addresses }, settings, apply, onClose
             label={t`DNS servers`}
             help={t`Up to 3 IP addresses, separated by spaces. They replace those from DHCP.`}
           />
-          <TextField field={form.field('vlan')} label={t`VLAN ID`} help={t`Leave empty for an untagged port.`} />
+          <TextField
+            field={form.field('vlan')}
+            label={t`VLAN ID`}
+            help={t`Leave empty for an untagged port.`}
+          />
           <TextAreaField
             field={form.field('routes')}
             label={t`Static routes`}

@@ -3,7 +3,17 @@
 import { type CardSettings, confirmWithinMs, type NetworkView } from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Card, CardBody, CardHeader, CardTitle, Gallery, Skeleton, Stack } from '@patternfly/react-core'
+import {
+  Alert,
+  Button,
+  Card,
+  CardBody,
+  CardHeader,
+  CardTitle,
+  Gallery,
+  Skeleton,
+  Stack,
+} from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { Facts } from '../../../components/facts.tsx'
@@ -115,7 +125,9 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
   if (pending)
     return (
       <Alert variant="info" isInline component="h2" title={t`The time for confirmation has ended`}>
-        <Trans>If you confirmed at the new address, continue there. Otherwise this page reconnects shortly.</Trans>
+        <Trans>
+          If you confirmed at the new address, continue there. Otherwise this page reconnects shortly.
+        </Trans>
       </Alert>
     )
   if (change === null || change.state === 'confirmed') return null
@@ -124,7 +136,11 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
       variant={change.state === 'failed' ? 'danger' : 'info'}
       isInline
       component="h2"
-      title={change.state === 'failed' ? t`The last network change failed` : t`The last network change was reverted`}
+      title={
+        change.state === 'failed'
+          ? t`The last network change failed`
+          : t`The last network change was reverted`
+      }
     >
       {change.problem} <Trans>The previous settings are in effect.</Trans>
     </Alert>
@@ -133,8 +149,10 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
 
 function CardFacts({ card, action }: { card: CardView; action: ReactNode }) {
   const { name, mac, hasLink, speed, addresses, settings } = card
-  const lines = (values: readonly string[] = []) => values.length > 0 && values.map((each) => <div key={each}>{each}</div>)
-  const noLink = settings?.mode === 'static' ? <StatusLabel status="warning">{t`No link`}</StatusLabel> : t`No link`
+  const lines = (values: readonly string[] = []) =>
+    values.length > 0 && values.map((each) => <div key={each}>{each}</div>)
+  const noLink =
+    settings?.mode === 'static' ? <StatusLabel status="warning">{t`No link`}</StatusLabel> : t`No link`
   return (
     <Card component="section" aria-label={name}>
       <CardHeader actions={{ actions: action, hasNoOffset: true }}>

@@ -67,15 +67,16 @@ export function PendingChange({ node, id, seconds, own, isApplied }: PendingChan
         {links.length > 0 && (
           <p>
             <Trans>
-              If this page loses its connection, confirm at the new address. You do not need to sign in. A browser that does not
-              trust the facility’s CA shows its certificate warning again.
+              If this page loses its connection, confirm at the new address. You do not need to sign in. A
+              browser that does not trust the facility’s CA shows its certificate warning again.
             </Trans>
           </p>
         )}
         {isServingNode && own?.settings.mode === 'dhcp' && (
           <p>
             <Trans>
-              If this page loses its connection, read the new address on the console. Sign in there and confirm on this tab.
+              If this page loses its connection, read the new address on the console. Sign in there and
+              confirm on this tab.
             </Trans>
           </p>
         )}
@@ -95,7 +96,11 @@ export function PendingChange({ node, id, seconds, own, isApplied }: PendingChan
             >
               <Trans>Keep the new settings</Trans>
             </BusyButton>
-            <Button variant="link" isDisabled={!isApplied || decide.isPending} onClick={() => decide.mutate('revertNetwork')}>
+            <Button
+              variant="link"
+              isDisabled={!isApplied || decide.isPending}
+              onClick={() => decide.mutate('revertNetwork')}
+            >
               <Trans>Revert now</Trans>
             </Button>
           </Flex>

@@ -3,7 +3,10 @@ import type { CardSettings, NetworkCard } from '@holdfast/api/contract/machine'
 import { addressFault, contains, gatewayFault, hostOf, ipFamily, isAddress } from './addresses.ts'
 
 /** Whether the settings are valid and fit the machine's cards. */
-export function settingsFault(settings: readonly CardSettings[], cards: readonly NetworkCard[]): string | null {
+export function settingsFault(
+  settings: readonly CardSettings[],
+  cards: readonly NetworkCard[],
+): string | null {
   const nameOf = ({ mac }: CardSettings) => cards.find((card) => card.mac === mac)?.name
   for (const [index, card] of settings.entries()) {
     if (nameOf(card) === undefined) return `This machine has no card with the MAC address ${card.mac}.`
@@ -39,7 +42,9 @@ function cardFault({ mode, addresses, gateway, vlan, dns, routes }: CardSettings
   return (
     firstFault(addresses, addressFault) ??
     (gateway === null ? null : nextHopFault(gateway)) ??
-    firstFault(dns, (server) => (isAddress(server) ? null : `The DNS server ${server} is not an IP address.`)) ??
+    firstFault(dns, (server) =>
+      isAddress(server) ? null : `The DNS server ${server} is not an IP address.`,
+    ) ??
     firstFault(routes, (route) => nextHopFault(route.gateway) ?? destinationFault(route))
   )
 }
@@ -95,6 +100,8 @@ export function dhcpSettings(mac: string): CardSettings {
 /** Finds mistyped IP addresses, which would otherwise pass as host names. */
 export function timeServersFault(servers: readonly string[]): string | null {
   return firstFault(servers, (server) =>
-    /^[\d.]+$|:/.test(server) && !isAddress(server) ? `The time server ${server} is not a valid IP address.` : null,
+    /^[\d.]+$|:/.test(server) && !isAddress(server)
+      ? `The time server ${server} is not a valid IP address.`
+      : null,
   )
 }

@@ -13,7 +13,13 @@ import type { RunTool } from '../tools.ts'
 import { addressFault, gatewayFault, hostOf, ipFamily, isAddress, prefixOfMask } from './addresses.ts'
 import { networkCards } from './cards.ts'
 import { dhcpSettings, settingsFault, timeServersFault } from './check.ts'
-import { hasSharedAddress, savedSettings, savedTimeServers, setCards, setTimeServers } from './saved-network.ts'
+import {
+  hasSharedAddress,
+  savedSettings,
+  savedTimeServers,
+  setCards,
+  setTimeServers,
+} from './saved-network.ts'
 
 interface NetworkDialogueOptions {
   paths: AppliancePaths
@@ -39,11 +45,14 @@ export async function networkDialogue(options: NetworkDialogueOptions): Promise<
   if (cards.length > 1 && hasSharedAddress(paths))
     dialogue.write('All cards share the static address until you save the settings of a card.')
   const servers = savedTimeServers(paths).join(' ') || 'from DHCP'
-  dialogue.write(`[T] Time servers: ${servers} (${timeServer === 'reached' ? 'synchronised' : 'not synchronised'})`)
+  dialogue.write(
+    `[T] Time servers: ${servers} (${timeServer === 'reached' ? 'synchronised' : 'not synchronised'})`,
+  )
   const choice = await dialogue.ask('Network: card number, T for time servers, or Enter to go back')
   try {
     if (choice.toUpperCase() === 'T') await editTimeServers(options)
-    else if (cards[Number(choice) - 1] !== undefined) await editCard(options, cards, settings, Number(choice) - 1)
+    else if (cards[Number(choice) - 1] !== undefined)
+      await editCard(options, cards, settings, Number(choice) - 1)
   } catch (error) {
     if (!(error instanceof Cancelled)) throw error
   }
@@ -130,7 +139,8 @@ async function askCard(dialogue: Dialogue, current: CardSettings): Promise<CardS
   )
   // The console cannot edit routes, so it drops those that the new address cannot reach.
   const routes = current.routes.filter(
-    ({ gateway }) => card.mode === 'dhcp' || card.addresses.some((each) => gatewayFault(gateway, each) === null),
+    ({ gateway }) =>
+      card.mode === 'dhcp' || card.addresses.some((each) => gatewayFault(gateway, each) === null),
   )
   return { ...card, dns: words(dns), vlan: vlan === '' ? null : Number(vlan), routes }
 }

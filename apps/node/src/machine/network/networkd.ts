@@ -17,12 +17,17 @@ const section = (name: string, lines: readonly string[]) => `[${name}]\n${lines.
 
 function addressing({ mode, addresses, gateway, dns, routes }: CardSettings, metric: number): string {
   if (mode === 'off') return section('Network', noAddresses)
-  const own = mode === 'dhcp' ? dhcp : [...addresses.map((each) => `Address=${each}`), 'LinkLocalAddressing=ipv6']
+  const own =
+    mode === 'dhcp' ? dhcp : [...addresses.map((each) => `Address=${each}`), 'LinkLocalAddressing=ipv6']
   return [
     section('Network', [...own, ...dns.map((server) => `DNS=${server}`)]),
-    ...(dns.length > 0 ? ['DHCPv4', 'DHCPv6', 'IPv6AcceptRA'].map((name) => section(name, ['UseDNS=no'])) : []),
+    ...(dns.length > 0
+      ? ['DHCPv4', 'DHCPv6', 'IPv6AcceptRA'].map((name) => section(name, ['UseDNS=no']))
+      : []),
     gateway === null ? '' : section('Route', [`Gateway=${gateway}`, `Metric=${metric}`]),
-    ...routes.map((route) => section('Route', [`Destination=${route.destination}`, `Gateway=${route.gateway}`])),
+    ...routes.map((route) =>
+      section('Route', [`Destination=${route.destination}`, `Gateway=${route.gateway}`]),
+    ),
   ].join('')
 }
 
@@ -66,7 +71,8 @@ export async function writeNetworkd(
   for (const [name, text] of files) {
     const file = join(paths.networkd, name)
     // Rewriting an unchanged file would make networkd reconfigure its card.
-    if (!present.includes(name) || readFileSync(file, 'utf8') !== text) await atomicWriteFile(file, text, 0o644)
+    if (!present.includes(name) || readFileSync(file, 'utf8') !== text)
+      await atomicWriteFile(file, text, 0o644)
   }
   const stale = present.filter((name) => !files.has(name))
   for (const name of stale) rmSync(join(paths.networkd, name))

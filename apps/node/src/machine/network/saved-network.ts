@@ -64,14 +64,22 @@ export function savedSettings(paths: AppliancePaths, cards: readonly NetworkCard
 }
 
 /** Saves per-card settings. Replacing `cards.json` is the commit point. */
-export async function saveCards(paths: AppliancePaths, settings: readonly CardSettings[], run: RunTool): Promise<void> {
+export async function saveCards(
+  paths: AppliancePaths,
+  settings: readonly CardSettings[],
+  run: RunTool,
+): Promise<void> {
   if (valuesIn(sharedFile(paths), 'NTP').length > 0) await setTimeServers(paths, savedTimeServers(paths), run)
   await save(paths, cardsFile(paths), `${JSON.stringify(settings, null, 2)}\n`)
   rmSync(sharedFile(paths), { force: true })
 }
 
 /** Saves and applies settings without a confirmation, for the console and set-up files. */
-export async function setCards(paths: AppliancePaths, settings: readonly CardSettings[], run: RunTool): Promise<void> {
+export async function setCards(
+  paths: AppliancePaths,
+  settings: readonly CardSettings[],
+  run: RunTool,
+): Promise<void> {
   await saveCards(paths, settings, run)
   await applyNetwork(paths, settings, run)
 }
@@ -96,7 +104,11 @@ export function savedTimeServers(paths: AppliancePaths): string[] {
 }
 
 /** timesyncd tries these servers first, then those from DHCP. */
-export async function setTimeServers(paths: AppliancePaths, servers: readonly string[], run: RunTool): Promise<void> {
+export async function setTimeServers(
+  paths: AppliancePaths,
+  servers: readonly string[],
+  run: RunTool,
+): Promise<void> {
   await save(paths, timeFile(paths), `[Time]\nNTP=${servers.join(' ')}\n`)
   if (valuesIn(sharedFile(paths), 'NTP').length > 0) {
     await save(paths, sharedFile(paths), textOf(sharedFile(paths)).replaceAll(/^NTP=.*\n/gm, ''))

@@ -21,7 +21,9 @@ export async function setUpNetwork(
     const known = cards.map(({ name, mac }) => `${name} (${mac})`).join(', ') || 'none'
     throw new Error(`This machine has no network card ${wanted}. Its cards: ${known}.`)
   }
-  const settings = [{ mac: card.mac, mode: 'static' as const, addresses: [address], gateway, vlan, dns, routes: [] }]
+  const settings = [
+    { mac: card.mac, mode: 'static' as const, addresses: [address], gateway, vlan, dns, routes: [] },
+  ]
   const fault = settingsFault(settings, cards)
   if (fault !== null) throw new Error(fault)
   await setCards(paths, settings, run)

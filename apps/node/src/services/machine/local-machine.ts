@@ -107,8 +107,16 @@ export class LocalMachine {
     const servers = platform === 'appliance' ? savedTimeServers(paths) : []
     const status = await timeServerState(run, clock.now())
     const query = ['show-timesync', '--property=ServerName', '--value']
-    const current = status === 'none' ? '' : await run('timedatectl', query, { timeoutMs: toolTimeoutMs }).catch(() => '')
-    return { platform, servers, version: versionOf(servers), current: current.trim() || null, status, clock: clock.now() }
+    const current =
+      status === 'none' ? '' : await run('timedatectl', query, { timeoutMs: toolTimeoutMs }).catch(() => '')
+    return {
+      platform,
+      servers,
+      version: versionOf(servers),
+      current: current.trim() || null,
+      status,
+      clock: clock.now(),
+    }
   }
 
   /**
@@ -119,7 +127,9 @@ export class LocalMachine {
     const { paths } = this.#o
     const conflict = (message: string) => new HoldfastError('conflict', message)
     if (this.platform() !== 'appliance')
-      throw conflict('Only the appliance can change its network, time servers and power state. Use the host system.')
+      throw conflict(
+        'Only the appliance can change its network, time servers and power state. Use the host system.',
+      )
     if (this.#isSubmitting || hasMachineRequest(paths))
       throw new HoldfastError('busy', 'The machine is handling another request. Try again in a few seconds.')
     const change = machineStatus(paths).network
@@ -161,7 +171,11 @@ export class LocalMachine {
   }
 
   async #result({ id, do: kind }: MachineRequest): Promise<void> {
-    for (const deadlineMs = monotonicMs() + answerTimeoutMs; monotonicMs() < deadlineMs; await sleep(pollMs)) {
+    for (
+      const deadlineMs = monotonicMs() + answerTimeoutMs;
+      monotonicMs() < deadlineMs;
+      await sleep(pollMs)
+    ) {
       const { network, answer } = machineStatus(this.#o.paths)
       if (kind === 'confirm' && network?.id === id && network.state !== 'pending') {
         if (network.state === 'confirmed') return

@@ -92,13 +92,20 @@ export function machinePart(options: MachineOptions): Part {
       changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
       return { id, token }
     },
-    confirmNetwork: ({ node, id }, caller) => submit(node, { do: 'confirm', id }, caller, { network: 'confirmed' }),
-    revertNetwork: ({ node, id }, caller) => submit(node, { do: 'revert', id }, caller, { network: 'reverted' }),
+    confirmNetwork: ({ node, id }, caller) =>
+      submit(node, { do: 'confirm', id }, caller, { network: 'confirmed' }),
+    revertNetwork: ({ node, id }, caller) =>
+      submit(node, { do: 'revert', id }, caller, { network: 'reverted' }),
 
     async confirmNetworkByToken({ token }) {
-      const found = [...changes].find(([, change]) => change.token === token && monotonicMs() < change.expiresMs)
+      const found = [...changes].find(
+        ([, change]) => change.token === token && monotonicMs() < change.expiresMs,
+      )
       if (found === undefined)
-        throw new HoldfastError('not-found', 'This confirmation link is not valid. Sign in and open the Network tab.')
+        throw new HoldfastError(
+          'not-found',
+          'This confirmation link is not valid. Sign in and open the Network tab.',
+        )
       const [node, { id, caller }] = found
       await machine.confirmNetwork({ node, id }, caller)
       changes.delete(node)
@@ -106,7 +113,9 @@ export function machinePart(options: MachineOptions): Part {
     },
 
     async setTimeServers({ node, version, servers }, caller) {
-      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller, { timeServers: servers })
+      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller, {
+        timeServers: servers,
+      })
       return await operations.timeServers(node, {})
     },
     power: ({ node, action }, caller) =>
