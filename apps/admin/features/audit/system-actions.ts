@@ -119,6 +119,14 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Topology diagram changed`,
     meaning: t`Node positions, network names or the background image changed.`,
   },
+  'settings.node-rebooted': {
+    title: t`Reboot requested`,
+    meaning: t`A user requested a reboot of the node’s machine.`,
+  },
+  'settings.node-shut-down': {
+    title: t`Shutdown requested`,
+    meaning: t`A user requested a shutdown of the node’s machine.`,
+  },
   'settings.node-restarted': {
     title: t`Node restart requested`,
     meaning: t`A user requested a restart of the node’s Holdfast service.`,

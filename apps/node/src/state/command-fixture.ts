@@ -335,6 +335,11 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     lifeMs: fc.constantFrom(-1, 0, retentionMs),
   }),
   'ca.end': fc.record({ lifeMs: fc.constantFrom(-1, 0, retentionMs) }),
+  'node.power': fc.record({
+    node: line,
+    name: line,
+    action: fc.constantFrom('reboot' as const, 'shutdown' as const),
+  }),
   'node.restart': fc.record({ node: line, name: line, force: fc.boolean() }),
   'ca.trusted': fc.record({ session: sessionId, ca: authority }),
   'settings.node': fc.record({ node: line, settings: fc.constant({}) }),

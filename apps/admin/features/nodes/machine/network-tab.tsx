@@ -49,7 +49,7 @@ export function NetworkTab({ node }: { node: string }) {
   const apply = async (from: NetworkView, settings: CardSettings) => {
     const cards = from.cards.flatMap((card) => (card.mac === settings.mac ? settings : (card.settings ?? [])))
     const change = await api.machine.changeNetwork.mutate({ node, version: from.version, cards })
-    setOwn({ ...change, settings, endsAt: Date.now() + confirmWithinMs })
+    setOwn({ ...change, previousId: view.change?.id, settings, endsAt: Date.now() + confirmWithinMs })
   }
   const mayEdit = view.platform === 'appliance' && may('machine.changeNetwork')
   return (
@@ -107,7 +107,7 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
   useNow()
   const secondsUntil = (at: number) => Math.min(confirmWithinMs / 1000, Math.ceil((at - Date.now()) / 1000))
   // Either root has not started yet, or the node has left this address.
-  const isUnreported = own !== null && own.id !== change?.id && loadedAt < own.endsAt
+  const isUnreported = own !== null && own.previousId === change?.id && loadedAt < own.endsAt
   const pending = isUnreported
     ? own
     : change?.state === 'pending' && { id: change.id, endsAt: loadedAt + change.remainingMs }

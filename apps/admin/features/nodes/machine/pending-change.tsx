@@ -17,6 +17,8 @@ import { useAllowed } from '../../session/use-session.ts'
 export interface OwnChange {
   id: string
   token: string
+  /** The change that the node reported before this one. */
+  previousId: string | undefined
   settings: CardSettings
   /** By the browser's clock. */
   endsAt: number

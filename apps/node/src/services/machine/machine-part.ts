@@ -11,7 +11,7 @@ import { appliancePaths } from '../../machine/paths.ts'
 import { runTool } from '../../machine/tools.ts'
 import { randomToken } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
-import type { NodeCalls } from '../nodes/node-calls.ts'
+import type { NodeCalls, NodeRef } from '../nodes/node-calls.ts'
 import { LocalMachine } from './local-machine.ts'
 
 interface MachineOptions extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock'> {
@@ -54,6 +54,21 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts }
   }
 }
 
+function auditDetail(request: MachineRequest): Record<string, unknown> {
+  switch (request.do) {
+    case 'network':
+      return { network: 'requested', cards: request.cards }
+    case 'confirm':
+      return { network: 'confirmed' }
+    case 'revert':
+      return { network: 'reverted' }
+    case 'time':
+      return { timeServers: request.servers }
+    case 'power':
+      return { power: request.action }
+  }
+}
+
 /** An edge node only runs the operations; its core answers the API. */
 export function edgeMachinePart(options: MachineOptions): Part {
   return { name: 'machine', stop: machineOperations(options).stop }
@@ -66,19 +81,32 @@ export function machinePart(options: MachineOptions): Part {
   /** The latest network change that was requested through this node, by the ID of its target. */
   const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
 
+  async function audit(node: NodeRef, request: MachineRequest, caller: Caller): Promise<void> {
+    const actor = callerActor(caller)
+    try {
+      if (request.do === 'power') {
+        await proposer.propose('node.power', actor, {
+          node: node.id,
+          name: node.name,
+          action: request.action,
+        })
+        return
+      }
+    } catch (error) {
+      // `conflict`: a member runs a version without that command.
+      if (!(error instanceof HoldfastError) || error.code !== 'conflict') throw error
+    }
+    await proposer.propose('settings.node', actor, { node: node.id, settings: auditDetail(request) })
+  }
+
   /** The audit event precedes the request, because afterwards the machine may be off or unreachable. */
-  async function submit(
-    node: string | undefined,
-    request: MachineRequest,
-    caller: Caller,
-    settings: Record<string, unknown>,
-  ): Promise<void> {
-    const target = nodeCalls.find(node).id
-    const isDirect = target === folder.identity.nodeId && config.trustedProxies.length === 0
-    const input = { request, client: isDirect ? caller.remote : null }
-    await operations.check(target, input)
-    await proposer.propose('settings.node', callerActor(caller), { node: target, settings })
-    await operations.submit(target, input)
+  async function submit(node: string | undefined, request: MachineRequest, caller: Caller): Promise<void> {
+    const target = nodeCalls.find(node)
+    const isDirect = target.id === folder.identity.nodeId && config.trustedProxies.length === 0
+    const input = { request, client: isDirect ? caller.remote.replace(/^::ffff:/, '') : null }
+    await operations.check(target.id, input)
+    await audit(target, request, caller)
+    await operations.submit(target.id, input)
   }
 
   const machine: MachineApi = {
@@ -88,14 +116,12 @@ export function machinePart(options: MachineOptions): Part {
 
     async changeNetwork({ node, version, cards }, caller) {
       const [id, token] = [randomToken(idBytes), randomToken(tokenBytes)]
-      await submit(node, { do: 'network', id, version, cards }, caller, { network: 'requested', cards })
+      await submit(node, { do: 'network', id, version, cards }, caller)
       changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
       return { id, token }
     },
-    confirmNetwork: ({ node, id }, caller) =>
-      submit(node, { do: 'confirm', id }, caller, { network: 'confirmed' }),
-    revertNetwork: ({ node, id }, caller) =>
-      submit(node, { do: 'revert', id }, caller, { network: 'reverted' }),
+    confirmNetwork: ({ node, id }, caller) => submit(node, { do: 'confirm', id }, caller),
+    revertNetwork: ({ node, id }, caller) => submit(node, { do: 'revert', id }, caller),
 
     async confirmNetworkByToken({ token }) {
       const found = [...changes].find(
@@ -113,13 +139,11 @@ export function machinePart(options: MachineOptions): Part {
     },
 
     async setTimeServers({ node, version, servers }, caller) {
-      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller, {
-        timeServers: servers,
-      })
+      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller)
       return await operations.timeServers(node, {})
     },
     power: ({ node, action }, caller) =>
-      submit(node, { do: 'power', id: randomToken(idBytes), action }, caller, { power: action }),
+      submit(node, { do: 'power', id: randomToken(idBytes), action }, caller),
   }
   return { name: 'machine', api: { machine }, stop: operations.stop }
 }
