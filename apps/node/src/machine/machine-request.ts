@@ -27,6 +27,8 @@ const statusSchema = z.object({
       id,
       state: z.enum(['pending', 'confirmed', 'reverted', 'failed']),
       cards: networkSettingsSchema,
+      /** False while the previous settings still apply, when a confirmation would prove nothing. */
+      isApplied: z.boolean().optional(),
       /** By `monotonicMs`. */
       deadlineMs: z.number(),
       problem: z.string().nullable(),

@@ -83,6 +83,7 @@ async function tryNetwork(
   try {
     await sleep(graceMs)
     await applyNetwork(paths, cards, run)
+    await reportStatus(paths, { network: { ...change, state: 'pending', isApplied: true, problem: null } })
     say('NETWORK-PENDING the new settings await confirmation')
     if (!(await isConfirmed(change, options))) return await revertNetwork(options, null)
     // The console may have saved other settings meanwhile.

@@ -73,6 +73,8 @@ export interface NetworkView {
   change: {
     id: string
     state: 'pending' | 'confirmed' | 'reverted' | 'failed'
+    /** A pending change can be confirmed once it is in effect. */
+    isApplied: boolean
     remainingMs: number
     problem: string | null
   } | null

@@ -119,7 +119,7 @@ function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
         id={pending.id}
         seconds={secondsUntil(pending.endsAt)}
         own={own?.id === pending.id ? own : null}
-        isApplied={!isUnreported}
+        isApplied={!isUnreported && change?.isApplied === true}
       />
     )
   if (pending)

@@ -29,7 +29,7 @@ interface PendingChangeProps {
   id: string
   seconds: number
   own: OwnChange | null
-  /** False until the machine has taken up the change. */
+  /** False until the node reports that the change is in effect. */
   isApplied: boolean
 }
 

@@ -44,6 +44,7 @@ test('a second administrator’s change is refused, whether the first is queued,
   })
   expect(() => local.check(second, null)).toThrow(/Another network change is pending/)
   expect(() => local.check({ do: 'confirm', id: 'a' }, null)).toThrow(/no longer pending/)
+  expect(() => local.check({ do: 'confirm', id: 'b' }, null)).toThrow(/not in effect yet/)
 
   await reportStatus(machine.paths, {
     network: { id: 'b', state: 'confirmed', cards, deadlineMs: 0, problem: null },

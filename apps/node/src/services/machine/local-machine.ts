@@ -94,6 +94,7 @@ export class LocalMachine {
         ? {
             id: change.id,
             state: change.state,
+            isApplied: change.isApplied === true,
             remainingMs: isPending ? Math.max(0, change.deadlineMs - monotonicMs()) : 0,
             problem: change.problem,
           }
@@ -136,6 +137,8 @@ export class LocalMachine {
     const pendingId = change?.state === 'pending' ? change.id : null
     if ((request.do === 'confirm' || request.do === 'revert') && request.id !== pendingId)
       throw conflict('This network change is no longer pending. Check the current settings.')
+    if (request.do === 'confirm' && change?.isApplied !== true)
+      throw new HoldfastError('busy', 'The new settings are not in effect yet. Try again in a few seconds.')
     if (request.do === 'power' && isBeingInstalled(paths))
       throw conflict('An update is being installed. Wait until it has finished.')
     let fault: string | null = null
