@@ -5,6 +5,9 @@ import { InputsTab } from './inputs/inputs-tab.tsx'
 import { SettingsTab } from './settings/settings-tab.tsx'
 import { LogsTab } from './logs/logs-tab.tsx'
 import { StatusTab } from './status/status-tab.tsx'
+import { NetworkTab } from './machine/network-tab.tsx'
+import { PowerTab } from './machine/power-tab.tsx'
+import { TimeTab } from './machine/time-tab.tsx'
 
 export interface NodeTab {
   /** The value of `tab` in the address. */
@@ -19,30 +22,41 @@ export interface NodeTab {
 
 /** The tabs of a node's page, in order. */
 export const nodeTabs: NodeTab[] = [
-  // status
-  {
-    key: 'settings',
-    title: t`Settings`,
-    action: 'nodeConfig.get',
-    help: 'operating/node-settings',
-    Content: SettingsTab,
-  },
-  {
-    key: 'inputs',
-    title: t`Inputs`,
-    action: 'nodeConfig.inputs',
-    help: 'operating/node-settings#inputs',
-    Content: InputsTab,
-  },
-  {
-    key: 'status',
+  { key: 'status',
     title: t`Status`,
     action: 'nodeStatus.get',
     help: 'operating/node-logs#status',
     Content: StatusTab,
   },
-  // settings, inputs
-  // network, time
+  { key: 'settings',
+    title: t`Settings`,
+    action: 'nodeConfig.get',
+    help: 'operating/node-settings',
+    Content: SettingsTab,
+  },
+  { key: 'inputs',
+    title: t`Inputs`,
+    action: 'nodeConfig.inputs',
+    help: 'operating/node-settings#inputs',
+    Content: InputsTab,
+  },
+  { key: 'network',
+    title: t`Network`,
+    action: 'machine.network',
+    help: 'operating/node-network',
+    Content: NetworkTab,
+  },
+  { key: 'time',
+    title: t`Time`,
+    action: 'machine.timeServers',
+    help: 'operating/node-network#time-servers',
+    Content: TimeTab,
+  },
   { key: 'logs', title: t`Logs`, action: 'nodeLogs.read', help: 'operating/node-logs#log', Content: LogsTab },
-  // power
+  { key: 'power',
+    title: t`Power`,
+    action: 'machine.power',
+    help: 'operating/node-network#reboot-and-shut-down',
+    Content: PowerTab,
+  },
 ]

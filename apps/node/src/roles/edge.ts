@@ -20,6 +20,7 @@ import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
+import { edgeMachinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
 import { nodeConfigPart } from '../services/node-config/node-config.ts'
@@ -82,6 +83,7 @@ export async function edge(
   const members = () => [...core.directory.nodes.values()]
   const list = [
     edgeClock(host),
+    edgeMachinePart(shared),
     indexPart(core),
     core.disk,
     presencePart(shared),

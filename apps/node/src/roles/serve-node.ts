@@ -50,9 +50,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(flags, config, environment, logger, readConfig)
-  const { port, caFingerprint, setupCode } = await serving.start()
-  const serving = new Serving(config, { environment, logger, logFiles, readConfig })
+  const serving = new Serving(config, { flags, environment, logger, logFiles, readConfig })
   const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
     logFiles.writeFatal('the node could not start', error)
     throw error
@@ -83,6 +81,7 @@ const loggerFor = ({ logLevel: level, logFormat }: Config, copy: LogFiles): Logg
 type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
 
 interface ServingOptions {
+  flags: ConfigInput
   environment: Environment
   logger: Logger
   logFiles: LogFiles
@@ -104,14 +103,7 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(
-    flags: ConfigInput,
-    config: Config,
-    environment: Environment,
-    logger: Logger,
-    readConfig: () => Promise<Config>,
-  ) {
-  constructor(config: Config, { environment, logger, logFiles, readConfig }: ServingOptions) {
+  constructor(config: Config, { flags, environment, logger, logFiles, readConfig }: ServingOptions) {
     this.readConfig = readConfig
     this.flags = flags
     this.config = config

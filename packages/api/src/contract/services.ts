@@ -16,6 +16,7 @@ import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
+import type { MachineApi } from './machine.ts'
 import type { MessagesApi } from './messages.ts'
 import type { NodeConfigApi } from './node-config.ts'
 import type { NodeLogsApi } from './node-logs.ts'
@@ -81,6 +82,7 @@ export interface Services {
   grants: GrantsApi
   backups: BackupsApi
   restore: RestoreApi
+  machine: MachineApi
   updates: UpdatesApi
   time: TimeApi
 }

@@ -14,6 +14,7 @@ import { files } from './files.ts'
 import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
+import { machine } from './machine.ts'
 import { messages } from './messages.ts'
 import { nodeConfig } from './node-config.ts'
 import { nodeLogs } from './node-logs.ts'
@@ -67,6 +68,7 @@ export const appRouter = router({
   grants,
   backups,
   restore,
+  machine,
   updates,
   time,
 })
