@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
 import type { BackupsApi } from './backups.ts'
@@ -16,6 +17,7 @@ import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
 import type { MessagesApi } from './messages.ts'
+import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -49,7 +51,9 @@ export interface Services {
   factors: FactorsApi
   terminals: TerminalsApi
   local: LocalApi
+  nodes: NodesApi
   notices: NoticesApi
+  alerts: AlertsApi
   overview: OverviewApi
   presence: PresenceApi
   people: PeopleApi

@@ -1,3 +1,4 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
 import { backups } from './backups.ts'
@@ -14,6 +15,7 @@ import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
 import { messages } from './messages.ts'
+import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -33,7 +35,9 @@ export const appRouter = router({
   setup,
   auth,
   local,
+  nodes,
   notices,
+  alerts,
   overview,
   presence,
   factors,
