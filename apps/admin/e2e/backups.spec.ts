@@ -81,9 +81,8 @@ test('a backup key is created in the browser, and backups are encrypted with it'
 
   await test.step('it is downloaded, and then known to be elsewhere', async () => {
     await expect(page.getByText('No known backup copy outside this node')).toBeVisible()
-    await table.getByRole('button', { name: 'Kebab toggle' }).click()
     const saving = page.waitForEvent('download')
-    await page.getByRole('menuitem', { name: 'Download' }).click()
+    await table.getByRole('button', { name: 'Download' }).click()
     const saved = await saving
     expect(saved.suggestedFilename()).toMatch(/^north-harbour-server-room-1-\d{8}T\d{6}Z\.hfbackup$/)
     expect((await readFile(await saved.path())).subarray(0, 17).toString()).toBe('holdfast-backup 1')
@@ -91,7 +90,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     await restoreOnNewNode(browser, { backup: await saved.path(), key: text.trim() })
   })
 
-  await page.getByLabel('Daily').check()
+  await expect(page.getByLabel('Daily')).toBeChecked()
   await page.getByLabel('Time of day').fill('25:00')
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('Must be a time such as 02:30.')).toBeVisible()

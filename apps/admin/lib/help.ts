@@ -34,6 +34,8 @@ export const alertTable = 'operating/monitoring#alerts'
 export const alertHelp: Readonly<Record<string, string>> = {
   address: 'operating/cluster#change-a-nodes-address',
   backup: 'operating/backup',
+  'backup-copy': 'operating/backup#copy-backups-to-a-server-or-another-node',
+  'backup-missing': 'operating/backup#set-up-backups',
   'backup-stick': 'operating/backup',
   chain: 'operating/cluster#check-the-status',
   clock: 'operating/troubleshooting#wrong-time',

@@ -104,7 +104,15 @@ export const systemActions: Record<string, ActionWords> = {
   },
   'backup.copied': {
     title: t`Backup copied`,
-    meaning: t`The backup was downloaded or copied to a USB stick. It cannot be read without the backup key.`,
+    meaning: t`The backup was downloaded, or copied to a USB stick or the backup target. It cannot be read without the backup key.`,
+  },
+  'backup.target-changed': {
+    title: t`Backup target changed`,
+    meaning: t`The details show the server or node that receives a copy of each backup.`,
+  },
+  'backup.ssh-key-created': {
+    title: t`SSH key for backups created`,
+    meaning: t`The facility can authenticate to an SFTP server with this key.`,
   },
   'backup.deleted': { title: t`Backup deleted`, meaning: t`A user deleted the backup file from its node.` },
   'backup.restored': {

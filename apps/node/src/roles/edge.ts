@@ -16,6 +16,7 @@ import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { keepSignIn } from '../services/auth/site-sign-in.ts'
+import { defineNodeFolders } from '../services/backup/targets/node-folder.ts'
 import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
@@ -76,6 +77,7 @@ export async function edge(
     onSignIn: isGateway ? null : (signedIn) => keepSignIn(core, log, signedIn),
   })
   const web: Web = new Web(shared, { listeningSockets, home: requests })
+  defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
   const list = [
     edgeClock(host),

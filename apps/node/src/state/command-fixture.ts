@@ -94,6 +94,12 @@ const backupPayloads = {
     to: fc.constantFrom('download', 'stick'),
     place: line,
   }),
+  'backup.target': fc.record({
+    version: fc.integer({ min: 0, max: 3 }),
+    target: fc.option(fc.record({ kind: fc.constant('node'), node: line })),
+    sealed: fc.option(line),
+  }),
+  'backup.sshKey': fc.record({ publicKey: line, sealed: line }),
   'backup.deleted': fc.record({ node: nodeId, file: line, sha256: hash }),
   'backup.restored': fc.record({
     node: fc.record({ id: nodeId, name: line, fingerprint: line, certificate: line }),

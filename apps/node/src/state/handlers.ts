@@ -1,6 +1,7 @@
 import { auditHandlers } from './apply/audit.ts'
 import { authHandlers } from './apply/auth.ts'
 import { backupHandlers } from './apply/backup.ts'
+import { backupTargetHandlers } from './apply/backup-target.ts'
 import { caHandlers } from './apply/ca.ts'
 import { channelHandlers } from './apply/channels.ts'
 import { clusterHandlers } from './apply/cluster.ts'
@@ -52,6 +53,7 @@ const table = {
   ...rotationHandlers,
   ...auditHandlers,
   ...backupHandlers,
+  ...backupTargetHandlers,
   ...rolloutHandlers,
   ...timeHandlers,
   ...wentBackHandlers,

@@ -97,7 +97,8 @@ export interface BackupTargetTest {
 export function targetLocation(target: BackupTarget): string {
   if (target.kind === 'node') return `node ${target.node}`
   const { kind, host, port } = target
-  const server = (host.includes(':') ? `[${host}]` : host) + (port === defaultTargetPorts[kind] ? '' : `:${port}`)
+  const server =
+    (host.includes(':') ? `[${host}]` : host) + (port === defaultTargetPorts[kind] ? '' : `:${port}`)
   const base = kind === 'smb' ? target.share : target.folder.startsWith('/') ? '' : '~'
   return [`${kind}://${server}`, base, ...target.folder.split('/')].filter(Boolean).join('/')
 }

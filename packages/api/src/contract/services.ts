@@ -2,6 +2,7 @@
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
+import type { BackupTargetApi } from './backup-target.ts'
 import type { BackupsApi } from './backups.ts'
 import type { CaApi } from './ca.ts'
 import type { Caller } from './calls.ts'
@@ -74,6 +75,7 @@ export interface Services {
   copies: CopiesApi
   grants: GrantsApi
   backups: BackupsApi
+  backupTarget: BackupTargetApi
   restore: RestoreApi
   updates: UpdatesApi
   time: TimeApi

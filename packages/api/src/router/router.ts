@@ -1,6 +1,7 @@
 import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
+import { backupTarget } from './backup-target.ts'
 import { backups } from './backups.ts'
 import { ca } from './ca.ts'
 import { channels } from './channels.ts'
@@ -60,6 +61,7 @@ export const appRouter = router({
   copies,
   grants,
   backups,
+  backupTarget,
   restore,
   updates,
   time,

@@ -57,7 +57,8 @@ function fieldsOf(text: string, flags: TargetFlags): Record<string, unknown> {
   const url = URL.parse(text)
   if (url === null || !['smb:', 'sftp:'].includes(url.protocol) || /%(?![0-9a-f]{2})|[?#]/i.test(text))
     throw new UsageError(`Enter the target as ${forms}.`)
-  if (url.password !== '') throw new UsageError('Pass the password with --target-password-file, not in the URL.')
+  if (url.password !== '')
+    throw new UsageError('Pass the password with --target-password-file, not in the URL.')
   const path = decodeURIComponent(url.pathname)
   const server = {
     host: url.hostname.replace(/^\[|\]$/g, ''),
@@ -73,7 +74,9 @@ function fieldsOf(text: string, flags: TargetFlags): Record<string, unknown> {
 async function readTarget(text: string, flags: TargetFlags): Promise<BackupTargetInput> {
   const parsed = backupTargetSchema.safeParse(fieldsOf(text, flags))
   if (!parsed.success)
-    throw new UsageError(parsed.error.issues.map(({ path, message }) => `The ${path.join('.')} ${message}.`).join(' '))
+    throw new UsageError(
+      parsed.error.issues.map(({ path, message }) => `The ${path.join('.')} ${message}.`).join(' '),
+    )
   const target = parsed.data
   if (target.kind === 'node' || (target.kind === 'sftp' && target.auth === 'key')) return target
   const password = await readPassword({
@@ -119,7 +122,10 @@ async function sshKey(flags: RemoteFlags): Promise<void> {
 }
 
 function printStatus(status: BackupTargetStatus, flags: RemoteFlags): void {
-  if (flags.json) return printJson(status)
+  if (flags.json) {
+    printJson(status)
+    return
+  }
   const { target, copying, failure } = status
   const lines = facts([
     ['Target', target === null ? 'none' : targetLocation(target)],
@@ -129,5 +135,7 @@ function printStatus(status: BackupTargetStatus, flags: RemoteFlags): void {
   ])
   for (const line of lines) print(line)
   if (failure !== null)
-    print(red(`Failed ${age(failure.at)} ago: ${failure.message} Next attempt: ${dateTime(failure.retryAt)}.`))
+    print(
+      red(`Failed ${age(failure.at)} ago: ${failure.message} Next attempt: ${dateTime(failure.retryAt)}.`),
+    )
 }

@@ -28,7 +28,9 @@ test.each<[string, Partial<Protection>, string[]]>([
 ])('%s', (_name, change, codes) => {
   const alerts = new Alerts(systemClock)
   updateProtectionAlerts(alerts, { ...fresh, ...change })
-  expect(alerts.list().map(({ code, level }) => [code, level])).toEqual(codes.map((code) => [code, 'warning']))
+  expect(alerts.list().map(({ code, level }) => [code, level])).toEqual(
+    codes.map((code) => [code, 'warning']),
+  )
   updateProtectionAlerts(alerts, fresh)
   expect(alerts.list()).toEqual([])
 })

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
-import { type DiskSpace, diskLevel, diskSpace } from '../../../platform/disk.ts'
+import { diskLevel, diskSpace } from '../../../platform/disk.ts'
 import { ensureDir, syncFolder } from '../../../platform/files.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
 import type { NodeCalls } from '../../nodes/node-calls.ts'
@@ -36,10 +36,9 @@ export const backupFolderOf = ({ folder, config }: Omit<NodeFoldersOptions, 'nod
 /** Lets this node receive copies, and returns the function that opens another node's folder. */
 export function defineNodeFolders(
   options: NodeFoldersOptions,
-  space: (path: string) => Promise<DiskSpace> = diskSpace,
 ): (node: string, signal: AbortSignal) => RemoteFolder {
   const call = options.nodeCalls.define('backups.receive', requestSchema, (request) =>
-    receive(backupFolderOf(options), request, space),
+    receive(backupFolderOf(options), request),
   )
   return (node, signal) => {
     const send = (request: Request) => {
@@ -64,7 +63,7 @@ export function defineNodeFolders(
   }
 }
 
-async function receive(folder: string, request: Request, space: typeof diskSpace): Promise<RemoteFile[]> {
+async function receive(folder: string, request: Request): Promise<RemoteFile[]> {
   const path = (name: string) => join(folder, copyPrefix + name)
   await ensureDir(folder)
   switch (request.do) {
@@ -76,7 +75,8 @@ async function receive(folder: string, request: Request, space: typeof diskSpace
     }
     case 'write': {
       // The receiver needs its remaining space for messages.
-      if (diskLevel(await space(folder), 'ok') !== 'ok') throw new HoldfastError('disk-full', targetFullText)
+      if (diskLevel(await diskSpace(folder), 'ok') !== 'ok')
+        throw new HoldfastError('disk-full', targetFullText)
       await using file = await open(path(request.name), request.position === 0 ? 'w' : 'r+', 0o600)
       const data = Buffer.from(request.data, 'base64')
       const { bytesWritten } = await file.write(data, 0, data.length, request.position)

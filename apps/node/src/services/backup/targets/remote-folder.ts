@@ -77,7 +77,9 @@ async function upload(
     await folder.write(temporary, readParts(parts, { chunkBytes: targetLimits.chunkBytes }))
     const stored = (await folder.list(temporary)).find((each) => each.name === temporary)?.bytes ?? 0
     if (stored !== lengthOfAll(parts))
-      throw new TargetError(`The target stored ${stored} of ${lengthOfAll(parts)} bytes. Check its free space.`)
+      throw new TargetError(
+        `The target stored ${stored} of ${lengthOfAll(parts)} bytes. Check its free space.`,
+      )
     if (replaces) await folder.remove(name)
     await folder.rename(temporary, name)
   } catch (error) {

@@ -65,7 +65,10 @@ export class SftpFolder implements RemoteFolder {
         for (let start = 0; start < chunk.length; start += packetBytes) {
           const [packet, at] = [chunk.subarray(start, start + packetBytes), position + start]
           writes.push(
-            this.#request((sftp, done) => sftp.write(file, packet, 0, packet.length, at, done), targetFullText),
+            this.#request(
+              (sftp, done) => sftp.write(file, packet, 0, packet.length, at, done),
+              targetFullText,
+            ),
           )
         }
         await Promise.all(writes)
@@ -120,7 +123,9 @@ export class SftpFolder implements RemoteFolder {
     const timer = setTimeout(stalled, targetLimits.idleMs)
     this.#pending.add(reject)
     try {
-      start((error, result) => (error ? reject(this.#explain(error, failureText)) : resolve(result as Result)))
+      start((error, result) =>
+        error ? reject(this.#explain(error, failureText)) : resolve(result as Result),
+      )
       return await promise
     } finally {
       clearTimeout(timer)
@@ -134,7 +139,9 @@ export class SftpFolder implements RemoteFolder {
     this.#client = client
     return await this.#wait<SFTPWrapper>((done) => {
       client
-        .on('ready', () => client.setNoDelay(true).sftp((error, sftp) => done(error, sftp?.on('error', fail))))
+        .on('ready', () =>
+          client.setNoDelay(true).sftp((error, sftp) => done(error, sftp?.on('error', fail))),
+        )
         .on('keyboard-interactive', (_name, _text, _language, prompts, answer) =>
           answer(prompts.map(() => this.#secret)),
         )
@@ -175,11 +182,13 @@ export class SftpFolder implements RemoteFolder {
           ? `${host} rejected the SSH key. Add the public key to the authorized keys of ${user}.`
           : `${host} rejected the user name or password.`,
       )
-    if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return new TargetError(networkProblems.unknownHost(host))
+    if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
+      return new TargetError(networkProblems.unknownHost(host))
     if (code === 'ECONNREFUSED') return new TargetError(networkProblems.refused(host, port))
     if (level === 'client-timeout' || level === 'client-socket')
       return new TargetError(networkProblems.unreachable(host, port))
-    if (code === statusCodes.noSuchFile) return new TargetError(`${host} does not have ${place}. Create it first.`)
+    if (code === statusCodes.noSuchFile)
+      return new TargetError(`${host} does not have ${place}. Create it first.`)
     if (code === statusCodes.permissionDenied)
       return new TargetError(`The user ${user} lacks permission to write to ${place}.`)
     if (code === statusCodes.failure && failureText !== undefined) return new TargetError(failureText)

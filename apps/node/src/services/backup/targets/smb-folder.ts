@@ -84,7 +84,9 @@ export class SmbFolder implements RemoteFolder {
       stream?.on('data', (chunk: Buffer) => {
         if (output.length < maxOutputLength) output += chunk.toString()
       })
-    const exited = new Promise<number | null>((resolve, reject) => child.on('close', resolve).on('error', reject))
+    const exited = new Promise<number | null>((resolve, reject) =>
+      child.on('close', resolve).on('error', reject),
+    )
     // smbclient's output explains a broken pipe, and the size check finds a short upload.
     if (child.pid !== undefined) {
       pipeline([`${this.#password}\n`], child.stdio[3] as Writable).catch(() => {})
@@ -103,7 +105,9 @@ export class SmbFolder implements RemoteFolder {
       throw this.#timeout ?? new TargetError(this.#explain(status, output))
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-      throw new TargetError('smbclient is not installed on this node. Install the package smbclient, or use SFTP.')
+      throw new TargetError(
+        'smbclient is not installed on this node. Install the package smbclient, or use SFTP.',
+      )
     } finally {
       clearTimeout(idle)
     }

@@ -147,6 +147,9 @@ export class TargetCopies implements BackupTargetApi {
     const place = targetLocation(destination)
     logger.info({ file, target: place }, 'backup copied')
     const { createdAt, index } = backup.about
-    await kept.noteCopy({ file, sha256: backup.sha256, createdAt, index, to: target.kind, place }, systemActor)
+    await kept.noteCopy(
+      { file, sha256: backup.sha256, createdAt, index, to: target.kind, place },
+      systemActor,
+    )
   }
 }

@@ -79,7 +79,8 @@ export class TargetSettings {
     const { nodeId, nodeName } = this.#o.folder.identity
     if (target.kind !== 'node' || target.node !== nodeName) return target
     const other = [...this.#o.directory.nodes.values()].find(({ id }) => id !== nodeId)
-    if (other === undefined) throw new TargetError('A node cannot be its own backup target. Choose another node.')
+    if (other === undefined)
+      throw new TargetError('A node cannot be its own backup target. Choose another node.')
     return { kind: 'node', node: other.name }
   }
 
@@ -109,7 +110,8 @@ export class TargetSettings {
 
   async #tested({ target, password }: Login): Promise<Omit<StoredTarget, 'setAt'>> {
     const { problem, hostKey } = await this.#test({ target, password })
-    if (problem !== null) throw new HoldfastError('bad-request', `The backup target was not saved. ${problem}`)
+    if (problem !== null)
+      throw new HoldfastError('bad-request', `The backup target was not saved. ${problem}`)
     return {
       target: target.kind === 'sftp' && hostKey !== null ? { ...target, hostKey } : target,
       sealed: password === null ? null : await this.#key.seal(password, targetSettingKeys.target),
@@ -143,7 +145,8 @@ export class TargetSettings {
       return { target: { kind: 'node', node: this.#o.nodeCalls.find(input.node).name }, password: null }
     const { password, ...target } = input
     const { target: before } = this.stored()
-    const isSameServer = before?.kind === target.kind && before.host === target.host && before.port === target.port
+    const isSameServer =
+      before?.kind === target.kind && before.host === target.host && before.port === target.port
     const pinned = isSameServer && before.kind === 'sftp' ? before.hostKey : undefined
     if (target.kind === 'sftp') {
       target.hostKey ??= pinned
