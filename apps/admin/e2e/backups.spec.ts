@@ -1,5 +1,8 @@
-import { readFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import type { Browser } from '@playwright/test'
+import { serverUser, startSshd } from '../../node/test/file-servers.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
@@ -101,6 +104,29 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await page.reload()
   await expect(page.getByLabel('Time of day')).toHaveValue('03:15')
   await expectAccessible(page)
+
+  await test.step('an SFTP server is tested, saved and receives the backup', async () => {
+    const work = await mkdtemp(join(tmpdir(), 'holdfast-sftp-'))
+    await using cleanup = new AsyncDisposableStack()
+    cleanup.defer(() => rm(work, { recursive: true }))
+    const server = cleanup.use(await startSshd(work))
+    await page.getByRole('button', { name: 'Set up target' }).click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByLabel('SFTP server').check()
+    const fields = { Server: '127.0.0.1', Port: String(server.port), Folder: work, 'User name': serverUser }
+    for (const [name, value] of Object.entries(fields))
+      await dialog.getByRole('textbox', { name }).fill(value)
+    await dialog.getByRole('radio', { name: 'SSH key' }).check()
+    const publicKey = dialog.getByRole('textbox', { name: 'Public key' })
+    await expect(publicKey).toHaveValue(/^ssh-ed25519 /)
+    await dialog.getByRole('button', { name: 'Test connection' }).click()
+    await expect(dialog.getByText('rejected the SSH key')).toBeVisible()
+    server.authorize(await publicKey.inputValue())
+    await dialog.getByRole('button', { name: 'Test connection' }).click()
+    await expect(dialog.getByRole('textbox', { name: 'Host key' })).toHaveValue(server.hostKey)
+    await dialog.getByRole('button', { name: 'Save' }).click()
+    await expect(page.getByText(/Latest backup stored off its node.*sftp:/)).toBeVisible()
+  })
 
   await table.getByRole('button', { name: 'Kebab toggle' }).click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
 import { upload } from '../file-client.ts'
 import { serverPassword, serverUser, startSamba, startSshd } from '../file-servers.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
@@ -107,4 +108,20 @@ test('the command sets up SFTP with the facility’s SSH key, and pins the host 
   expect(done(await set())).toContain(server.hostKey)
   expect(done(await run('backup', 'target', 'test'))).toContain('works')
   expect(readdirSync(place)).toEqual([])
+})
+
+test('an edge node receives a copy that can be restored', async () => {
+  await using node = await startNode()
+  const keyFile = await withAttachment(node)
+  await using edge = await startEdge(node, 'quay')
+  const { api } = node.owner
+  const self = await api.backupTarget.test.mutate({ target: { kind: 'node', node: 'node1' } })
+  expect(self.problem).toContain('its own backup target')
+  const target = { kind: 'node', node: 'quay' } as const
+  await expect.poll(async () => (await api.backupTarget.test.mutate({ target })).problem).toBeNull()
+  await api.backupTarget.set.mutate({ version: 0, target })
+  const { file } = await backUp(node)
+  await copied(node, file)
+  const copy = join(edge.node.dataDir, 'backups', `copy-${file}`)
+  expect(await verify(copy, keyFile)).toContain('Restored with 1 file')
 })
