@@ -113,7 +113,7 @@ test('the command sets up SFTP with the facility’s SSH key, and pins the host 
 test('an edge node receives a copy that can be restored', async () => {
   await using node = await startNode()
   const keyFile = await withAttachment(node)
-  await using edge = await startEdge(node, 'quay')
+  await using edge = await startEdge(node, { name: 'quay' })
   const { api } = node.owner
   const self = await api.backupTarget.test.mutate({ target: { kind: 'node', node: 'node1' } })
   expect(self.problem).toContain('its own backup target')
