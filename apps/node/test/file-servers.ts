@@ -12,11 +12,11 @@ export const serverPassword = 'päss %word;"1'
 
 async function serve(port: number, program: string, args: string[]) {
   const start = async () => {
-    // smbd signals its whole process group when it ends, and ends when its standard input closes.
-    const child = spawn(program, args, { stdio: ['pipe', 'ignore', 'ignore'], detached: true })
+    // smbd signals its whole process group when it ends.
+    const child = spawn(program, args, { stdio: 'ignore', detached: true })
     const exited = once(child, 'exit')
     for (;;) {
-      if (child.exitCode !== null) throw new Error(`${program} exited with ${child.exitCode}`)
+      if ((child.exitCode ?? child.signalCode) !== null) throw new Error(`${program} did not start`)
       const socket = connect(port, '127.0.0.1')
       const isUp = await once(socket, 'connect').then(Boolean, () => false)
       socket.destroy()
