@@ -1,4 +1,4 @@
-/** A folder on an SFTP server. ssh2 is loaded on first use, because most nodes never need it. */
+/** A folder on an SFTP server. */
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { SftpTarget } from '@holdfast/api/contract/backup-target'
@@ -18,16 +18,6 @@ const statusCodes = { noSuchFile: 2, permissionDenied: 3, failure: 4 } as const
 const packetBytes = 32 * 1024
 
 type Done<Result> = (error?: Error | null, result?: Result) => void
-
-export async function generateSshKey(): Promise<{ publicKey: string; privateKey: string }> {
-  const { utils } = (await import('ssh2')).default
-  for (;;) {
-    const pair = utils.generateKeyPairSync('ed25519', { comment: 'holdfast-backup' })
-    // ssh2 can encode a key that begins with a zero byte incorrectly.
-    if (!(utils.parseKey(pair.private) instanceof Error))
-      return { publicKey: pair.public, privateKey: pair.private }
-  }
-}
 
 export class SftpFolder implements RemoteFolder {
   /** Fingerprint of the key that the server presented. */
@@ -134,7 +124,7 @@ export class SftpFolder implements RemoteFolder {
   }
 
   async #connect(): Promise<SFTPWrapper> {
-    const client = new (await import('ssh2')).default.Client()
+    const client = (await import('./ssh.ts')).createSshClient()
     const { host, port, user, auth, hostKey } = this.#target
     this.#client = client
     return await this.#wait<SFTPWrapper>((done) => {

@@ -23,7 +23,7 @@ import { FactorKey } from '../../factors/factor-key.ts'
 import type { NodeCalls } from '../../nodes/node-calls.ts'
 import { defineNodeFolders } from './node-folder.ts'
 import { type RemoteFolder, TargetError, testFolder } from './remote-folder.ts'
-import { generateSshKey, SftpFolder } from './sftp-folder.ts'
+import { SftpFolder } from './sftp-folder.ts'
 import { SmbFolder } from './smb-folder.ts'
 
 const maxRunningTests = 2
@@ -102,7 +102,7 @@ export class TargetSettings {
   async sshKey(actor: Actor): Promise<string> {
     const stored = this.#sshKey()
     if (stored !== null) return stored.publicKey
-    const { publicKey, privateKey } = await generateSshKey()
+    const { publicKey, privateKey } = (await import('./ssh.ts')).generateSshKey()
     const sealed = await this.#key.seal(privateKey, targetSettingKeys.sshKey)
     await this.#o.proposer.propose('backup.sshKey', actor, { publicKey, sealed })
     return this.#sshKey()?.publicKey ?? publicKey
