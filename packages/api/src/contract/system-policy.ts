@@ -32,6 +32,12 @@ export const systemPolicy = {
   'machine.setTimeServers': { who: ['owner', 'operator'], result: 'erases' },
   'machine.power': { who: nodeAdmins, result: 'runs' },
   // Backup targets.
+  'backupTarget.status': { who: ['owner', 'security', 'operator'], result: 'shows' },
+  'backupTarget.test': { who: ['owner', 'operator'], result: 'runs' },
+  // Copies stay encrypted, but older ones on the target are pruned.
+  'backupTarget.set': { who: ['owner', 'operator'], result: 'erases' },
+  'backupTarget.retry': { who: ['owner', 'operator'], result: 'runs' },
+  'backupTarget.sshKey': { who: ['owner', 'operator'], result: 'runs' },
   // Alerts.
   'alerts.list': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
 } as const satisfies Record<string, Rule>
