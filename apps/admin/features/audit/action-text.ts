@@ -14,6 +14,7 @@ export const actionAreas: { prefix: string; title: string }[] = [
   { prefix: 'file.', title: t`Files` },
   { prefix: 'device.', title: t`Devices` },
   { prefix: 'settings.', title: t`Settings` },
+  { prefix: 'alert.', title: t`Alerts` },
   { prefix: 'time.', title: t`Time` },
   { prefix: 'audit.', title: t`Audit log` },
   { prefix: 'facility.', title: t`Set-up and CA` },

@@ -26,6 +26,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'show the status of the node',
     load: async () => (await import('./node/status.ts')).statusCommand(),
   },
+  alerts: {
+    summary: 'list the open alerts of all nodes',
+    load: async () => (await import('./node/alerts.ts')).alertsCommand(),
+  },
   login: {
     summary: 'sign in to a node and save the session',
     load: async () => (await import('./session/login.ts')).loginCommand(),

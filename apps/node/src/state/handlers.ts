@@ -1,3 +1,4 @@
+import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
 import { authHandlers } from './apply/auth.ts'
 import { backupHandlers } from './apply/backup.ts'
@@ -36,6 +37,7 @@ const table = {
   ...tokenHandlers,
   ...authHandlers,
   ...noticeHandlers,
+  ...alertHandlers,
   ...channelHandlers,
   ...messageHandlers,
   ...fileHandlers,

@@ -4,6 +4,9 @@ import type { Role, Rule } from './policy.ts'
 /** Roles that configure nodes. */
 export const nodeAdmins: readonly Role[] = ['owner', 'operator', 'installer']
 
+const alertAdmins: readonly Role[] = ['owner', 'security', 'operator']
+const alertReaders: readonly Role[] = [...alertAdmins, 'installer', 'auditor', 'helpdesk']
+
 export const systemPolicy = {
   // Restart.
   'nodes.restartPlan': { who: nodeAdmins, result: 'shows' },
@@ -13,5 +16,13 @@ export const systemPolicy = {
   // The appliance's network, time servers and power.
   // Backup targets.
   // Alerts.
-  'alerts.list': { who: [...nodeAdmins, 'security', 'auditor', 'helpdesk'], result: 'shows' },
+  'alerts.list': { who: alertReaders, result: 'shows' },
+  'alerts.resolved': { who: alertReaders, result: 'shows' },
+  'alerts.mute': { who: alertAdmins, result: 'runs' },
+  'alerts.config': { who: alertAdmins, result: 'shows' },
+  // Only for a channel in which the caller may post.
+  'alerts.saveRule': { who: alertAdmins, result: 'runs' },
+  'alerts.removeRule': { who: alertAdmins, result: 'runs' },
+  'alerts.setRelay': { who: alertAdmins, result: 'runs' },
+  'alerts.test': { who: alertAdmins, result: 'runs' },
 } as const satisfies Record<string, Rule>
