@@ -197,11 +197,20 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Dispute settled`,
     meaning: t`The node confirmed a later checkpoint, so its log matches the other nodes again.`,
   },
-  'alert.muted': { title: t`Alert muted`, meaning: t`No rule sends this alert until the time shown in the details.` },
+  'alert.muted': {
+    title: t`Alert muted`,
+    meaning: t`No rule sends this alert until the time shown in the details.`,
+  },
   'alert.unmuted': { title: t`Alert unmuted`, meaning: t`Rules send this alert again.` },
-  'alert.rule-saved': { title: t`Notification rule saved`, meaning: t`Alerts are sent to the channel or mail addresses shown in the details.` },
+  'alert.rule-saved': {
+    title: t`Notification rule saved`,
+    meaning: t`Alerts are sent to the channel or mail addresses shown in the details.`,
+  },
   'alert.rule-removed': { title: t`Notification rule removed`, meaning: t`The rule no longer sends alerts.` },
-  'alert.relay-changed': { title: t`Mail relay changed`, meaning: t`Alert mail goes through the server shown in the details. The password is not recorded here.` },
+  'alert.relay-changed': {
+    title: t`Mail relay changed`,
+    meaning: t`Alert mail goes through the server shown in the details. The password is not recorded here.`,
+  },
   'audit.exported': { title: t`Audit log exported`, meaning: t`A user exported a copy of the audit log.` },
   'facility.ca-replaced': {
     title: t`CA replaced`,

@@ -26,9 +26,20 @@ export const alertPayloads = {
   'alert.setRelay': fc.record({
     version,
     relay: fc.option(
-      fc.constant({ host: 'mail', port: 25, security: 'none', ca: null, from: 'a@b', user: null, sealedPassword: null }),
+      fc.constant({
+        host: 'mail',
+        port: 25,
+        security: 'none',
+        ca: null,
+        from: 'a@b',
+        user: null,
+        sealedPassword: null,
+      }),
     ),
   }),
   'alert.mute': fc.record({ node: line, code: fc.constant('disk'), minutes: fc.nat({ max: 2 }) }),
-  'alert.notified': fc.record({ rule: ruleId, changes: fc.record({ 'node1 disk': fc.option(fc.constant(alert)) }) }),
+  'alert.notified': fc.record({
+    rule: ruleId,
+    changes: fc.record({ 'node1 disk': fc.option(fc.constant(alert)) }),
+  }),
 }

@@ -45,7 +45,12 @@ export const mutesOf = (directory: Settings): Record<string, number> => director
 export const notifiedOf = (directory: Settings, ruleId: string): Record<string, Notified> =>
   directory.setting(notifiedKey(ruleId), {})
 
-export const withChanges = (notified: Record<string, Notified>, changes: NotifiedChanges): Record<string, Notified> =>
+export const withChanges = (
+  notified: Record<string, Notified>,
+  changes: NotifiedChanges,
+): Record<string, Notified> =>
   Object.fromEntries(
-    Object.entries({ ...notified, ...changes }).filter((entry): entry is [string, Notified] => entry[1] !== null),
+    Object.entries({ ...notified, ...changes }).filter(
+      (entry): entry is [string, Notified] => entry[1] !== null,
+    ),
   )

@@ -40,7 +40,14 @@ async function smtpServer(options: SMTPServerOptions = {}) {
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
   onTestFinished(() => new Promise<void>((done) => server.close(done)))
   const { port } = server.server.address() as AddressInfo
-  const relay: MailRelay = { host: '127.0.0.1', port, security: 'starttls', ca: siteCa.certificate, from: 'holdfast@site', user: 'holdfast' }
+  const relay: MailRelay = {
+    host: '127.0.0.1',
+    port,
+    security: 'starttls',
+    ca: siteCa.certificate,
+    from: 'holdfast@site',
+    user: 'holdfast',
+  }
   return { relay, mails }
 }
 
@@ -56,7 +63,9 @@ const setRelay = async (person: Person, relay: MailRelay, secret?: string) =>
   person.api.alerts.setRelay.mutate({ version: await versionOf(person), relay, password: secret })
 
 const openAlert = (node: TestNode, code: string) =>
-  eventually(code, async () => (await node.owner.api.alerts.list.query()).alerts.find((each) => each.code === code))
+  eventually(code, async () =>
+    (await node.owner.api.alerts.list.query()).alerts.find((each) => each.code === code),
+  )
 
 test('a failing rule is an alert that other rules deliver, with an all-clear, and once across a restart', async () => {
   await using node = await startNode()
@@ -85,20 +94,30 @@ test('a failing rule is an alert that other rules deliver, with an all-clear, an
   const witness = await node.newChannel([])
   await addRule(node.owner, { kind: 'channel', channel: witness })
   await eventually('the new rule', async () =>
-    (await node.owner.api.messages.page.query({ channel: witness })).entries.some(({ body }) => body.includes('metrics-refused')),
+    (await node.owner.api.messages.page.query({ channel: witness })).entries.some(({ body }) =>
+      body.includes('metrics-refused'),
+    ),
   )
   await node.owner.api.alerts.test.mutate({ id: mailRule })
   expect(mailed()).toHaveLength(1)
   expect(await posts('metrics-refused on node1')).toHaveLength(1)
-  expect(await node.owner.api.alerts.resolved.query()).toContainEqual(expect.objectContaining({ code: failure.code }))
+  expect(await node.owner.api.alerts.resolved.query()).toContainEqual(
+    expect.objectContaining({ code: failure.code }),
+  )
   const audit = await node.owner.api.audit.search.query({})
-  expect(JSON.stringify([audit, await node.owner.api.alerts.config.query(), node.log])).not.toContain(password)
+  expect(JSON.stringify([audit, await node.owner.api.alerts.config.query(), node.log])).not.toContain(
+    password,
+  )
 })
 
 test('mail needs a trusted certificate, and the password goes only to its own server', async () => {
   const { owner } = shared.node
   const tls = await smtpServer({ secure: true })
-  const plain = await smtpServer({ disabledCommands: ['STARTTLS'], allowInsecureAuth: true, authOptional: true })
+  const plain = await smtpServer({
+    disabledCommands: ['STARTTLS'],
+    allowInsecureAuth: true,
+    authOptional: true,
+  })
   await expect(addRule(owner, { kind: 'mail', to: ['ops@site'] })).rejects.toThrow('Set up the mail relay')
   await setRelay(owner, { ...tls.relay, security: 'tls', ca: null }, password)
   const id = await addRule(owner, { kind: 'mail', to: ['ops@site'] })
@@ -110,7 +129,9 @@ test('mail needs a trusted certificate, and the password goes only to its own se
   expect(tls.mails).toContainEqual(expect.stringContaining('[Testbed] Test'))
 
   await expect(setRelay(owner, plain.relay)).rejects.toThrow('enter the password')
-  await expect(setRelay(owner, { ...plain.relay, security: 'none' }, password)).rejects.toThrow('STARTTLS or TLS')
+  await expect(setRelay(owner, { ...plain.relay, security: 'none' }, password)).rejects.toThrow(
+    'STARTTLS or TLS',
+  )
   await setRelay(owner, plain.relay, password)
   await expect(sendTest()).rejects.toThrow(/STARTTLS/)
   expect(plain.mails).toEqual([])
@@ -118,9 +139,13 @@ test('mail needs a trusted certificate, and the password goes only to its own se
   await sendTest()
   expect(plain.mails).toContainEqual(expect.stringContaining('[Testbed] Test'))
 
-  await expect(addRule(owner, { kind: 'mail', to: ['ops@site\r\nBcc: x@site'] })).rejects.toThrow('mail address')
+  await expect(addRule(owner, { kind: 'mail', to: ['ops@site\r\nBcc: x@site'] })).rejects.toThrow(
+    'mail address',
+  )
   const version = await versionOf(owner)
-  await expect(owner.api.alerts.removeRule.mutate({ version: version - 1, id })).rejects.toThrow('Someone else')
+  await expect(owner.api.alerts.removeRule.mutate({ version: version - 1, id })).rejects.toThrow(
+    'Someone else',
+  )
   await owner.api.alerts.removeRule.mutate({ version, id })
 })
 
@@ -150,9 +175,12 @@ test('a mute is audited, and the command line shows it', async () => {
   await node.owner.api.alerts.mute.mutate({ ...alert, minutes: 60 })
   const { code, out } = await holdfast('alerts', '--json')
   expect(code).toBe(0)
-  expect(out.trim().split('\n').map((line) => JSON.parse(line))).toContainEqual(
-    expect.objectContaining({ ...alert, mutedUntil: expect.any(Number) }),
-  )
+  expect(
+    out
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  ).toContainEqual(expect.objectContaining({ ...alert, mutedUntil: expect.any(Number) }))
   await node.owner.api.alerts.mute.mutate({ ...alert, minutes: 0 })
   expect((await openAlert(node, alert.code)).mutedUntil).toBeNull()
   expect(JSON.stringify(await node.owner.api.audit.search.query({}))).toMatch(/alert\.unmuted.*alert\.muted/)

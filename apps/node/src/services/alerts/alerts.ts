@@ -62,7 +62,8 @@ export class AlertsService implements Part {
       alerts: {
         list: (caller) => this.#list(caller),
         resolved: () => this.#history.list(),
-        mute: async (value, caller) => void (await proposer.propose('alert.mute', callerActor(caller), value)),
+        mute: async (value, caller) =>
+          void (await proposer.propose('alert.mute', callerActor(caller), value)),
         config: (caller) => rules.config(caller),
         saveRule: (value, caller) => rules.saveRule(value, caller),
         removeRule: (value, caller) => rules.removeRule(value, caller),
@@ -84,7 +85,10 @@ export class AlertsService implements Part {
 
   async stop(): Promise<void> {
     if (this.#timer !== null) clearInterval(this.#timer)
-    await within(stopWaitMs, Promise.all([...this.#notifiers.values()].map(({ notifier }) => notifier.settle())))
+    await within(
+      stopWaitMs,
+      Promise.all([...this.#notifiers.values()].map(({ notifier }) => notifier.settle())),
+    )
     for (const [id, { notifier }] of this.#notifiers) notifier.close(id)
   }
 
@@ -138,7 +142,8 @@ export class AlertsService implements Part {
         deliver: async (rule, notification) => {
           const rejected = await this.#delivery.send(rule, notification)
           // A retry would repeat the mail for the other recipients.
-          if (rejected.length > 0) logger.warn({ rule: rule.name, rejected }, 'the mail relay rejected recipients')
+          if (rejected.length > 0)
+            logger.warn({ rule: rule.name, rejected }, 'the mail relay rejected recipients')
         },
       })
       this.#notifiers.set(id, { target, notifier })

@@ -14,25 +14,24 @@ export function pendingApprovals(
     if (count > 0) approvals.push({ kind, count })
   }
   const name = (kind: 'factor-reset' | 'account-confirmation', waits: (person: PersonRecord) => boolean) => {
-    const people = directory.people
-      .values()
-      .filter((person) => waits(person) && person.status === 'active' && person.id !== personId)
-    for (const { id, displayName } of people.take(alertLimits.namedApprovals))
+    const people = [...directory.people.values()].filter((person) => waits(person) && person.status === 'active' && person.id !== personId)
+    for (const { id, displayName } of people.slice(0, alertLimits.namedApprovals))
       approvals.push({ kind, personId: id, displayName })
   }
   if (allowed('devices.approve', role)) {
-    const pending = directory.devices
-      .values()
-      .filter(
+    const pending = [...directory.devices.values()].filter(
         (device) =>
           device.status === 'pending' &&
           (device.personId === personId ||
             mayDecideDeviceOf(role, directory.people.get(device.personId)?.role ?? 'member')),
       )
-    count('devices', pending.toArray().length)
+    count('devices', pending.length)
   }
   if (allowed('people.resetFactors', role))
-    name('factor-reset', ({ factorResetBy: by, role: theirs }) => by !== null && by !== personId && mayGrant(role, theirs))
+    name(
+      'factor-reset',
+      ({ factorResetBy: by, role: theirs }) => by !== null && by !== personId && mayGrant(role, theirs),
+    )
   if (allowed('people.confirm', role))
     name(
       'account-confirmation',
@@ -43,6 +42,9 @@ export function pendingApprovals(
         mayConfirm(role, person.role),
     )
   if (allowed('storedFiles.decide', role))
-    count('quarantined-files', Number(db.prepare('SELECT count(*) FROM file WHERE held IS NOT NULL').pluck().get()))
+    count(
+      'quarantined-files',
+      Number(db.prepare('SELECT count(*) FROM file WHERE held IS NOT NULL').pluck().get()),
+    )
   return approvals
 }

@@ -5,10 +5,27 @@ import { AlertHistory } from './history.ts'
 const disk = { level: 'warning', code: 'disk', message: 'Low on space.', since: 1 } as const
 
 function facility() {
-  const world = { nowMs: 1000, asked: [] as string[], isReachable: true, link: 'connected' as 'connected' | 'cut' }
+  const world = {
+    nowMs: 1000,
+    asked: [] as string[],
+    isReachable: true,
+    link: 'connected' as 'connected' | 'cut',
+  }
   const clock = { now: () => world.nowMs, monotonic: () => world.nowMs }
-  const edge = (name: string, more = {}) => ({ id: name, name, state: world.link, since: 7, isRelay: false, isGateway: false, ...more })
-  const answers: Record<string, unknown> = { b: [disk], pier: [disk], gateway: [{ ...disk, code: 'not a code' }] }
+  const edge = (name: string, more = {}) => ({
+    id: name,
+    name,
+    state: world.link,
+    since: 7,
+    isRelay: false,
+    isGateway: false,
+    ...more,
+  })
+  const answers: Record<string, unknown> = {
+    b: [disk],
+    pier: [disk],
+    gateway: [{ ...disk, code: 'not a code' }],
+  }
   const options: CollectorOptions = {
     clock,
     own: () => ({ name: 'a', alerts: [] }),
@@ -43,7 +60,12 @@ test('nodes are asked only on demand, edge nodes rarely, and bad answers count a
 test('an absent node is an alert after the grace time, and only its return resolves anything', async () => {
   const { world, clock, collector, codes } = facility()
   let stored: unknown = []
-  const values = { read: () => ({ value: stored, writtenAt: 0 }), note: (_key: string, value: unknown) => void (stored = value) }
+  const values = {
+    read: () => ({ value: stored, writtenAt: 0 }),
+    note: (_key: string, value: unknown) => {
+stored = value
+},
+  }
   const history = new AlertHistory({ values, clock })
   const resolved = () => {
     history.observe(collector.current())

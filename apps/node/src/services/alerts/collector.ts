@@ -122,7 +122,10 @@ export class AlertCollector {
     this.#absent = new Map()
     const alerts: OpenAlert[] = []
     const absentNodes: string[] = []
-    const note = (node: { id: string; name: string; since?: number | null }, alert: Pick<Alert, 'code' | 'message'>) => {
+    const note = (
+      node: { id: string; name: string; since?: number | null },
+      alert: Pick<Alert, 'code' | 'message'>,
+    ) => {
       const absence = before.get(node.id) ?? { noticedAt: clock.monotonic(), since: clock.now() }
       this.#absent.set(node.id, absence)
       absentNodes.push(node.name)

@@ -32,6 +32,7 @@ export class AlertHistory {
       ended.push({ ...known.alert, resolvedAt: known.seenAt })
     }
     for (const [key, alert] of open) this.#open.set(key, { alert, seenAt })
-    if (ended.length > 0) this.#values.note(valueKey, [...ended, ...this.list()].slice(0, alertLimits.resolved))
+    if (ended.length > 0)
+      this.#values.note(valueKey, [...ended, ...this.list()].slice(0, alertLimits.resolved))
   }
 }

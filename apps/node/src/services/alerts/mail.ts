@@ -21,7 +21,7 @@ export interface MailAccess {
 /**
  * Submits one mail. With `starttls`, a relay that does not offer it gets neither the password nor the mail.
  * @returns the recipients that the relay rejected, if it accepted at least 1
- * @throws HoldfastError `unreachable`, with the relay's answer or the network error
+ * @throws HoldfastError `bad-request`, with the relay's answer or the network error
  */
 export async function sendMail({ relay, password, facilityCa }: MailAccess, mail: Mail): Promise<string[]> {
   const { createTransport } = await import('nodemailer')
@@ -49,7 +49,7 @@ export async function sendMail({ relay, password, facilityCa }: MailAccess, mail
     return rejected.map(String)
   } catch (error) {
     const reason = oneLine((error as Error).message).slice(0, mailLimits.reasonChars)
-    throw new HoldfastError('unreachable', `Sending mail through ${host}:${port} failed: ${reason}`)
+    throw new HoldfastError('bad-request', `Sending mail through ${host}:${port} failed: ${reason}`)
   } finally {
     transport.close()
   }

@@ -5,7 +5,13 @@ import { type Notified, withChanges } from '../../state/alert-settings.ts'
 import type { Collected, OpenAlert } from './collector.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
 
-const rule: AlertRule = { id: 'ar_1', name: 'Ops', minLevel: 'warning', delaySeconds: 30, target: { kind: 'mail', to: ['ops@site'] } }
+const rule: AlertRule = {
+  id: 'ar_1',
+  name: 'Ops',
+  minLevel: 'warning',
+  delaySeconds: 30,
+  target: { kind: 'mail', to: ['ops@site'] },
+}
 const disk: OpenAlert = { level: 'warning', code: 'disk', message: 'Low on space.', since: 0, node: 'a' }
 const [opened, resolved] = ['Warning: disk on a', 'Resolved: disk on a']
 
@@ -13,7 +19,14 @@ function facility() {
   let nowMs = 0
   let recorded: Record<string, Notified> = {}
   const clock = { now: () => nowMs, monotonic: () => nowMs }
-  const world = { sent: [] as string[], texts: [] as string[], attempts: 0, isRelayUp: true, isWritable: true, isMuted: false }
+  const world = {
+    sent: [] as string[],
+    texts: [] as string[],
+    attempts: 0,
+    isRelayUp: true,
+    isWritable: true,
+    isMuted: false,
+  }
   /** A process; a second one shares only the replicated record. */
   const start = () => {
     const alerts = new Alerts(clock)
@@ -33,7 +46,11 @@ function facility() {
         world.texts.push(text)
       },
     })
-    const run = async (seconds: number, open: OpenAlert[], more: Partial<Collected> & { duty?: Duty } = {}) => {
+    const run = async (
+      seconds: number,
+      open: OpenAlert[],
+      more: Partial<Collected> & { duty?: Duty } = {},
+    ) => {
       for (let second = 0; second < seconds; second++) {
         nowMs += 1000
         const collected = { ownNode: 'a', alerts: open, unknownNodes: [], absentNodes: [], ...more }
@@ -121,7 +138,9 @@ test('a failed delivery is an alert, backs off, and is reported even if the aler
   await run(100, [disk])
   expect(world.attempts).toBe(4)
   await run(100, [])
-  expect(alerts.list()).toMatchObject([{ code: 'alert-delivery:ar_1', message: expect.stringContaining('refused') }])
+  expect(alerts.list()).toMatchObject([
+    { code: 'alert-delivery:ar_1', message: expect.stringContaining('refused') },
+  ])
   world.isRelayUp = true
   await run(400, [])
   expect(world.texts).toEqual([expect.stringContaining('ended before it could be delivered: Low on space.')])

@@ -2,7 +2,12 @@ import { createHash } from 'node:crypto'
 import { type AlertRule, alertKey, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
-import { maxNotifiedPerRule, type Notified, type NotifiedChanges, withChanges } from '../../state/alert-settings.ts'
+import {
+  maxNotifiedPerRule,
+  type Notified,
+  type NotifiedChanges,
+  withChanges,
+} from '../../state/alert-settings.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 import { type AlertEvent, type Notification, notificationText } from './notification.ts'
 
@@ -126,7 +131,8 @@ export class RuleNotifier {
       events.push({ kind: 'open', alert })
     }
     for (const [key, { presentUntil }] of this.#episodes)
-      if (!open.has(key) && notified[key] === undefined && now - presentUntil >= delayMs) this.#episodes.delete(key)
+      if (!open.has(key) && notified[key] === undefined && now - presentUntil >= delayMs)
+        this.#episodes.delete(key)
     for (const [key, { at }] of this.#flaps)
       if (now - at > flapWindowMs && notified[key] === undefined) this.#flaps.delete(key)
     for (const [key, alert] of Object.entries(notified)) {
@@ -141,20 +147,27 @@ export class RuleNotifier {
   }
 
   #clearDelayMs(key: string, delayMs: number): number {
-    return Math.min(delayMs * 2 ** Math.min(this.#flaps.get(key)?.count ?? 0, 12), notifierLimits.maxClearDelayMs)
+    return Math.min(
+      delayMs * 2 ** Math.min(this.#flaps.get(key)?.count ?? 0, 12),
+      notifierLimits.maxClearDelayMs,
+    )
   }
 
   async #send(rule: AlertRule, events: AlertEvent[]): Promise<void> {
     const { clock, alerts, deliver } = this.#o
     const facts = events.map(({ kind, alert }) => [kind, alertKey(alert), alert.level, alert.since])
-    const id = createHash('sha256').update(JSON.stringify([rule.id, facts])).digest('hex').slice(0, 32)
+    const id = createHash('sha256')
+      .update(JSON.stringify([rule.id, facts]))
+      .digest('hex')
+      .slice(0, 32)
     try {
       await deliver(rule, { id, ...notificationText(events) })
     } catch (error) {
       if (this.#isClosed) return
       const notified = this.#notified()
       for (const { alert } of events)
-        if (notified[alertKey(alert)] === undefined) this.#unrecorded[alertKey(alert)] = { ...alert, isSent: false }
+        if (notified[alertKey(alert)] === undefined)
+          this.#unrecorded[alertKey(alert)] = { ...alert, isSent: false }
       const { firstRetryMs, maxRetryMs } = notifierLimits
       this.#retryAt = clock.monotonic() + Math.min(firstRetryMs * 2 ** this.#failures++, maxRetryMs)
       const message = `The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${(error as Error).message}`

@@ -57,7 +57,8 @@ export class AlertRules {
     const { directory, proposer } = this.#o
     const senderId = newId('p')
     // The name of an erased program cannot be used again.
-    const isTaken = alertConfigOf(directory).senderId !== null || directory.personNamed(senderName) !== undefined
+    const isTaken =
+      alertConfigOf(directory).senderId !== null || directory.personNamed(senderName) !== undefined
     await proposer.propose('alert.saveRule', callerActor(caller), {
       version,
       rule: { ...rule, id: id ?? newId('ar') },
@@ -89,9 +90,17 @@ export class AlertRules {
     this.#testing.add(id)
     try {
       const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. No action is needed.`
-      const rejected = await this.#delivery.send(rule, { id: newId('m'), subject: 'Test', text, isSevere: false })
+      const rejected = await this.#delivery.send(rule, {
+        id: newId('m'),
+        subject: 'Test',
+        text,
+        isSevere: false,
+      })
       if (rejected.length > 0)
-        throw new HoldfastError('bad-request', `The mail relay rejected these recipients: ${rejected.join(', ')}.`)
+        throw new HoldfastError(
+          'bad-request',
+          `The mail relay rejected these recipients: ${rejected.join(', ')}.`,
+        )
     } finally {
       this.#testing.delete(id)
     }
@@ -100,15 +109,26 @@ export class AlertRules {
   async #sealedPassword(relay: MailRelay, password: string | undefined): Promise<string | null> {
     if (relay.user === null) return null
     if (relay.security === 'none')
-      throw new HoldfastError('bad-request', 'security: choose STARTTLS or TLS to sign in, so that the password is encrypted')
+      throw new HoldfastError(
+        'bad-request',
+        'security: choose STARTTLS or TLS to sign in, so that the password is encrypted',
+      )
     if (password !== undefined) return await this.#delivery.sealPassword(password)
     const before = alertConfigOf(this.#o.directory).relay
-    if (before?.sealedPassword && passwordScope.every((key) => before[key] === relay[key])) return before.sealedPassword
+    if (before?.sealedPassword && passwordScope.every((key) => before[key] === relay[key]))
+      return before.sealedPassword
     throw new HoldfastError('bad-request', 'password: enter the password for this server and user')
   }
 }
 
-const withoutPassword = ({ host, port, security, ca, from, user }: MailRelay): MailRelay => ({ host, port, security, ca, from, user })
+const withoutPassword = ({ host, port, security, ca, from, user }: MailRelay): MailRelay => ({
+  host,
+  port,
+  security,
+  ca,
+  from,
+  user,
+})
 
 function checkCertificates(pem: string): void {
   const begin = '-----BEGIN CERTIFICATE-----'

@@ -99,7 +99,11 @@ const removeRule: Handler<{ version: number; id: string }> = (applying, { versio
   applying.audit(actor, { action: 'alert.rule-removed', target: id, detail: { name } })
 }
 
-const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (applying, { version, relay }, actor) => {
+const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
+  applying,
+  { version, relay },
+  actor,
+) => {
   const config = configAt(applying, version)
   if (relay === null && config.rules.some(({ target }) => target.kind === 'mail'))
     refuse('bad-request', 'Remove the rules that send mail before removing the mail relay.')
@@ -112,8 +116,11 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (apply
 const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
   const key = alertKey({ node, code })
   const until = applying.at + minutes * 60_000
-  const mutes = Object.entries({ ...mutesOf(applying.directory), [key]: until }).filter(([, end]) => end > applying.at)
-  if (mutes.length > alertLimits.mutes) refuse('too-many', `At most ${alertLimits.mutes} alerts can be muted.`)
+  const mutes = Object.entries({ ...mutesOf(applying.directory), [key]: until }).filter(
+    ([, end]) => end > applying.at,
+  )
+  if (mutes.length > alertLimits.mutes)
+    refuse('too-many', `At most ${alertLimits.mutes} alerts can be muted.`)
   storeSetting(applying, alertMutesKey, Object.fromEntries(mutes))
   if (minutes === 0) applying.audit(actor, { action: 'alert.unmuted', target: node, detail: { code } })
   else applying.audit(actor, { action: 'alert.muted', target: node, detail: { code, minutes, until } })
