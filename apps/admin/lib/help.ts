@@ -14,6 +14,7 @@ export const pageHelp: Readonly<Record<string, string>> = {
   [paths.devices()]: 'operating/people-and-devices',
   [paths.channels()]: 'concepts/channels',
   [paths.storedFiles()]: 'concepts/channels',
+  [paths.alerts()]: 'operating/monitoring#alerts',
   [paths.audit()]: 'concepts/audit',
 }
 
@@ -33,6 +34,7 @@ export const alertTable = 'operating/monitoring#alerts'
 /** Alerts whose remedy has a section of its own. */
 export const alertHelp: Readonly<Record<string, string>> = {
   address: 'operating/cluster#change-a-nodes-address',
+  'alert-delivery': 'operating/monitoring#notifications',
   backup: 'operating/backup',
   'backup-stick': 'operating/backup',
   chain: 'operating/cluster#check-the-status',
@@ -44,11 +46,13 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'former-keys': 'operating/cluster#remove-a-node',
   generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
   line: 'operating/edge#what-works-during-an-outage',
+  'node-unreachable': 'operating/cluster#check-the-status',
   'peer-key': 'operating/cluster#replace-a-node',
   quorum: 'operating/disaster-recovery#loss-of-quorum',
   'raft-log': 'operating/cluster#check-the-status',
   scanner: 'operating/malware',
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
+  'site-disconnected': 'operating/edge#what-works-during-an-outage',
   'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',
   unfit: 'operating/cluster#check-the-status',
   unreturned: 'operating/disaster-recovery#undelivered-messages',

@@ -20,7 +20,7 @@ export const paths = {
   /** All nodes, or one node's page by its name. */
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
-  alerts: () => '/alerts',
+  alerts: (tab?: 'notifications') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
   /** Singular, because the node serves backup files below `/backups/`. */
   backups: () => '/backup',
   updates: () => '/updates',

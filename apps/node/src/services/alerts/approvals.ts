@@ -14,17 +14,19 @@ export function pendingApprovals(
     if (count > 0) approvals.push({ kind, count })
   }
   const name = (kind: 'factor-reset' | 'account-confirmation', waits: (person: PersonRecord) => boolean) => {
-    const people = [...directory.people.values()].filter((person) => waits(person) && person.status === 'active' && person.id !== personId)
+    const people = [...directory.people.values()].filter(
+      (person) => waits(person) && person.status === 'active' && person.id !== personId,
+    )
     for (const { id, displayName } of people.slice(0, alertLimits.namedApprovals))
       approvals.push({ kind, personId: id, displayName })
   }
   if (allowed('devices.approve', role)) {
     const pending = [...directory.devices.values()].filter(
-        (device) =>
-          device.status === 'pending' &&
-          (device.personId === personId ||
-            mayDecideDeviceOf(role, directory.people.get(device.personId)?.role ?? 'member')),
-      )
+      (device) =>
+        device.status === 'pending' &&
+        (device.personId === personId ||
+          mayDecideDeviceOf(role, directory.people.get(device.personId)?.role ?? 'member')),
+    )
     count('devices', pending.length)
   }
   if (allowed('people.resetFactors', role))

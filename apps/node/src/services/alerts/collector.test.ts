@@ -63,8 +63,8 @@ test('an absent node is an alert after the grace time, and only its return resol
   const values = {
     read: () => ({ value: stored, writtenAt: 0 }),
     note: (_key: string, value: unknown) => {
-stored = value
-},
+      stored = value
+    },
   }
   const history = new AlertHistory({ values, clock })
   const resolved = () => {
