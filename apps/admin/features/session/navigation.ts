@@ -1,5 +1,6 @@
 import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
+import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
@@ -56,6 +57,7 @@ const groups: { title: string; entries: Entry[] }[] = [
       { path: paths.nodes(), title: t`Nodes`, icon: ServerIcon, action: 'cluster.status' },
       { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
       { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
+      { path: paths.alerts(), title: t`Alerts`, icon: BellIcon, action: 'alerts.list' },
       { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
       { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
       { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
