@@ -7,7 +7,7 @@ import { within } from './within.ts'
 
 export const collectorLimits = {
   /** A node may be away for this long, as during a restart, before that is an alert. */
-  graceMs: 60_000,
+  graceMs: 30_000,
   /** Age at which a cluster member's alerts are fetched again. */
   memberMaxAgeMs: 5000,
   /** The same for an edge node, whose link may be narrow or metered. */
