@@ -9,6 +9,7 @@ import PostalMime from 'postal-mime'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { expect, onTestFinished, test } from 'vitest'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../../src/trust/ca.ts'
+import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
 import { eventually, type Person, sharedNode, startNode, type TestNode, testPassword } from '../harness.ts'
 
@@ -184,4 +185,31 @@ test('a mute is audited, and the command line shows it', async () => {
   await node.owner.api.alerts.mute.mutate({ ...alert, minutes: 0 })
   expect((await openAlert(node, alert.code)).mutedUntil).toBeNull()
   expect(JSON.stringify(await node.owner.api.audit.search.query({}))).toMatch(/alert\.unmuted.*alert\.muted/)
+})
+
+test("a cluster mails each node's alert once, also after a failover", async () => {
+  await using cluster = await startCluster(3)
+  const { relay, mails } = await smtpServer()
+  const { owner } = cluster.first
+  await setRelay(owner, relay, password)
+  await addRule(owner, { kind: 'mail', to: ['ops@site'] })
+  const { members } = await cluster.view(cluster.first)
+  const [leader, early, late] = members
+    .toSorted((a, b) => Number(b.leader) - Number(a.leader))
+    .map(({ name, url }) => ({ name, node: cluster.nodes.find(({ port }) => url?.endsWith(`:${port}`))! }))
+  const mailed = ({ name }: { name: string }) =>
+    mails.filter((mail) => mail.includes(`metrics-refused on ${name}`))
+  await early!.node.http().call('/metrics', {})
+  await eventually("a follower's alert", async () => mailed(early!).length > 0)
+  // A second mail follows the record of the first.
+  await leader!.node.http().call('/metrics', {})
+  await eventually("the leader's alert", async () => mailed(leader!).length > 0)
+
+  await leader!.node.stop()
+  await cluster.writesWithout(leader!.node)
+  await late!.node.http().call('/metrics', {})
+  await eventually('an alert after the failover', async () => mailed(late!).length > 0)
+  const { alerts } = await cluster.api(late!.node).alerts.list.query()
+  expect(alerts).toContainEqual(expect.objectContaining({ code: 'metrics-refused', node: early!.name }))
+  expect([leader!, early!, late!].map((each) => mailed(each).length)).toEqual([1, 1, 1])
 })
