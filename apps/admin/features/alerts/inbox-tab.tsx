@@ -27,7 +27,7 @@ const muteChoices = [
 const openColumns: Column<NodeAlert>[] = [
   { key: 'level', title: t`Level`, modifier: 'nowrap', cell: (row) => <Level alert={row} /> },
   { key: 'message', title: t`Alert`, width: 50, modifier: 'breakWord', cell: (row) => row.message },
-  { key: 'node', title: t`Node`, cell: (row) => row.node, sort: (row) => row.node },
+  { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node, sort: (row) => row.node },
   {
     key: 'since',
     title: t`Since`,
@@ -35,12 +35,12 @@ const openColumns: Column<NodeAlert>[] = [
     cell: (row) => <RelativeTime at={row.since} />,
     sort: (row) => row.since,
   },
-  { key: 'remedy', title: t`Remedy`, cell: (row) => <Remedy alert={row} /> },
+  { key: 'remedy', title: t`Remedy`, modifier: 'nowrap', cell: (row) => <Remedy alert={row} /> },
 ]
 
 const resolvedColumns: Column<ResolvedAlert>[] = [
   { key: 'message', title: t`Alert`, width: 60, modifier: 'breakWord', cell: (row) => row.message },
-  { key: 'node', title: t`Node`, cell: (row) => row.node },
+  { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node },
   {
     key: 'resolved',
     title: t`Resolved`,
