@@ -22,7 +22,7 @@ export const paths = {
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
   /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */
   confirmNetwork: (token: string) => `/confirm-network#${token}`,
-  alerts: () => '/alerts',
+  alerts: (tab?: 'notifications') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
   /** Singular, because the node serves backup files below `/backups/`. */
   backups: () => '/backup',
   updates: () => '/updates',
