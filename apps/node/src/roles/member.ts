@@ -25,7 +25,9 @@ import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { MemberCluster } from '../services/cluster/member-cluster.ts'
 import { copiesPart } from '../services/copies/copies-part.ts'
+import { ConnectionRecorder } from '../services/devices/connection-recorder.ts'
 import { devicesPart } from '../services/devices/devices.ts'
+import { OfflineAlerts } from '../services/devices/offline-alerts.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { edgesParts } from '../services/edges/edges-parts.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
@@ -128,6 +130,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     fileCopies,
     new Intake({ ...shared, uploads: files.uploads }),
     devicesPart(shared),
+    new ConnectionRecorder(shared),
+    new OfflineAlerts(shared),
     new SettingsService(shared),
     overviewPart(shared),
     new Retention(shared),

@@ -14,12 +14,13 @@ import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { messageServices } from '../services/messages/message-services.ts'
 import { NodeCalls } from '../services/nodes/node-calls.ts'
 import { Overview } from '../services/overview/overview.ts'
+import { defaultSite, lastSiteReader } from '../services/presence/last-sites.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
 import { SnmpUsers } from '../services/tokens/snmp-users.ts'
 import { Trial } from '../services/updates/trial.ts'
 
-const siteName = 'main'
+const siteName = defaultSite
 
 interface SharedOptions {
   config: Config
@@ -49,7 +50,7 @@ export function sharedServices(
   })
   const signIn = signInServices(core, { home, lineShares, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
-  const presence = new Presence({ directory, log, clock, site: siteName })
+  const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
   const messaging = messageServices(core, {
     budgets,
@@ -57,7 +58,7 @@ export function sharedServices(
     spread,
     audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,
   })
-  const overview = new Overview({ ...core, config, standing, parts, httpsPort })
+  const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
   const closed = () => standing.unfit() ?? trial.closed

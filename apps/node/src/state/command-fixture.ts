@@ -243,6 +243,19 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   }),
   'device.approve': fc.record({ id: deviceId, certificate }),
   'device.revoke': fc.record({ id: deviceId, reason: line }),
+  'device.setOfflineAlert': fc.record({ id: deviceId, minutes: fc.constantFrom(null, 5) }),
+  'device.recordConnections': fc.record({
+    connections: fc.array(
+      fc.record({
+        deviceId,
+        startedAt: fc.nat(3),
+        endedAt: fc.option(fc.nat()),
+        ...{ address: line, node: line, site: line, client: line },
+      }),
+      { maxLength: 2 },
+    ),
+    sites: fc.array(fc.record({ personId, site: line }), { maxLength: 2 }),
+  }),
   'device.update': fc.record(
     { id: deviceId, name: line, site: line, tags: fc.array(line, { maxLength: 2 }) },
     { requiredKeys: ['id'] },

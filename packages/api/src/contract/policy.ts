@@ -210,6 +210,8 @@ export const policy = {
   'devices.mine': { who: 'session', result: 'own' },
   'devices.list': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
   'devices.get': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.connections': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.setOfflineAlert': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'devices.approve': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'devices.revoke': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'devices.update': { who: ['owner', 'security', 'operator'], result: 'runs' },
