@@ -38,6 +38,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   chain: 'operating/cluster#check-the-status',
   clock: 'operating/troubleshooting#wrong-time',
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
+  'device-offline': 'operating/people-and-devices#offline-devices',
+  'devices-offline': 'operating/people-and-devices#offline-devices',
   disk: 'operating/troubleshooting#disk-full',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',

@@ -40,6 +40,8 @@ export const paths = {
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),
   devices: (device?: string) => withId('/devices', device),
+  /** Opens the approval dialog of a pending device. */
+  approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,
   channels: (channel?: string) => withId('/channels', channel),
   storedFiles: (file?: string) => withId('/stored-files', file),
   audit: (seq?: number) => withId('/audit', seq?.toString()),

@@ -65,6 +65,7 @@ export function BulkDialog<Row>({ action, rows, nameOf, rowKey, onFinished, onCl
                 ? t`${names} and ${{ more: (total - namesShown).toLocaleString() }} more`
                 : names}
             </p>
+            {action.details?.(targets)}
             {action.body}
             {skipped > 0 && (
               <p className="hf-subtle">

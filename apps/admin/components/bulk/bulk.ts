@@ -9,6 +9,8 @@ export interface BulkAction<Row> {
   question: (count: number) => string
   /** The consequences, and any fields that the action needs. */
   body?: ReactNode
+  /** Facts about each affected row that must be checked before confirming. */
+  details?: (rows: Row[]) => ReactNode
   /** False while a field in `body` is incomplete. */
   isReady?: boolean
   isDanger?: boolean

@@ -244,5 +244,9 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Device revoked`,
     meaning: t`The device was disconnected, and its key is permanently rejected.`,
   },
+  'device.offline-alert-set': {
+    title: t`Offline alert changed`,
+    meaning: t`The device’s offline alert was set, changed or turned off.`,
+  },
   'device.updated': { title: t`Device changed`, meaning: t`The device’s name, site or tags changed.` },
 }
