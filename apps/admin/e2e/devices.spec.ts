@@ -172,7 +172,7 @@ test('devices are approved by code, and one that goes offline is listed, watched
   const ana = await addTalker(browser, node, 'Ana Keller')
   const ben = await addTalker(browser, node, 'Ben Osei')
   const [radio, spare] = [await enrol(ana.page, node.url), await enrol(ben.page, node.url)]
-  const code = await ana.page.getByText(/^\d{4}( \d{4}){4}$/).innerText()
+  const code = (await ana.page.getByText(/^\d{4}( \d{4}){4}$/).textContent()) ?? 'no code'
   await expect(ana.page.getByRole('img', { name: 'QR code that opens the approval' })).toBeVisible()
   await ana.page.screenshot({ path: '/tmp/dev_enrol.png' }) // SHOT
   await signIn(context, node)
