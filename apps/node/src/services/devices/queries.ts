@@ -48,24 +48,18 @@ export class DeviceQueries {
   private readonly offlinePage: Statement<unknown[], string>
   private readonly listed: Statement<[string], Stored<DeviceView>>
   private readonly newest: Statement<[string, number], DeviceConnection>
-  private readonly count: Statement<unknown[], number>
   private readonly held: Statement<[string], Stored<DeviceDetail>>
   private readonly one: Statement<[string], Stored<DeviceDetail> & Key>
   private readonly presence: DevicePresence
 
   constructor(db: Database, presence: DevicePresence) {
-    // Only ids are sorted, which keeps late pages quick.
+    // One pass over the ids gives both the page and the total.
     const ids = (order: string) =>
-      db
-        .prepare<unknown[], string>(
-          `SELECT device.id ${from} ${matching} ${order} LIMIT @limit OFFSET @offset`,
-        )
-        .pluck()
+      db.prepare<unknown[], string>(`SELECT device.id ${from} ${matching} ${order}`).pluck()
     this.page = ids(newestFirst)
     this.offlinePage = ids(lastSeenFirst)
     this.listed = db.prepare(`SELECT ${view} ${from} WHERE device.id = ?`)
     this.newest = db.prepare(newestConnections)
-    this.count = db.prepare<unknown[], number>(`SELECT count(*) ${from} ${matching}`).pluck()
     this.held = db.prepare(`SELECT ${view}, certificate ${from} WHERE personId = ? ${newestFirst}`)
     this.one = db.prepare(`SELECT ${view}, certificate, publicKey ${from} WHERE device.id = ?`)
     this.presence = presence
@@ -74,10 +68,13 @@ export class DeviceQueries {
   list({ status, person, text, offline, limit, offset }: DevicesQuery): Page<DeviceView> {
     const connected = offline ? JSON.stringify([...this.presence.connectedDevices()]) : null
     const where = { status: status ?? null, person: person ?? null, text: text ?? null, connected }
-    const ids = (offline ? this.offlinePage : this.page).all({ ...where, limit, offset })
+    const ids = (offline ? this.offlinePage : this.page).all(where)
     return {
-      rows: ids.flatMap((id) => this.listed.get(id) ?? []).map((row) => this.view(row)),
-      total: this.count.get(where) ?? 0,
+      rows: ids
+        .slice(offset, offset + limit)
+        .flatMap((id) => this.listed.get(id) ?? [])
+        .map((row) => this.view(row)),
+      total: ids.length,
     }
   }
 

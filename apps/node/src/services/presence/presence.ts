@@ -26,7 +26,7 @@ const storeMs = 60_000
 const maxSeen = 1000
 
 /** Name of a browser that is not enrolled as a device. */
-const pageClient = `holdfast-browser/${version}`
+const pageClient = 'holdfast-browser'
 
 /** A client's own name as other nodes get it. */
 const clientLength = 200
@@ -50,7 +50,7 @@ export class Presence {
   private readonly clock: Clock
   private readonly site: string
   private readonly storedSite: PresenceOptions['lastSite']
-  /** Sites of connections that ended since this process started; newer than the stored ones. */
+  /** Each person's last site: read once from the database, then updated as connections end. */
   private readonly lastSites = new Map<string, string>()
   private observer: ConnectionObserver | null = null
   private readonly here = new Map<string, Set<Attendance>>()
@@ -291,7 +291,8 @@ export class Presence {
     if (signal.aborted) return
     const { personId, deviceId, remote = '' } = caller
     const openedAt = this.clock.monotonic()
-    const page = { personId, deviceId, client: pageClient, away, openedAt, meta: { remote } }
+    const client = deviceId === null ? pageClient : `${pageClient}/${version}`
+    const page = { personId, deviceId, client, away, openedAt, meta: { remote } }
     this.connected(page)
     try {
       yield 'here'
@@ -316,15 +317,11 @@ export class Presence {
       devices.push({ ...this.shown(device), node: this.nameOf(device.nodeId) })
     const lastSeenAt = this.personSeenAt(person)
     const hasLeft = devices.length === 0 && lastSeenAt !== null && person.status !== 'erased'
-    const lastSite =
-      hasLeft && this.storedSite && (this.lastSites.get(person.id) ?? this.storedSite(person.id))
-    return {
-      person: person.id,
-      state: this.of(person.id),
-      lastSeenAt,
-      ...(lastSite && { lastSite }),
-      devices,
-    }
+    const state: PresenceState = { person: person.id, state: this.of(person.id), lastSeenAt, devices }
+    if (!hasLeft || this.storedSite === undefined) return state
+    state.lastSite = this.lastSites.get(person.id) ?? this.storedSite(person.id)
+    this.lastSites.set(person.id, state.lastSite)
+    return state
   }
 
   private ended(personId: string, connection: ObservedConnection, at: number): void {
