@@ -31,11 +31,12 @@ test('every member knows where a device is connected, and since when it is offli
     [edge.node, { node: 'pier', site: 'pier' }],
   ] as const) {
     const client = node.sdk({ ...anna, token }, { deviceKey, program: 'tablet/2.1' })
+    client.start()
     await eventually('the connection is stored', async () => (await newest())?.endedAt === null)
     expect(await newest()).toMatchObject({ ...origin, address: '127.0.0.1' })
     expect((await newest())?.client).toContain('tablet/2.1')
     await eventually('the device is online', async () => (await offline()).length === 0)
-    await client.close()
+    client.close()
     await eventually('its end is stored', async () => (await newest())?.endedAt)
     await eventually('the device is offline', async () => (await offline()).includes(id))
   }
