@@ -174,7 +174,6 @@ test('devices are approved by code, and one that goes offline is listed, watched
   const [radio, spare] = [await enrol(ana.page, node.url), await enrol(ben.page, node.url)]
   const code = (await ana.page.getByText(/^\d{4}( \d{4}){4}$/).textContent()) ?? 'no code'
   await expect(ana.page.getByRole('img', { name: 'QR code that opens the approval' })).toBeVisible()
-  await ana.page.screenshot({ path: '/tmp/dev_enrol.png' }) // SHOT
   await signIn(context, node)
   await page.goto(`${node.url}/devices`)
   await page
@@ -202,7 +201,6 @@ test('devices are approved by code, and one that goes offline is listed, watched
   const row = page.getByRole('row', { name: new RegExp(radio) })
   await expect(row).toContainText(/127\.0\.0\.1|::1/)
   await expect(page.getByRole('row', { name: new RegExp(spare) })).toHaveCount(0)
-  await page.screenshot({ path: '/tmp/dev_list.png' }) // SHOT
   const download = page.waitForEvent('download')
   await page.getByRole('button', { name: 'Export CSV' }).click()
   const csv = await readFile(await (await download).path(), 'utf8')
@@ -216,6 +214,5 @@ test('devices are approved by code, and one that goes offline is listed, watched
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('After 15 minutes')).toBeVisible()
   await expect(page.getByRole('link', { name: 'Offline alert changed' })).toBeVisible()
-  await page.screenshot({ path: '/tmp/dev_panel.png' }) // SHOT
   await expectAccessible(page)
 })
