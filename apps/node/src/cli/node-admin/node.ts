@@ -1,4 +1,6 @@
 import { Command } from 'commander'
+import { nodeLogsCommand } from './logs.ts'
+import { nodeRestartCommand } from './restart.ts'
 import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
 
 export function nodeCommand(): Command {
@@ -6,4 +8,6 @@ export function nodeCommand(): Command {
     .addCommand(nodeSettingsCommand())
     .addCommand(nodeSetCommand())
     .addCommand(nodeUnsetCommand())
+    .addCommand(nodeLogsCommand())
+    .addCommand(nodeRestartCommand())
 }
