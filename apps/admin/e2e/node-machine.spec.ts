@@ -37,7 +37,6 @@ test('an appliance gets a static address and time servers, and reboots', async (
     (await page.getByRole('link', { name: 'Confirm at 10.0.0.5' }).getAttribute('href')) ?? '',
   )
   await expectAccessible(page)
-  await page.screenshot({ path: '/tmp/mach-shot.png' })
 
   await test.step('the link confirms without a session, but only with its token', async () => {
     const other = await browser.newPage()
