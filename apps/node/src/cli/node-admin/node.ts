@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { nodeLogsCommand } from './logs.ts'
+import { nodeLogsCommand, nodeSupportBundleCommand } from './logs.ts'
 import { nodeRestartCommand } from './restart.ts'
 import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
 
@@ -9,5 +9,6 @@ export function nodeCommand(): Command {
     .addCommand(nodeSetCommand())
     .addCommand(nodeUnsetCommand())
     .addCommand(nodeLogsCommand())
+    .addCommand(nodeSupportBundleCommand())
     .addCommand(nodeRestartCommand())
 }
