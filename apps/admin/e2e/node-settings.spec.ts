@@ -33,7 +33,6 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
   socket.send('<11>On battery', port, '127.0.0.1', () => socket.close())
   await expect(page.getByRole('row', { name: /127\.0\.0\.1/ })).toContainText('No program has this address')
   await expectAccessible(page)
-  await page.screenshot({ path: '/tmp/conf-inputs.png' }) // SHOT
 
   await page.getByRole('tab', { name: 'Settings' }).click()
   await expect(page.getByRole('row', { name: /^etcdPath/ })).toContainText('Locked')
@@ -43,11 +42,6 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
   await expect(page.getByText('After restart: 200')).toBeVisible()
   await expect(page.getByRole('button', { name: 'Restart service…' })).toBeVisible()
   await expectAccessible(page)
-  await page.setViewportSize({ width: 1280, height: 1500 }) // SHOT
-  await page.screenshot({ path: '/tmp/conf-settings.png' }) // SHOT
-  await page.setViewportSize({ width: 390, height: 1200 }) // SHOT
-  await page.screenshot({ path: '/tmp/conf-narrow.png' }) // SHOT
-  await page.setViewportSize({ width: 1280, height: 800 }) // SHOT
   await page.getByRole('button', { name: 'Reset maxConnectionsPerAddress' }).click()
   await dialog.getByRole('button', { name: 'Reset' }).click()
   await expect(page.getByText('Restart required')).toBeHidden()
