@@ -69,6 +69,11 @@ export class LogFiles {
     this.write(ownLine('fatal', message, { err: { stack } }))
   }
 
+  /** The counterpart of the banner on standard error, which is not stored because it may contain the set-up code. */
+  writeStarted(fields: { version: string; url: string }): void {
+    this.write(ownLine('info', 'started', fields))
+  }
+
   flush(): Promise<void> {
     this.#flushed = this.#flushed.then(() => this.#drain())
     return this.#flushed

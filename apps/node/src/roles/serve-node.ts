@@ -56,6 +56,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     throw error
   })
   const url = urlOf(config.host, port)
+  if (logger.isLevelEnabled('info')) logFiles.writeStarted({ version, url })
   process.on('SIGUSR2', () => void serving.setBack())
   await manager.ready(`serving ${url}`)
   return {
