@@ -1,7 +1,11 @@
-import { hasMachineRequest, machineStatus } from '../../node/src/machine/machine-request.ts'
-import { NetworkMachine } from '../../node/src/machine/network/network-fixture.ts'
-import { savedCards, savedTimeServers } from '../../node/src/machine/network/saved-network.ts'
-import { serveMachineRequest } from '../../node/src/machine/serve-machine-request.ts'
+import {
+  hasMachineRequest,
+  machineStatus,
+  NetworkMachine,
+  savedCards,
+  savedTimeServers,
+  serveMachineRequest,
+} from '../../node/test/machine-root.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { nodeName, startNode } from './node.ts'

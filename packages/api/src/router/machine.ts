@@ -6,7 +6,7 @@ import {
   timeServersChange,
 } from '../contract/machine.ts'
 import { nodeTarget } from '../contract/nodes.ts'
-import { procedure, router } from './trpc.ts'
+import { open, procedure, router } from './trpc.ts'
 
 const target = nodeTarget.prefault({})
 
@@ -18,7 +18,7 @@ export const machine = router({
   confirmNetwork: procedure
     .input(networkDecision)
     .mutation(({ ctx, input }) => ctx.services.machine.confirmNetwork(input, ctx.caller)),
-  confirmNetworkByToken: procedure
+  confirmNetworkByToken: open
     .input(networkToken)
     .mutation(({ ctx, input }) => ctx.services.machine.confirmNetworkByToken(input)),
   revertNetwork: procedure
