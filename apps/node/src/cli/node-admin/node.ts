@@ -2,9 +2,11 @@ import { Command } from 'commander'
 import { nodeLogsCommand, nodeSupportBundleCommand } from './logs.ts'
 import { nodeRestartCommand } from './restart.ts'
 import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
+import { nodeStatusCommand } from './status.ts'
 
 export function nodeCommand(): Command {
   return new Command('node')
+    .addCommand(nodeStatusCommand())
     .addCommand(nodeSettingsCommand())
     .addCommand(nodeSetCommand())
     .addCommand(nodeUnsetCommand())
