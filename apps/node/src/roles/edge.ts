@@ -71,6 +71,7 @@ export async function edge(
   const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
+  shared.nodeCalls.identifyAsEdge(edgeId)
   shareAlerts(shared)
   const line = linePart(shared)
   const requests = new HomeRequests({

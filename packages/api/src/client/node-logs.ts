@@ -32,7 +32,7 @@ export async function createSupportBundle(
 ): Promise<{ fileName: string; text: string }> {
   const report = await api.nodeLogs.supportReport.mutate(target)
   const { nodeId, nodeName, now } = report.status
-  const { lines } = await readNodeLog(api, { node: nodeId }, bundleLines)
+  const { lines } = await readNodeLog(api, { node: target.node ?? nodeId }, bundleLines)
   const time = new Date(now).toISOString().replaceAll(/[-:]|\.\d+/g, '')
   return {
     fileName: `holdfast-support-${nodeName.replaceAll(/[^\w-]/g, '_')}-${time}.json`,

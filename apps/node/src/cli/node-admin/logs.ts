@@ -59,7 +59,7 @@ async function logs(flags: LogsFlags): Promise<void> {
     for (const line of lines) flags.json ? printJson(line) : print(logLineText(line))
   }
   // A cursor is valid on one node only, and the client may fail over to another between calls.
-  const node = flags.node ?? (await api.overview.status.query()).nodeId
+  const node = flags.node ?? (await api.nodeStatus.get.query({})).status.nodeId
   const filter = { node, level: flags.level, search: flags.search }
   const existing = await readNodeLog(api, filter, flags.lines)
   show(existing.lines)

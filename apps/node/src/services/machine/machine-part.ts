@@ -14,7 +14,8 @@ import { callerActor } from '../../state/commands.ts'
 import type { NodeCalls, NodeRef } from '../nodes/node-calls.ts'
 import { LocalMachine } from './local-machine.ts'
 
-interface MachineOptions extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock'> {
+interface MachineOptions
+  extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock' | 'logger'> {
   config: Pick<Config, 'trustedProxies'>
   nodeCalls: NodeCalls
   parts: Pick<Parts, 'tell'>
@@ -76,7 +77,7 @@ export function edgeMachinePart(options: MachineOptions): Part {
 
 /** Network, time servers and power of any node's machine. */
 export function machinePart(options: MachineOptions): Part {
-  const { folder, proposer, nodeCalls, config } = options
+  const { folder, proposer, nodeCalls, config, logger } = options
   const operations = machineOperations(options)
   /** The latest network change that was requested through this node, by the ID of its target. */
   const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
@@ -105,7 +106,15 @@ export function machinePart(options: MachineOptions): Part {
     const isDirect = target.id === folder.identity.nodeId && config.trustedProxies.length === 0
     const input = { request, client: isDirect ? caller.remote.replace(/^::ffff:/, '') : null }
     await operations.check(target.id, input)
-    await audit(target, request, caller)
+    await audit(target, request, caller).catch((error: unknown) => {
+      // The last node of a cluster has no quorum when its turn to shut down comes.
+      if (request.do !== 'power' || !(error instanceof HoldfastError) || error.code !== 'no-quorum')
+        throw error
+      logger.warn(
+        { node: target.name, action: request.action, by: caller.personId },
+        'a power request has no audit event, because there is no quorum',
+      )
+    })
     await operations.submit(target.id, input)
   }
 

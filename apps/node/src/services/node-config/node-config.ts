@@ -12,6 +12,7 @@ import {
   type Platform,
   settingChange,
   settingText,
+  settingTextSchema,
 } from '@holdfast/api/contract/node-config'
 import * as z from 'zod'
 import type { Config } from '../../config/config.ts'
@@ -50,6 +51,8 @@ export interface NodeConfigOptions {
   clock: Pick<Clock, 'now'>
   logger: Logger
 }
+
+const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().max(253)).max(32), z.null()])
 
 type Inputs = Pick<Intake, 'ports' | 'activity'>
 
@@ -157,17 +160,16 @@ function nodeConfigApi(
       const { setting, before } = await operations.set(id, { ...change, client })
       const revert = () =>
         operations.set(id, {
-          key: setting.key,
+          key: change.key,
           value: before.source === 'file' ? settingText(before.configured) : null,
           expected: settingText(setting.configured),
           client,
         })
-      await audit(
-        id,
-        caller,
-        { [setting.key]: { before: before.configured, after: setting.configured } },
-        revert,
+      // An edge node's reply is not trusted to name the setting, or to bound the audit event.
+      const [from, to] = [before, setting].map(({ configured }) =>
+        valueSchema.catch('(invalid)').parse(configured),
       )
+      await audit(id, caller, { [change.key]: { before: from, after: to } }, revert)
       return setting
     },
     createMetricsToken: async ({ node }, caller) => {

@@ -70,13 +70,18 @@ export class NodeStatus implements Part {
   }
 
   async view(): Promise<NodeStatusView> {
-    const { overview, folder } = this.#o
+    const { overview, folder, nodeCalls } = this.#o
+    const { id: nodeId, name: nodeName } = nodeCalls.find(undefined)
     const [{ history: _, ...status }, usage, health] = await Promise.all([
       overview.status(),
       this.#usage.read(),
       readDiskHealth(folder.path),
     ])
-    return { role: this.#role(), status, disk: { usage, health: { ...health, ...this.#testWrite } } }
+    return {
+      role: this.#role(),
+      status: { ...status, nodeId, nodeName },
+      disk: { usage, health: { ...health, ...this.#testWrite } },
+    }
   }
 
   charts(range: ChartRange): ChartsView {

@@ -23,6 +23,7 @@ export class NodeCalls {
   readonly #directory: Directory
   readonly #handlers = new Map<string, (input: unknown) => unknown>()
   #transport: NodeTransport | null = null
+  #edgeId: string | null = null
 
   constructor({ folder, directory }: { folder: Pick<DataFolder, 'identity'>; directory: Directory }) {
     this.#folder = folder
@@ -38,22 +39,40 @@ export class NodeCalls {
     this.#handlers.set(operation, (input) => handler(schema.parse(input)))
     return async (name, input) => {
       const node = this.find(name)
-      if (node.id === this.#folder.identity.nodeId) return await handler(input)
+      if (node.id === this.#self().id) return await handler(input)
       if (this.#transport === null)
         throw new HoldfastError('busy', `The node ${node.name} cannot be reached from this node.`)
       return (await this.#transport(node, operation, input)) as Result
     }
   }
 
-  /** @throws HoldfastError `not-found` */
+  /** @throws HoldfastError `not-found`, or `conflict` for a name that a member and an edge node share */
   find(nameOrId: string | undefined): NodeRef {
-    const { nodeId, nodeName } = this.#folder.identity
-    const self = { id: nodeId, name: nodeName }
+    const self = this.#self()
     if (nameOrId === undefined) return self
     const nodes = [self, ...this.#directory.nodes.values(), ...this.#directory.edges.values()]
-    const node = nodes.find(({ id, name }) => id === nameOrId || name === nameOrId)
-    if (node === undefined) throw new HoldfastError('not-found', `There is no node named ${nameOrId}.`)
-    return { id: node.id, name: node.name }
+    const [node, ...others] = nodes.filter(({ id, name }) => id === nameOrId || name === nameOrId)
+    const namesake = others.find(({ id }) => id !== node?.id)
+    if (namesake !== undefined)
+      throw new HoldfastError(
+        'conflict',
+        `2 nodes are named ${nameOrId}. Use the command line with --node ${node?.id} or --node ${namesake.id}.`,
+      )
+    if (node !== undefined) return { id: node.id, name: node.name }
+    const { nodeId, nodeName } = this.#folder.identity
+    if (nameOrId === nodeId || nameOrId === nodeName) return self
+    throw new HoldfastError('not-found', `There is no node named ${nameOrId}.`)
+  }
+
+  /** The facility knows an edge node by its directory entry, not by the id and name in its data folder. */
+  identifyAsEdge(edgeId: string): void {
+    this.#edgeId = edgeId
+  }
+
+  #self(): NodeRef {
+    const { nodeId, nodeName } = this.#folder.identity
+    if (this.#edgeId === null) return { id: nodeId, name: nodeName }
+    return { id: this.#edgeId, name: this.#directory.edges.get(this.#edgeId)?.name ?? nodeName }
   }
 
   use(transport: NodeTransport): void {
