@@ -34,6 +34,10 @@ function remedyPage({ code, node }: Subject): PageLink {
       return { label: t`Open overview`, path: paths.overview() }
     case 'device-offline':
       return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
+    case 'devices-offline':
+      return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
+    case 'input-port':
+      return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
     case 'edge-copy':
     case 'site-disconnected':
       return { label: t`Open topology`, path: paths.topology() }

@@ -24,8 +24,14 @@ export const severity = (level: Alert['level']): number => alertLevels.indexOf(l
 /** A code without its suffix: `device-offline` of `device-offline:d_0m…`. */
 export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 
-/** Identifies an alert within the facility. */
-export const alertKey = ({ node, code }: { node: string; code: string }): string => `${node} ${code}`
+const facilityCodes: ReadonlySet<string> = new Set(['backup-missing', 'device-offline', 'devices-offline'])
+
+/** Whether the alert is about the whole facility. The leader raises it, so its node changes with the leader. */
+export const isFacilityAlert = (code: string): boolean => facilityCodes.has(baseCode(code))
+
+/** Identifies an alert within the facility, also across a change of leader. */
+export const alertKey = ({ node, code }: { node: string; code: string }): string =>
+  isFacilityAlert(code) ? code : `${node} ${code}`
 
 export const alertCodeSchema = z.string().regex(/^[^\s\p{C}]{1,120}$/u, 'is not an alert code')
 

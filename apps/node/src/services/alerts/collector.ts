@@ -1,4 +1,10 @@
-import { alertCodeSchema, alertLevels, severity } from '@holdfast/api/contract/alerts'
+import {
+  alertCodeSchema,
+  alertKey,
+  alertLevels,
+  isFacilityAlert,
+  severity,
+} from '@holdfast/api/contract/alerts'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
@@ -45,7 +51,8 @@ export interface Collected {
 
 /** Whether an alert that is missing from the list may still be open, because its node cannot be asked. */
 export const isUndecided = ({ node, code }: OpenAlert, { absentNodes, unknownNodes }: Collected): boolean =>
-  absentNodes.includes(node) || (!absenceCodes.has(code) && unknownNodes.includes(node))
+  !isFacilityAlert(code) &&
+  (absentNodes.includes(node) || (!absenceCodes.has(code) && unknownNodes.includes(node)))
 
 export interface CollectorOptions {
   clock: Pick<Clock, 'now' | 'monotonic'>
@@ -97,10 +104,16 @@ export class AlertCollector {
     const connected = new Set(sources.map(({ id }) => id))
     for (const id of this.#fetched.keys()) if (!connected.has(id)) this.#fetched.delete(id)
     const unknownNodes: string[] = []
+    const keys = new Set(alerts.map(alertKey))
     for (const { id, name } of sources) {
       const answer = this.#fetched.get(id)?.alerts ?? null
       if (answer === null) unknownNodes.push(name)
-      else alerts.push(...answer.map((alert) => ({ ...alert, node: name })))
+      for (const alert of (answer ?? []).map((each) => ({ ...each, node: name }))) {
+        // After an election, the former leader's last answer repeats the new leader's alerts.
+        if (keys.has(alertKey(alert))) continue
+        keys.add(alertKey(alert))
+        alerts.push(alert)
+      }
     }
     alerts.sort((a, b) => severity(b.level) - severity(a.level) || a.since - b.since)
     return { ownNode: own.name, alerts, unknownNodes, absentNodes }

@@ -107,6 +107,18 @@ test('a new leader repeats nothing, waits for alerts to be raised again, and sen
   expect(world.sent).toEqual([opened, resolved])
 })
 
+test('an offline device is neither resolved nor repeated when another node becomes leader', async () => {
+  const { world, start } = facility()
+  const device = { ...disk, code: 'device-offline:d_1' }
+  await start().run(40, [device])
+  const { run } = start()
+  await run(5, [], { ownNode: 'b' })
+  await run(600, [{ ...device, node: 'b' }], { ownNode: 'b' })
+  expect(world.sent).toEqual(['Warning: device-offline:d_1 on a'])
+  await run(100, [], { ownNode: 'b', absentNodes: ['a'] })
+  expect(world.sent.slice(1)).toEqual(['Resolved: device-offline:d_1 on a'])
+})
+
 test('a follower sends nothing, but mails its own alerts while it has no quorum', async () => {
   const { world, start } = facility()
   const { run } = start()

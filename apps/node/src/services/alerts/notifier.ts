@@ -12,8 +12,8 @@ import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 import { type AlertEvent, type Notification, notificationText } from './notification.ts'
 
 export const notifierLimits = {
-  /** A node needs time to raise its alerts again after a start. Until then, a missing alert gets no all-clear. */
-  settleMs: 120_000,
+  /** A node raises its alerts again after a start, those of offline devices within 125 s. Until then, a missing alert gets no all-clear. */
+  settleMs: 130_000,
   /** The all-clear delay doubles with each recurrence within this time, up to `maxClearDelayMs`. */
   flapWindowMs: 3_600_000,
   maxClearDelayMs: 3_600_000,

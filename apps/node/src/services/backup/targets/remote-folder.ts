@@ -35,26 +35,31 @@ export const targetFullText = 'The target is full. Free space on it, or keep few
 
 const partSuffix = '.part'
 /** The end of `backupFileName`. The text before it names the facility and the node. */
-const timeSuffix = /\d{8}T\d{6}Z(-\d+)?\.hfbackup(\.part)?$/
+const timeSuffix = /\d{8}T\d{6}Z(-\d+)?\.hfbackup$/
+
+interface CopyRequest {
+  file: string
+  parts: readonly (Place | Buffer)[]
+  keep: number
+  /** The backups that this node has tried to copy, the newest first. */
+  history: readonly string[]
+}
 
 /**
- * Copies a backup with its attached files as one file, and keeps the newest `keep` copies of the same node. It never deletes one
- * of those to make space, so a failed copy loses nothing.
+ * Copies a backup with its attached files as one file, and keeps this node's newest `keep` copies. It never deletes one of those
+ * to make space, so a failed copy loses nothing. Only files in `history` are pruned: another facility or a restored node can
+ * produce the same name prefix, and a wrong clock can produce any timestamp.
  */
 export async function copyBackup(
   folder: RemoteFolder,
-  { file, parts, keep }: { file: string; parts: readonly (Place | Buffer)[]; keep: number },
+  { file, parts, keep, history }: CopyRequest,
 ): Promise<void> {
-  const prefix = file.replace(timeSuffix, '')
-  const own = (await folder.list(prefix)).filter(({ name }) => name.replace(timeSuffix, '') === prefix)
-  const stem = (name: string) => name.replace('.hfbackup', '')
-  const older = own
-    .map(({ name }) => name)
-    .filter((name) => name !== file && name.endsWith('.hfbackup'))
-    .toSorted((a, b) => (stem(a) < stem(b) ? 1 : -1))
-  const unfinished = own.map(({ name }) => name).filter((name) => name.endsWith(partSuffix))
+  const listed = await folder.list(file.replace(timeSuffix, ''))
+  const present = new Set(listed.map(({ name }) => name))
+  const older = history.filter((name) => name !== file && present.has(name))
+  const unfinished = history.map((name) => name + partSuffix).filter((name) => present.has(name))
   for (const name of [...unfinished, ...older.slice(keep)]) await folder.remove(name)
-  const existing = own.find(({ name }) => name === file)
+  const existing = listed.find(({ name }) => name === file)
   if (existing?.bytes !== lengthOfAll(parts)) await upload(folder, file, parts, existing !== undefined)
   for (const name of older.slice(keep - 1, keep)) await folder.remove(name)
 }

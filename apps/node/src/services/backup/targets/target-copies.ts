@@ -22,6 +22,9 @@ import type { TargetSettings } from './target-settings.ts'
 const retryMs = { first: 60_000, longest: 60 * 60_000 }
 /** Row of node_setting: the target's version and the backup of the last finished copy. */
 const copiedKey = 'backupCopied'
+/** Row of node_setting: the backups that this node has tried to copy, the newest first. */
+const historyKey = 'backupCopyHistory'
+const maxHistory = 2000
 
 interface TargetCopiesOptions {
   settings: TargetSettings
@@ -132,6 +135,15 @@ export class TargetCopies implements BackupTargetApi {
     }
   }
 
+  #addToHistory(file: string): string[] {
+    const { values } = this.#o
+    const known = (values.read(historyKey)?.value ?? []) as string[]
+    if (known.includes(file)) return known
+    const history = [file, ...known].slice(0, maxHistory)
+    values.note(historyKey, history)
+    return history
+  }
+
   async #copy(target: BackupTarget, file: string, signal: AbortSignal): Promise<void> {
     const { settings, kept, keep, logger } = this.#o
     using backup = await kept.find(file).catch((error: unknown) => {
@@ -143,7 +155,7 @@ export class TargetCopies implements BackupTargetApi {
     signal.throwIfAborted()
     const destination = settings.destination(target)
     using folder = settings.open(destination, signal)
-    await copyBackup(folder, { file, parts: backup.parts, keep: keep() })
+    await copyBackup(folder, { file, parts: backup.parts, keep: keep(), history: this.#addToHistory(file) })
     const place = targetLocation(destination)
     logger.info({ file, target: place }, 'backup copied')
     const { createdAt, index } = backup.about

@@ -17,7 +17,7 @@ import {
   targetSettingKeys,
 } from '../../../state/apply/backup-target.ts'
 import type { Actor } from '../../../state/commands.ts'
-import type { Directory } from '../../../state/directory.ts'
+import type { Directory, EdgeRecord } from '../../../state/directory.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../../factors/factor-key.ts'
 import type { NodeCalls } from '../../nodes/node-calls.ts'
@@ -43,6 +43,10 @@ interface Login {
   password: string | null
 }
 
+/** A gateway's disk is discarded with its container. */
+const canStoreCopies = (edge: EdgeRecord): boolean =>
+  edge.joinedAt !== null && !edge.isRelay && !edge.isGateway
+
 export class TargetSettings {
   readonly #o: TargetSettingsOptions
   /** Every core node can open this key, and it survives a restore and a change of the CA. */
@@ -67,7 +71,7 @@ export class TargetSettings {
   /** The names of the nodes that this node can copy to. */
   otherNodes(): string[] {
     const { directory, folder } = this.#o
-    const edges = [...directory.edges.values()].filter((edge) => edge.joinedAt !== null && !edge.isRelay)
+    const edges = [...directory.edges.values()].filter(canStoreCopies)
     return [...directory.nodes.values(), ...edges]
       .filter(({ id }) => id !== folder.identity.nodeId)
       .map(({ name }) => name)
@@ -141,8 +145,16 @@ export class TargetSettings {
 
   /** Adds the pinned host key and the stored password. The password goes only to the server that it was entered for. */
   #complete(input: BackupTargetInput): Login {
-    if (input.kind === 'node')
-      return { target: { kind: 'node', node: this.#o.nodeCalls.find(input.node).name }, password: null }
+    if (input.kind === 'node') {
+      const { id, name } = this.#o.nodeCalls.find(input.node)
+      const edge = this.#o.directory.edges.get(id)
+      if (edge !== undefined && !canStoreCopies(edge))
+        throw new HoldfastError(
+          'bad-request',
+          `${name} cannot store backups. Choose a cluster member, or an edge node that has joined.`,
+        )
+      return { target: { kind: 'node', node: name }, password: null }
+    }
     const { password, ...target } = input
     const { target: before } = this.stored()
     const isSameServer =
