@@ -21,6 +21,8 @@ const readers: Record<string, string> = {
   'cluster/join.ts': 'a node that has no state yet',
   'cluster/join-edge.ts': 'a node that has no state yet',
   'services/machine/machine-part.ts': 'shows it beside the time servers',
+  'services/nodes/restart.ts': 'tells one start of the node from the next',
+  'platform/log-files.ts': 'dates log lines',
   'services/time/timekeeper.ts': 'compares and sets it',
   'services/discovery/discover.ts': 'runs without a node',
   'services/discovery/discovery.ts': 'how long a sighting lasts',

@@ -1,14 +1,9 @@
 import { writeFileSync } from 'node:fs'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type MachineRequest, reportStatus } from '../../machine/machine-request.ts'
 import { NetworkMachine, staticCard } from '../../machine/network/network-fixture.ts'
 import { setCards } from '../../machine/network/saved-network.ts'
 import { LocalMachine } from './local-machine.ts'
-
-vi.mock('node:os', async (original) => ({
-  ...(await original<typeof import('node:os')>()),
-  networkInterfaces: () => ({ eno1: [{ address: '10.0.0.5', cidr: '10.0.0.5/24', family: 'IPv4' }] }),
-}))
 
 let machine: NetworkMachine
 let local: LocalMachine
@@ -19,6 +14,7 @@ beforeEach(() => {
   local = new LocalMachine({
     ...machine,
     clock: { now: () => 0 },
+    interfaces: () => ({ eno1: [{ address: '10.0.0.5', cidr: '10.0.0.5/24', family: 'IPv4' } as never] }),
     isKubernetes: false,
     clusterAddress: () => clusterAddress,
     onNewAddresses: () => {},

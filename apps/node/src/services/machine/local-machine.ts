@@ -1,3 +1,4 @@
+import type { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import {
@@ -40,6 +41,8 @@ const addressPollMs = 500
 
 export interface LocalMachineOptions {
   paths: AppliancePaths
+  /** The addresses of the cards; by default the operating system's. */
+  interfaces?: typeof networkInterfaces
   run: RunTool
   clock: Pick<Clock, 'now'>
   isKubernetes: boolean
@@ -73,12 +76,14 @@ export class LocalMachine {
     const { paths } = this.#o
     const platform = this.platform()
     if (platform !== 'appliance') {
-      const cards = networkCards(paths, { withVirtual: true }).map((card) => ({ ...card, settings: null }))
+      const cards = networkCards(paths, { withVirtual: true, interfaces: this.#o.interfaces?.() }).map(
+        (card) => ({ ...card, settings: null }),
+      )
       return { platform, cards, version: '', hasSharedAddress: false, change: null }
     }
     // Read first, so that a concurrent change makes the version outdated rather than the settings.
     const version = networkVersion(paths)
-    const cards = networkCards(paths)
+    const cards = networkCards(paths, { interfaces: this.#o.interfaces?.() })
     const change = machineStatus(paths).network
     const isPending = change?.state === 'pending'
     const settings = isPending ? change.cards : savedSettings(paths, cards)
@@ -151,7 +156,7 @@ export class LocalMachine {
       if (pendingId !== null) throw conflict('Another network change is pending. Confirm or revert it first.')
       if (request.version !== networkVersion(paths))
         throw conflict('Another administrator has changed the network settings. Review them and try again.')
-      const cards = networkCards(paths)
+      const cards = networkCards(paths, { interfaces: this.#o.interfaces?.() })
       fault =
         settingsFault(request.cards, cards) ??
         lockOutFault(request.cards, cards, client) ??
