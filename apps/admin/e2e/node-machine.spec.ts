@@ -1,11 +1,4 @@
-import {
-  hasMachineRequest,
-  machineStatus,
-  NetworkMachine,
-  savedCards,
-  savedTimeServers,
-  serveMachineRequest,
-} from '../../node/test/machine-root.ts'
+import { MachineRoot } from '../../node/test/machine-root.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { nodeName, startNode } from './node.ts'
@@ -15,12 +8,11 @@ test('an appliance gets a static address and time servers, and reboots', async (
   context,
   browser,
 }) => {
-  using machine = new NetworkMachine()
+  using machine = new MachineRoot()
   await using node = await startNode({ machineRoot: machine.root })
-  /** Stands in for the path unit. */
   const serveAsRoot = async () => {
-    await expect.poll(() => hasMachineRequest(machine.paths)).toBe(true)
-    await serveMachineRequest({ ...machine, graceMs: 0, confirmMs: 200_000 })
+    await expect.poll(() => machine.hasRequest()).toBe(true)
+    await machine.serve()
   }
   await signIn(context, node)
   await page.goto(`${node.url}/nodes?id=${nodeName}&tab=network`)
@@ -47,12 +39,12 @@ test('an appliance gets a static address and time servers, and reboots', async (
     await other.goto(`${node.url}${link.pathname}#wrong`)
     await other.getByRole('button', { name: 'Keep the new settings' }).click()
     await expect(other.getByText('This confirmation link is not valid.')).toBeVisible()
-    expect(machineStatus(machine.paths).network?.state).toBe('pending')
+    expect(machine.status().network?.state).toBe('pending')
     await other.goto(`${node.url}${link.pathname}${link.hash}`)
     await other.getByRole('button', { name: 'Keep the new settings' }).click()
     await expect(other.getByRole('heading', { name: 'Network settings saved' })).toBeVisible()
     await serving
-    expect(savedCards(machine.paths)?.[0]).toMatchObject({ addresses: ['10.0.0.5/24'], gateway: '10.0.0.1' })
+    expect(machine.savedCards()?.[0]).toMatchObject({ addresses: ['10.0.0.5/24'], gateway: '10.0.0.1' })
     await expect(page.getByRole('timer')).toBeHidden()
   })
 
@@ -61,7 +53,7 @@ test('an appliance gets a static address and time servers, and reboots', async (
   await page.getByRole('button', { name: 'Save' }).click()
   await serveAsRoot()
   await expect(page.getByText('Time servers saved')).toBeVisible()
-  expect(savedTimeServers(machine.paths)).toEqual(['10.0.0.2', 'ntp.example.lan'])
+  expect(machine.savedTimeServers()).toEqual(['10.0.0.2', 'ntp.example.lan'])
 
   await page.getByRole('tab', { name: 'Power' }).click()
   await page.getByRole('button', { name: 'Reboot…' }).click()
