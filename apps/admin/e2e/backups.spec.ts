@@ -53,7 +53,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
 }) => {
   await using node = await startNode()
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=backups`)
+  await page.goto(`${node.url}/backup`)
   await expect(page.getByText('Backups are not set up')).toBeVisible()
   await expect(page.getByRole('button', { name: 'Back up now' })).toHaveCount(0)
 
@@ -134,5 +134,6 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await expect(page.getByText('No backups yet')).toBeVisible()
 
   await page.goto(`${node.url}/`)
-  await expect(page.getByText('Newest backup')).toBeVisible()
+  await expect(page.getByRole('region', { name: 'Last backup' })).toContainText('Copy: ')
+  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
 })
