@@ -64,7 +64,7 @@ test('a device waits, is approved with its key in view, is found by status, pers
   await page.getByRole('textbox', { name: 'Site' }).fill('north gate')
   await page.getByRole('textbox', { name: 'Tags' }).fill('patrol, spare')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(detail.getByText('north gate')).toBeVisible()
+  await expect(detail.getByText('north gate', { exact: true })).toBeVisible()
   await expect(detail.getByText('patrol')).toBeVisible()
 
   await detail.getByRole('button', { name: 'Revoke…' }).click()
@@ -180,6 +180,7 @@ test('devices are approved by code, and one that goes offline is listed, watched
     .getByRole('row', { name: new RegExp(radio) })
     .getByRole('button', { name: radio })
     .click()
+  await expect(page).toHaveURL(/\?id=/)
   // The address in the QR code.
   await page.goto(`${page.url()}&approve=1`)
   await expect(page.getByRole('dialog', { name: `Approve “${radio}”?` })).toContainText(code)

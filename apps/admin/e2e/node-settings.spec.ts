@@ -2,12 +2,13 @@ import { createSocket } from 'node:dgram'
 import { freePort } from '../../node/test/free-ports.ts'
 import { asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
 
 test('an owner turns on syslog from the token dialog, changes a setting and generates a metrics token', async ({
   page: tokens,
   context,
-  node,
 }) => {
+  await using node = await startNode()
   await asOwner(node, (call) => call('channels.create', { name: 'ups-alarms', kind: 'group' }))
   await signIn(context, node)
   await tokens.goto(`${node.url}/settings?tab=tokens`)

@@ -1,13 +1,13 @@
 import { readFile } from 'node:fs/promises'
 import { asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { facility } from './node.ts'
+import { facility, startNode } from './node.ts'
 
 test('all matching people are exported, grouped and suspended, and a failed row stays selected', async ({
   page,
   context,
-  node,
 }) => {
+  await using node = await startNode()
   const crew = `crew-${process.pid}`
   const ids = await asOwner(node, async (call) => {
     await call('groups.create', { name: crew })
@@ -91,7 +91,7 @@ test('an import prints one invitation per person', async ({ page, context, node 
 })
 
 test('programs are listed apart from people', async ({ page, context, node }) => {
-  const name = `ups-${process.pid}`
+  const name = `sensor-${process.pid}`
   await asOwner(node, async (call) => {
     const channel = await call<{ id: string }>('channels.create', { name, kind: 'group' })
     await call('tokens.create', { name, channels: [channel.id], can: ['post'] })

@@ -1,6 +1,7 @@
 import type { APIResponse } from '@playwright/test'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
 import { addTalker } from './talk.ts'
 
 test('who comes and goes is seen live, can be found and counted', async ({
@@ -51,8 +52,9 @@ test('regression: the list of people shows who comes and goes at once, not when 
   browser,
   page,
   context,
-  node,
 }) => {
+  // On the shared node, the row may be on the second page.
+  await using node = await startNode()
   const bo = await addTalker(browser, node, `Bo Presence ${process.pid}`)
   await signIn(context, node)
   let asked: Promise<APIResponse> | undefined
