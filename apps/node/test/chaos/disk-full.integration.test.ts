@@ -170,7 +170,7 @@ test('regression: whatever one person announces, others have room for their file
 test('regression: a node starts where not a byte is left, on what it kept back', async () => {
   using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), volumeMib)
   const ballast = join(volume.dataDir, 'ballast')
-  writeFileSync(ballast, Buffer.alloc(mib))
+  writeFileSync(ballast, Buffer.alloc(2 * mib))
   await makeRoomToStart(volume.dataDir)
   expect(existsSync(ballast)).toBe(true)
   volume.fill(0)
