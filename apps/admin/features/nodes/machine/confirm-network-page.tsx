@@ -4,6 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Stack } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
+import { useEffect, useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { EntryFrame } from '../../../components/entry-frame.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
@@ -12,6 +13,9 @@ import { paths } from '../../../lib/paths.ts'
 
 /** Opened at the node's new address, where the browser has no session. The token is the fragment of the address. */
 export function ConfirmNetworkPage() {
+  // The prerendered button would ignore a click until the scripts have loaded, while the countdown runs.
+  const [isHydrated, setIsHydrated] = useState(false)
+  useEffect(() => setIsHydrated(true), [])
   const confirm = useMutation({
     mutationFn: () => api.machine.confirmNetworkByToken.mutate({ token: window.location.hash.slice(1) }),
   })
@@ -30,7 +34,7 @@ export function ConfirmNetworkPage() {
     >
       <Stack hasGutter>
         <FailureAlert error={confirm.error} />
-        <BusyButton isBlock isBusy={confirm.isPending} onClick={() => confirm.mutate()}>
+        <BusyButton isBlock isBusy={!isHydrated || confirm.isPending} onClick={() => confirm.mutate()}>
           <Trans>Keep the new settings</Trans>
         </BusyButton>
       </Stack>
