@@ -67,18 +67,15 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   }
   // The disk has 2 GB to read, and nobody carries one that was made fast.
   const carried = made.filter((file) => !fast || file !== raw)
-  await step('Writing and signing checksums', () => sums(out, carried, { keys, version }))
+  await step('Writing and signing checksums', () => sums(out, carried, keys))
   return made.map((file) => ({ file, bytes: statSync(file).size }))
 }
 
-/** The next build overwrites SHA256SUMS; the copy with the version in its name stays with that version's files. */
-async function sums(out, files, { keys, version }) {
+async function sums(out, files, keys) {
   const lines = []
   for (const file of files) lines.push(`${await sha256(file)}  ${file.slice(out.length + 1)}\n`)
-  for (const name of ['SHA256SUMS', `holdfast-${version}.SHA256SUMS`]) {
-    writeFileSync(join(out, name), lines.join(''))
-    await signFile(keys, join(out, name))
-  }
+  writeFileSync(join(out, 'SHA256SUMS'), lines.join(''))
+  await signFile(keys, join(out, 'SHA256SUMS'))
 }
 
 export async function main(args) {
@@ -107,6 +104,5 @@ export async function main(args) {
   })
   if (values.clean) rmSync(values.work, { recursive: true, force: true })
   for (const { file, bytes } of made) console.log(`${(bytes / 1e6).toFixed(1).padStart(8)} MB  ${file}`)
-  console.log('docs/operating/install.md describes each file.')
   console.log(`Built in ${seconds(performance.now() - startedAt)}`)
 }

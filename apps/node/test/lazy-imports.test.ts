@@ -12,7 +12,6 @@ const heavy = [
   'aedes',
   'smtp-server',
   'postal-mime',
-  'nodemailer',
   '@peculiar/asn1-cms',
   '@peculiar/x509',
 ]

@@ -1,31 +1,20 @@
 'use client'
 
-import type { PersonView } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { Facts } from '../../components/facts.tsx'
-import { InvitationDialog } from './invitation/invitation-dialog.tsx'
-import { PrintInvitations } from './invitation/print-invitations.tsx'
 
-export interface NewPassword {
-  person: Pick<PersonView, 'name' | 'displayName' | 'kind' | 'mustChange'>
+interface PasswordShownProps {
+  name: string
   password: string
-  isGenerated: boolean
+  onClose: () => void
 }
 
-/** Follows a new password: shows a generated one once, and offers a person's invitation. */
-export function PasswordShown({
-  person,
-  password,
-  isGenerated,
-  onClose,
-}: NewPassword & { onClose: () => void }) {
-  const { name } = person
-  const invitee = person.kind === 'person' ? { ...person, password } : null
-  if (!isGenerated) return invitee && <InvitationDialog person={invitee} onClose={onClose} />
+/** The one time that a password made here is seen. */
+export function PasswordShown({ name, password, onClose }: PasswordShownProps) {
   return (
     <OnceDialog variant="small" isOpen aria-labelledby="password-title">
       <ModalHeader title={t`Password for ${name}`} labelId="password-title" />
@@ -45,11 +34,10 @@ export function PasswordShown({
           ]}
         />
       </ModalBody>
-      <ModalFooter className="hf-dialog-footer">
+      <ModalFooter>
         <Button onClick={onClose}>
           <Trans>I have shared the password</Trans>
         </Button>
-        {invitee && <PrintInvitations people={[invitee]} />}
       </ModalFooter>
     </OnceDialog>
   )

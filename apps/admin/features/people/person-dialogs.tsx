@@ -14,7 +14,6 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { useSession } from '../session/use-session.ts'
 import { PasswordChoiceField } from './password-choice-field.tsx'
-import type { NewPassword } from './password-shown.tsx'
 import { refreshPeople } from './refresh.ts'
 import { RoleField } from './role-field.tsx'
 
@@ -85,7 +84,7 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
 const passwordSchema = setPassword.extend({ password: setPassword.shape.password.nullable() })
 
 interface PasswordDialogProps extends PersonDialogProps {
-  onMade: (made: NewPassword) => void
+  onMade: (name: string, password: string) => void
 }
 
 export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps) {
@@ -99,7 +98,7 @@ export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps)
       const password = typed ?? generatePassword()
       await api.people.setPassword.mutate({ ...rest, password })
       onClose()
-      onMade({ person: { ...person, mustChange: true }, password, isGenerated: typed === null })
+      if (typed === null) onMade(name, password)
       done(t`Password set for ${displayName}`)
     },
   })

@@ -96,8 +96,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
 
   const notices = useNotices({
     isSignedIn: me.data !== undefined && !leaving && !mustChange,
-    role: me.data?.deviceMissing || me.data?.factorDue?.isOver ? null : (me.data?.role ?? null),
-    onOpen: (path) => confirmLeave(() => router.push(path)),
+    onSessions: () => confirmLeave(() => router.push(paths.settings('account'))),
   })
 
   if (me.data === undefined || leaving) {

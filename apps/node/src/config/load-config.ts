@@ -13,21 +13,7 @@ import {
 } from './config.ts'
 import { ConfigError } from './errors.ts'
 
-export type RawSettings = Partial<Record<ConfigKey, unknown>>
-
-interface ConfigSources {
-  flags: ConfigInput
-  variables: Readonly<Record<string, string>>
-}
-
-/** The unvalidated settings of each source. */
-export interface ConfigLayers {
-  /** Of the settings file. */
-  path: string
-  file: RawSettings
-  variables: RawSettings
-  flags: RawSettings
-}
+type Raw = Partial<Record<ConfigKey, unknown>>
 
 /**
  * Puts a node's settings together; see config.ts for the order.
@@ -36,22 +22,13 @@ export interface ConfigLayers {
  * @param sources.variables the HOLDFAST_ variables, see readEnvironment
  * @throws ConfigError in one line that names the setting and where it came from
  */
-export async function loadConfig(sources: ConfigSources): Promise<Config> {
-  return withClusterAddress(mergeLayers(await readLayers(sources)))
-}
-
-/** The other nodes look for the cluster address in the certificate, as clients do for the public names. */
-export function withClusterAddress(config: Config): Config {
-  const { publicNames, clusterAddress } = config
-  if (clusterAddress === null) return config
-  return { ...config, publicNames: [...new Set([...publicNames, clusterAddress])] }
-}
-
-/** @throws ConfigError */
-export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> {
+export async function loadConfig(sources: {
+  flags: ConfigInput
+  variables: Readonly<Record<string, string>>
+}): Promise<Config> {
   const flags = Object.fromEntries(
     Object.entries(sources.flags).filter(([, value]) => value !== undefined),
-  ) as RawSettings
+  ) as Raw
   const variables = fromVariables(sources.variables)
   const dataDir = flags.dataDir ?? variables.dataDir
   if (typeof dataDir !== 'string' || dataDir === '') {
@@ -60,27 +37,23 @@ export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> 
     )
   }
   const path = join(dataDir, settingsFileName)
-  return { path, file: await fromFile(path), variables, flags }
-}
-
-/** @throws ConfigError */
-export function mergeLayers(
-  { path, file, variables, flags }: ConfigLayers,
-  { namesSource = true } = {},
-): Config {
+  const file = await fromFile(path)
   const parsed = configSchema.safeParse({ ...file, ...variables, ...flags })
   if (!parsed.success) {
     const origin = (key: ConfigKey) =>
       key in flags ? flagName(key) : key in variables ? variableName(key) : path
-    throw new ConfigError(explain(parsed.error, namesSource ? origin : null), { cause: parsed.error })
+    throw new ConfigError(explain(parsed.error, origin), { cause: parsed.error })
   }
-  return { ...parsed.data, dataDir: resolve(parsed.data.dataDir) }
+  const { publicNames, clusterAddress } = parsed.data
+  // The other nodes look for the name in the certificate, as clients do.
+  const names = clusterAddress === null ? publicNames : [...new Set([...publicNames, clusterAddress])]
+  return { ...parsed.data, publicNames: names, dataDir: resolve(dataDir) }
 }
 
 /** Reads what is text in a variable as the setting's type; what cannot be read stays text and fails the schema. */
-function fromVariables(variables: Readonly<Record<string, string>>): RawSettings {
+function fromVariables(variables: Readonly<Record<string, string>>): Raw {
   const keys = new Map(configKeys.map((key) => [variableName(key), key]))
-  const raw: RawSettings = {}
+  const raw: Raw = {}
   for (const [name, text] of Object.entries(variables)) {
     const key = keys.get(name)
     if (key === undefined) {
@@ -93,16 +66,10 @@ function fromVariables(variables: Readonly<Record<string, string>>): RawSettings
   return raw
 }
 
-/** A setting's schema without its default and without null. */
-export function valueSchema(key: ConfigKey): z.core.$ZodType {
-  let schema: z.core.$ZodType = configSchema.shape[key]
-  while (schema instanceof z.ZodDefault || schema instanceof z.ZodNullable) schema = schema.unwrap()
-  return schema
-}
-
 /** A setting as text, from a variable or a flag: numbers in digits, lists with commas. */
 export function fromText(key: ConfigKey, text: string): unknown {
-  const inner = valueSchema(key)
+  const schema = configSchema.shape[key].def
+  const inner = 'innerType' in schema ? schema.innerType : null
   if (inner instanceof z.ZodNumber) return /^\d{1,15}$/.test(text) ? Number(text) : text
   if (inner instanceof z.ZodArray) {
     return text
@@ -113,7 +80,7 @@ export function fromText(key: ConfigKey, text: string): unknown {
   return text
 }
 
-async function fromFile(path: string): Promise<RawSettings> {
+async function fromFile(path: string): Promise<Raw> {
   let text: string
   try {
     text = await readText(path)
@@ -147,14 +114,13 @@ async function fromFile(path: string): Promise<RawSettings> {
       )
     }
   }
-  return value as RawSettings
+  return value as Raw
 }
 
-function explain(error: z.ZodError, origin: ((key: ConfigKey) => string) | null): string {
+function explain(error: z.ZodError, origin: (key: ConfigKey) => string): string {
   const issue = error.issues[0]!
   if (issue.code === 'unrecognized_keys') return `Unknown setting: ${issue.keys.join(', ')}.`
   const [key, ...rest] = issue.path as [ConfigKey, ...PropertyKey[]]
   const place = rest.length > 0 ? `, entry ${rest.map(String).join('.')}` : ''
-  const source = origin === null ? '' : ` (from ${origin(key)})`
-  return `The setting ${key}${place}${source} is invalid: ${issue.message}.`
+  return `The setting ${key}${place} (from ${origin(key)}) is invalid: ${issue.message}.`
 }

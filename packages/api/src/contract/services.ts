@@ -1,8 +1,6 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
-import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
-import type { BackupTargetApi } from './backup-target.ts'
 import type { BackupsApi } from './backups.ts'
 import type { CaApi } from './ca.ts'
 import type { Caller } from './calls.ts'
@@ -17,12 +15,7 @@ import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
-import type { MachineApi } from './machine.ts'
 import type { MessagesApi } from './messages.ts'
-import type { NodeConfigApi } from './node-config.ts'
-import type { NodeLogsApi } from './node-logs.ts'
-import type { NodeStatusApi } from './node-status.ts'
-import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -56,12 +49,8 @@ export interface Services {
   factors: FactorsApi
   terminals: TerminalsApi
   local: LocalApi
-  nodes: NodesApi
   notices: NoticesApi
-  alerts: AlertsApi
   overview: OverviewApi
-  nodeStatus: NodeStatusApi
-  nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
   tokens: TokensApi
@@ -73,7 +62,6 @@ export interface Services {
   devices: DevicesApi
   audit: AuditApi
   settings: SettingsApi
-  nodeConfig: NodeConfigApi
   ca: CaApi
   discovery: DiscoveryApi
   cluster: ClusterApi
@@ -82,9 +70,7 @@ export interface Services {
   copies: CopiesApi
   grants: GrantsApi
   backups: BackupsApi
-  backupTarget: BackupTargetApi
   restore: RestoreApi
-  machine: MachineApi
   updates: UpdatesApi
   time: TimeApi
 }

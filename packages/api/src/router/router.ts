@@ -1,7 +1,5 @@
-import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
-import { backupTarget } from './backup-target.ts'
 import { backups } from './backups.ts'
 import { ca } from './ca.ts'
 import { channels } from './channels.ts'
@@ -15,12 +13,7 @@ import { files } from './files.ts'
 import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
-import { machine } from './machine.ts'
 import { messages } from './messages.ts'
-import { nodeConfig } from './node-config.ts'
-import { nodeLogs } from './node-logs.ts'
-import { nodeStatus } from './node-status.ts'
-import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -40,12 +33,8 @@ export const appRouter = router({
   setup,
   auth,
   local,
-  nodes,
   notices,
-  alerts,
   overview,
-  nodeStatus,
-  nodeLogs,
   presence,
   factors,
   terminals,
@@ -59,7 +48,6 @@ export const appRouter = router({
   devices,
   audit,
   settings,
-  nodeConfig,
   ca,
   discovery,
   cluster,
@@ -68,9 +56,7 @@ export const appRouter = router({
   copies,
   grants,
   backups,
-  backupTarget,
   restore,
-  machine,
   updates,
   time,
 })

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { createSocket, type RemoteInfo } from 'node:dgram'
-import { bindUdp } from './bind-udp.ts'
+import { once } from 'node:events'
 import type { Protocol, ProtocolOptions } from './intake.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
 import { openMessage } from './snmp-message.ts'
@@ -26,7 +26,8 @@ export const takeSnmp: Protocol = async ({ port, host, intake, logger }) => {
       .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
       .catch(warn)
   })
-  await bindUdp(socket, port, host)
+  socket.bind(port, host)
+  await once(socket, 'listening')
   socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
   return () => {
     isOpen = false

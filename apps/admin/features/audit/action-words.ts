@@ -1,4 +1,0 @@
-export interface ActionWords {
-  title: string
-  meaning: string
-}
