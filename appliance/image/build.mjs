@@ -67,15 +67,18 @@ async function buildImage({ out, work, version = productVersion(), formats = all
   }
   // The disk has 2 GB to read, and nobody carries one that was made fast.
   const carried = made.filter((file) => !fast || file !== raw)
-  await step('Writing and signing checksums', () => sums(out, carried, keys))
+  await step('Writing and signing checksums', () => sums(out, carried, { keys, version }))
   return made.map((file) => ({ file, bytes: statSync(file).size }))
 }
 
-async function sums(out, files, keys) {
+/** The next build overwrites SHA256SUMS; the copy with the version in its name stays with that version's files. */
+async function sums(out, files, { keys, version }) {
   const lines = []
   for (const file of files) lines.push(`${await sha256(file)}  ${file.slice(out.length + 1)}\n`)
-  writeFileSync(join(out, 'SHA256SUMS'), lines.join(''))
-  await signFile(keys, join(out, 'SHA256SUMS'))
+  for (const name of ['SHA256SUMS', `holdfast-${version}.SHA256SUMS`]) {
+    writeFileSync(join(out, name), lines.join(''))
+    await signFile(keys, join(out, name))
+  }
 }
 
 export async function main(args) {
@@ -104,5 +107,6 @@ export async function main(args) {
   })
   if (values.clean) rmSync(values.work, { recursive: true, force: true })
   for (const { file, bytes } of made) console.log(`${(bytes / 1e6).toFixed(1).padStart(8)} MB  ${file}`)
+  console.log('docs/operating/install.md describes each file.')
   console.log(`Built in ${seconds(performance.now() - startedAt)}`)
 }

@@ -22,7 +22,8 @@ rm -rf "$root/var/log/"* "$root/var/cache/ldconfig" "$root/var/cache/apt" "$root
 rm -f "$root/var/lib/dpkg/"*-old "$root/var/lib/systemd/random-seed" "$root/etc/"*- "$root/var/lib/systemd/catalog/database"
 rm -rf "$root/etc/apt/sources.list" "$root/etc/apt/sources.list.d"
 rm -f "$root/etc/resolv.conf"
-ln -s /run/systemd/netif/resolv.conf "$root/etc/resolv.conf"
+ln -s /run/systemd/resolve/resolv.conf "$root/etc/resolv.conf"
 mkdir -p "$root/data" "$root/boot/efi" "$root/var/log/journal" "$root/var/lib/holdfast"
-# What the console's menu and a set-up keep on the data partition.
+# Settings on the data partition; see apps/node/src/machine/network/saved-network.ts.
+ln -s /data/network/timesyncd.conf "$root/etc/systemd/timesyncd.conf.d/servers.conf"
 ln -s /data/network/10-fixed.network "$root/etc/systemd/network/10-fixed.network"

@@ -4,6 +4,7 @@
 /** Units that run, beside those that packages enable by themselves. */
 export const enabledUnits = [
   'systemd-networkd',
+  'systemd-resolved',
   'systemd-timesyncd',
   'nftables',
   'rauc',
@@ -15,6 +16,9 @@ export const enabledUnits = [
   'holdfast-console',
   'holdfast-update-request.path',
   'holdfast-clock.path',
+  'holdfast-network',
+  'holdfast-request.path',
+  'holdfast-inputs.path',
   'holdfast-stick.path',
 ]
 

@@ -36,6 +36,12 @@ const starter = {
   files:
     /^(usr\/bin\/setpriv|usr\/lib\/[^/]+\/libcap-ng\.so\.0[^/]*|usr\/share\/doc\/(util-linux|libcap-ng0)\/copyright)$/,
 }
+/** smbclient copies backups to SMB shares. Its libraries come along, but no other program of its dependencies. */
+const smbClient = {
+  packages: ['smbclient'],
+  files:
+    /^(usr\/bin\/smbclient|usr\/lib\/[^/]+-linux-gnu\/(samba\/)?lib[^/]+\.so[^/]*|usr\/share\/doc\/(lib|samba|smb|zlib)[^/]*\/copyright)$/,
+}
 /** Owner of /data and of the process. Above what systems give to their own people and services. */
 const user = 10_443
 /** Carried on a stick and kept on every machine. */
@@ -90,7 +96,7 @@ async function buildOci({ out, work, version = productVersion() }) {
   mkdirSync(join(layout, 'blobs/sha256'), { recursive: true })
   const layers = []
   for (const [tree, what] of [
-    [debian, `${libraries.join(', ')} and setpriv of Debian ${suite}, /data, /tmp`],
+    [debian, `${libraries.join(', ')}, setpriv and smbclient of Debian ${suite}, /data, /tmp`],
     [runtime, 'Node.js and etcd'],
     [product, `Holdfast ${version}`],
   ])
@@ -114,11 +120,13 @@ async function debianTree(place) {
     if (existsSync(join(base, path)))
       cpSync(join(base, path), join(tree, path), { recursive: true, verbatimSymlinks: true })
   }
-  const whole = await extract(place, 'starter', starter.packages)
-  for (const path of readdirSync(whole, { recursive: true, encoding: 'utf8' })) {
-    if (!starter.files.test(path)) continue
-    mkdirSync(dirname(join(tree, path)), { recursive: true })
-    cpSync(join(whole, path), join(tree, path), { verbatimSymlinks: true })
+  for (const [name, { packages, files }] of Object.entries({ starter, smbClient })) {
+    const whole = await extract(place, name, packages)
+    for (const path of readdirSync(whole, { recursive: true, encoding: 'utf8' })) {
+      if (!files.test(path) || existsSync(join(tree, path))) continue
+      mkdirSync(dirname(join(tree, path)), { recursive: true })
+      cpSync(join(whole, path), join(tree, path), { verbatimSymlinks: true })
+    }
   }
   for (const name of ['lib', 'lib64'])
     if (existsSync(join(tree, 'usr', name))) symlinkSync(`usr/${name}`, join(tree, name))

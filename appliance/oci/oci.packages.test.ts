@@ -101,7 +101,7 @@ describe('the archive', () => {
       const programs = names.trim().split('\n').filter(Boolean).sort()
       const known = [
         /^\/usr\/lib\/[a-z0-9_-]+\/ld-linux-[a-z0-9_-]+\.so\.\d$/,
-        /^\/usr\/bin\/setpriv$/,
+        /^\/usr\/bin\/(setpriv|smbclient)$/,
         /^\/usr\/lib\/holdfast\/(node\/bin\/node|etcd\/etcd|app\/holdfast\.mjs)$/,
       ]
       expect(programs.filter((path) => !known.some((form) => form.test(path)))).toEqual([])

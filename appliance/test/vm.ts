@@ -157,15 +157,27 @@ export class Vm implements AsyncDisposable {
 
   /** Keeps disk and memory in its disk, for `powerOn({ snapshot })`. @throws with what QEMU said against it */
   async snapshot(name: string): Promise<void> {
+    const output = await this.#monitor(`savevm ${name}`)
+    if (output.includes('Error')) throw new Error(output.slice(output.indexOf('Error')))
+  }
+
+  /** Forwards a loopback port to `target` (address:port) in QEMU's user network, until the next power cut. */
+  async forward(protocol: 'tcp' | 'udp', port: number, target: string): Promise<void> {
+    const output = await this.#monitor(`hostfwd_add lan ${protocol}:127.0.0.1:${port}-${target}`)
+    if (/could not|invalid/i.test(output)) throw new Error(`QEMU did not forward to ${target}: ${output}`)
+  }
+
+  /** Runs a command of QEMU's monitor. @returns its output */
+  async #monitor(command: string): Promise<string> {
     const monitor = connect(monitorOf(this.#options))
-    monitor.write(`savevm ${name}\n`)
-    let said = ''
+    monitor.write(`${command}\n`)
+    let output = ''
     for await (const chunk of monitor) {
-      said += chunk
+      output += chunk
       // One prompt greets, the next one follows the command.
-      if (said.split('(qemu)').length > 2) break
+      if (output.split('(qemu)').length > 2) break
     }
-    if (said.includes('Error')) throw new Error(said.slice(said.indexOf('Error')))
+    return output
   }
 
   /** Pulls the plug. */

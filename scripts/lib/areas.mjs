@@ -67,6 +67,8 @@ export const areas = [
     sources: /\/(settings|config|overview|time)[/.]/,
     tests: /settings|overview|doctor|health|start-faults|lab-node/,
   },
+  { name: 'node pages', sources: /\/nodes[/.]|\/node-[\w-]+\//, tests: /\/nodes?[-.]/ },
+  { name: 'alerts', sources: /\/alerts[/.]/, tests: /alerts/ },
   { name: 'worker processes', sources: /\/(processes|log\/beside)\//, tests: /compose\/services|onward/ },
   {
     name: 'appliance and updates',

@@ -75,8 +75,8 @@ const options = {
   // ES modules where a package has both kinds: a CommonJS one imported lazily would hide its names under `default`.
   mainFields: ['module', 'main'],
   plugins: [plainHttp, noCommonKey, ...(other.version === undefined ? [] : [otherVersion(other)])],
-  // They carry native binaries.
-  external: ['better-sqlite3', '@node-rs/argon2'],
+  // They carry native binaries. The last 2 are optional parts of ssh2, which are not shipped.
+  external: ['better-sqlite3', '@node-rs/argon2', 'cpu-features', '*/sshcrypto.node'],
   // Packages in CommonJS ask for a require that modules do not have.
   banner: {
     js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",

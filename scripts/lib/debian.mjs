@@ -28,8 +28,12 @@ const programs = [
   },
   { program: 'named-checkzone', package: 'bind9-utils', runners: ['quick', 'unit'] },
   { program: 'dnsmasq', package: 'dnsmasq-base', runners: ['quick', 'unit'] },
-  { program: 'chromium-headless-shell', package: 'chromium-headless-shell', runners: ['quick', 'e2e'] },
+  { program: 'chromium-headless-shell', package: 'chromium-headless-shell', runners: ['quick', 'e2e', 'vm'] },
   { program: 'clamd', package: 'clamav-daemon', runners: ['integration', 'e2e'] },
+  // Backup targets.
+  { program: 'smbd', package: 'samba', runners: ['integration'] },
+  { program: 'smbclient', package: 'smbclient', runners: ['integration'] },
+  { program: 'sshd', package: 'openssh-server', runners: ['integration', 'e2e'] },
   // Devices that raise alarms.
   { program: 'snmptrap', package: 'snmp', runners: ['integration'] },
   { program: 'swaks', package: 'swaks', runners: ['integration'] },

@@ -1,5 +1,6 @@
 import '@patternfly/react-core/dist/styles/base.css'
 import './globals.css'
+import './tables.css'
 import './patternfly.css'
 import { t } from '@lingui/core/macro'
 import type { Metadata, Viewport } from 'next'

@@ -21,7 +21,11 @@ import {
   Thead,
   Tr,
 } from '@patternfly/react-table'
-import { type ComponentType, type ReactNode, useState } from 'react'
+import { type ComponentType, type ReactNode, useId, useState } from 'react'
+import type { Bulk } from './bulk/bulk.ts'
+import { BulkBar } from './bulk/bulk-bar.tsx'
+import { SelectBox } from './bulk/select-box.tsx'
+import { useSelection } from './bulk/use-selection.ts'
 import { FailureAlert } from './failure-alert.tsx'
 import { type Paging, TablePagination } from './table-pagination.tsx'
 
@@ -60,6 +64,8 @@ export interface DataTableProps<Row> {
   onOpen?: (row: Row) => void
   openKey?: string | null
   actions?: (row: Row) => IAction[]
+  /** Adds checkboxes, and actions on the selected rows. */
+  bulk?: Bulk<Row> | undefined
   /** Content of the fold-out row. */
   expanded?: (row: Row) => ReactNode
   /** Column and direction at first. */
@@ -81,7 +87,7 @@ function order(
 }
 
 /**
- * The one table of the UI: sorting, pages, fold-out rows, row actions, and honest loading, empty and failed states.
+ * The one table of the UI: sorting, pages, fold-out rows, row and bulk actions, and loading, empty and failed states.
  * Sorting is offered only while all rows are on the page, because ordering one page of many would mislead.
  */
 export function DataTable<Row>(props: DataTableProps<Row>) {
@@ -100,6 +106,13 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
       if (!next.delete(key)) next.add(key)
       return next
     })
+
+  const id = useId()
+  const bulk = props.bulk?.actions.length ? props.bulk : undefined
+  const page = rows ?? []
+  const selection = useSelection(page, rowKey, bulk?.filters)
+  const selectedOnPage = page.filter(selection.has).length
+  const columnCount = columns.length + [bulk, expanded, actions].filter(Boolean).length
 
   const isEmpty = rows !== undefined && rows.length === 0
   return (
@@ -120,6 +133,15 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
           >
             <Thead>
               <Tr>
+                {bulk && (
+                  <Th className="hf-select" aria-label={t`Selection`}>
+                    <SelectBox
+                      label={t`Select this page`}
+                      checked={selectedOnPage > 0 && (selectedOnPage === page.length || 'mixed')}
+                      onChange={(isChecked) => selection.set(page, isChecked)}
+                    />
+                  </Th>
+                )}
                 {expanded && <Th screenReaderText={t`Expand row`} modifier="fitContent" />}
                 {columns.map((column, index) => (
                   <Th
@@ -149,7 +171,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
               </Tr>
             </Thead>
             {shown === undefined ? (
-              <SkeletonBody columns={columns.length + (expanded ? 1 : 0) + (actions ? 1 : 0)} />
+              <SkeletonBody columns={columnCount} />
             ) : (
               shown.map((row, rowIndex) => {
                 const key = rowKey(row)
@@ -161,6 +183,16 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
                       isRowSelected={props.openKey === key}
                       {...(onOpen ? { className: 'hf-row-open', onClick: () => onOpen(row) } : {})}
                     >
+                      {bulk && (
+                        <Td className="hf-select" onClick={(event) => event.stopPropagation()}>
+                          <SelectBox
+                            label={t`Select row`}
+                            describedBy={`${id}-${rowIndex}`}
+                            checked={selection.has(row)}
+                            onChange={(isChecked) => selection.set([row], isChecked)}
+                          />
+                        </Td>
+                      )}
                       {expanded && (
                         <Td
                           expand={{
@@ -175,6 +207,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
                         <Td
                           key={column.key}
                           dataLabel={column.title}
+                          {...(bulk && index === 0 ? { id: `${id}-${rowIndex}` } : {})}
                           {...(column.modifier ? { modifier: column.modifier } : {})}
                         >
                           {index === 0 && onOpen ? (
@@ -204,7 +237,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
                     </Tr>
                     {expanded && (
                       <Tr isExpanded={isOpen}>
-                        <Td colSpan={columns.length + 1 + (actions ? 1 : 0)}>
+                        <Td colSpan={columnCount}>
                           <ExpandableRowContent>{isOpen && expanded(row)}</ExpandableRowContent>
                         </Td>
                       </Tr>
@@ -217,6 +250,15 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
         )
       )}
       {paging !== undefined && !isEmpty && <TablePagination label={props.label} paging={paging} />}
+      {bulk && (
+        <BulkBar
+          bulk={bulk}
+          selection={selection}
+          page={page}
+          total={paging?.total ?? page.length}
+          rowKey={rowKey}
+        />
+      )}
     </div>
   )
 }

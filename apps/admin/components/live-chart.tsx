@@ -2,9 +2,9 @@
 
 import 'uplot/dist/uPlot.min.css'
 import { t } from '@lingui/core/macro'
-import { useEffect, useRef } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import uPlot from 'uplot'
-import { formatTime, formatTimeWithSeconds } from '../lib/format.ts'
+import { formatDate, formatDateTime, formatTime, formatTimeWithSeconds } from '../lib/format.ts'
 import { useIsDark } from './theme-toggle.tsx'
 
 interface ChartSeries {
@@ -16,7 +16,7 @@ interface ChartSeries {
   isFilled?: boolean
 }
 
-interface LiveChartProps {
+export interface LiveChartProps {
   title: string
   /** Milliseconds since 1970, oldest first. */
   times: number[]
@@ -38,13 +38,28 @@ const ink = { light: { text: '#4d4d4d', grid: '#e0e0e0' }, dark: { text: '#c7c7c
 const fillAlpha = '22'
 const axisFont = '11px RedHatText, sans-serif'
 /** Width of the longest time label, which is centred on its moment: half of it stands beside the plot at its end. */
-const timeLabelPx = 64
+const timeLabelPx = 80
+const daySeconds = 86_400
 
-/** A line chart that takes new points every second; drawn on a canvas, and described in words for screen readers. */
+function timeLabel(second: number, tickSeconds: number): string {
+  if (tickSeconds >= daySeconds) return formatDate(second * 1000)
+  return second % 60 === 0 ? formatTime(second * 1000) : formatTimeWithSeconds(second * 1000)
+}
+
+/** Indexes of the values between 2 gaps, which a line cannot show. */
+function isolatedPoints(plot: uPlot, seriesIndex: number): number[] {
+  const values = Array.from<number | null | undefined>(plot.data[seriesIndex] ?? [])
+  const has = (index: number) => typeof values[index] === 'number'
+  return [...values.keys()].filter((index) => has(index) && !has(index - 1) && !has(index + 1))
+}
+
+/** A line chart on a canvas, described in words for screen readers. The caption shows the newest values, or those under the pointer. */
 export function LiveChart(props: LiveChartProps) {
   const { title, times, series, format, atLeast, heightPx = 150, steps } = props
   const holder = useRef<HTMLDivElement>(null)
   const chart = useRef<uPlot | null>(null)
+  const [pointed, setPointed] = useState<number | null>(null)
+  const pointedAt = pointed === null ? undefined : times[pointed]
   const scheme = useIsDark() ? 'dark' : 'light'
   const data: uPlot.AlignedData = [times.map((at) => at / 1000), ...series.map((each) => each.values)]
   const latest = useRef(data)
@@ -65,17 +80,16 @@ export function LiveChart(props: LiveChartProps) {
         padding: [8, timeLabelPx / 2, 0, 0],
         legend: { show: false },
         cursor: { y: false, drag: { x: false, y: false }, points: { size: 6 } },
+        hooks: { setCursor: [({ cursor }) => setPointed(cursor.idx ?? null)] },
         scales: { y: { range: (_plot, _min, max) => [0, Math.max(atLeast, (max ?? 0) * 1.15)] } },
         axes: [
           {
             ...axis,
             grid: { show: false },
             size: 26,
-            space: 64,
-            values: (_plot, seconds) =>
-              seconds.map((second) =>
-                second % 60 === 0 ? formatTime(second * 1000) : formatTimeWithSeconds(second * 1000),
-              ),
+            space: timeLabelPx,
+            values: (_plot, seconds, _axis, _space, tickSeconds) =>
+              seconds.map((second) => timeLabel(second, tickSeconds)),
           },
           {
             ...axis,
@@ -93,7 +107,7 @@ export function LiveChart(props: LiveChartProps) {
             stroke: palette[scheme][each.color],
             width: 1.75,
             spanGaps: false,
-            points: { show: false },
+            points: { show: false, filter: isolatedPoints, size: 4, fill: palette[scheme][each.color] },
             ...(each.isFilled ? { fill: `${palette[scheme][each.color]}${fillAlpha}` } : {}),
           })),
         ],
@@ -125,9 +139,9 @@ export function LiveChart(props: LiveChartProps) {
   return (
     <figure className="hf-chart">
       <figcaption className="hf-chart-caption">
-        <span className="hf-chart-title">{title}</span>
+        <span className="hf-chart-title">{pointedAt === undefined ? title : formatDateTime(pointedAt)}</span>
         {series.map((each) => {
-          const last = each.values.at(-1)
+          const last = each.values.at(pointed ?? -1)
           return (
             <span key={each.label} className="hf-chart-key">
               <svg width="12" height="4" aria-hidden="true">

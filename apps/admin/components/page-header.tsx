@@ -30,8 +30,12 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
         rowGap={{ default: 'rowGapSm' }}
       >
         <FlexItem className="hf-shrink">
-          <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapMd' }}>
-            <Title headingLevel="h1" size="2xl">
+          <Flex
+            alignItems={{ default: 'alignItemsBaseline' }}
+            columnGap={{ default: 'columnGapMd' }}
+            rowGap={{ default: 'rowGapXs' }}
+          >
+            <Title headingLevel="h1" size="xl">
               {title}
             </Title>
             {status}
@@ -40,8 +44,8 @@ export function PageHeader({ title, description, status, actions, help }: PageHe
                 <Trans>Help</Trans>
               </HelpLink>
             )}
+            {description !== undefined && <p className="hf-subtle">{description}</p>}
           </Flex>
-          {description !== undefined && <p className="hf-subtle">{description}</p>}
         </FlexItem>
         {actions !== undefined && <FlexItem>{actions}</FlexItem>}
       </Flex>

@@ -27,6 +27,13 @@ export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProp
   return (
     <DataTable
       {...props}
+      bulk={
+        props.bulk && {
+          ...props.bulk,
+          filters: wanted,
+          loadPage: async () => ({ rows: found, total: found.length }),
+        }
+      }
       rows={found.slice(offset, offset + paging.limit)}
       paging={found.length > paging.limit ? { ...paging, offset, total: found.length } : undefined}
       onClearFilters={wanted === '' ? undefined : () => setText('')}

@@ -3,36 +3,39 @@
 import { t } from '@lingui/core/macro'
 import { Label, type LabelProps } from '@patternfly/react-core'
 
-/** Every state that the UI shows as a label: its colour, its word and its icon, in one place. */
+interface Look {
+  text: string
+  status?: LabelProps['status']
+  isSubtle?: boolean
+}
+
+/** Every state that the UI shows as a label: its word and, unless the state is normal, its colour. */
 const looks = {
-  online: { status: 'success', text: t`Online` },
-  away: { status: 'warning', text: t`Away` },
-  offline: { color: 'grey', text: t`Offline` },
-  active: { status: 'success', text: t`Active` },
+  online: { text: t`Online` },
+  away: { isSubtle: true, text: t`Away` },
+  offline: { isSubtle: true, text: t`Offline` },
+  active: { text: t`Active` },
   suspended: { status: 'warning', text: t`Suspended` },
-  erased: { color: 'grey', text: t`Erased` },
+  erased: { isSubtle: true, text: t`Erased` },
   locked: { status: 'danger', text: t`Locked out` },
   pending: { status: 'info', text: t`Pending` },
-  approved: { status: 'success', text: t`Approved` },
+  approved: { text: t`Approved` },
   revoked: { status: 'danger', text: t`Revoked` },
-  archived: { color: 'grey', text: t`Archived` },
-  done: { status: 'success', text: t`Done` },
+  archived: { isSubtle: true, text: t`Archived` },
+  done: { text: t`Done` },
   refused: { status: 'danger', text: t`Refused` },
-  ok: { status: 'success', text: t`OK` },
+  ok: { text: t`OK` },
   info: { status: 'info', text: t`Notice` },
   warning: { status: 'warning', text: t`Warning` },
   alert: { status: 'danger', text: t`Alert` },
-  live: { status: 'success', text: t`Live` },
+  live: { text: t`Live` },
   stale: { status: 'warning', text: t`Stale` },
   joining: { status: 'info', text: t`Joining` },
   restoring: { status: 'info', text: t`Restoring` },
   diverged: { status: 'danger', text: t`Diverged` },
   'read-only': { status: 'danger', text: t`Read-only` },
   unreachable: { status: 'danger', text: t`Unreachable` },
-} as const satisfies Record<
-  string,
-  { text: string; status?: LabelProps['status']; color?: LabelProps['color'] }
->
+} as const satisfies Record<string, Look>
 
 type StatusName = keyof typeof looks
 
@@ -42,12 +45,15 @@ interface StatusLabelProps {
   children?: string
 }
 
-/** A state as a word with colour and icon, so that it is never told by colour alone. */
+/** A normal state is plain text. One that needs attention has a colour and an icon, so colour is never the only sign. */
 export function StatusLabel({ status, children }: StatusLabelProps) {
-  const { text, ...look } = looks[status]
+  const look: Look = looks[status]
+  const text = children ?? look.text
+  if (look.status === undefined)
+    return <span className={look.isSubtle ? 'hf-state hf-subtle' : 'hf-state'}>{text}</span>
   return (
-    <Label isCompact variant="outline" {...look}>
-      {children ?? text}
+    <Label isCompact variant="outline" status={look.status}>
+      {text}
     </Label>
   )
 }

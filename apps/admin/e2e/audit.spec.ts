@@ -61,6 +61,7 @@ test('what is new is signed, the checkpoint is kept, and an event is proved', as
 }) => {
   await signIn(context, node)
   await page.goto(`${node.url}/audit`)
+  await page.getByRole('button', { name: 'Checkpoint and tamper detection' }).click()
   await page.getByRole('button', { name: 'Sign new events now' }).click()
   const checkpoint = page.getByLabel('Latest signed checkpoint')
   await expect(checkpoint.getByText(/ signed$/)).toBeVisible()

@@ -1,5 +1,8 @@
-import { readFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import type { Browser } from '@playwright/test'
+import { serverUser, startSshd } from '../../node/test/file-servers.ts'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
@@ -50,7 +53,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
 }) => {
   await using node = await startNode()
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=backups`)
+  await page.goto(`${node.url}/backup`)
   await expect(page.getByText('Backups are not set up')).toBeVisible()
   await expect(page.getByRole('button', { name: 'Back up now' })).toHaveCount(0)
 
@@ -81,9 +84,8 @@ test('a backup key is created in the browser, and backups are encrypted with it'
 
   await test.step('it is downloaded, and then known to be elsewhere', async () => {
     await expect(page.getByText('No known backup copy outside this node')).toBeVisible()
-    await table.getByRole('button', { name: 'Kebab toggle' }).click()
     const saving = page.waitForEvent('download')
-    await page.getByRole('menuitem', { name: 'Download' }).click()
+    await table.getByRole('button', { name: 'Download' }).click()
     const saved = await saving
     expect(saved.suggestedFilename()).toMatch(/^north-harbour-server-room-1-\d{8}T\d{6}Z\.hfbackup$/)
     expect((await readFile(await saved.path())).subarray(0, 17).toString()).toBe('holdfast-backup 1')
@@ -91,7 +93,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     await restoreOnNewNode(browser, { backup: await saved.path(), key: text.trim() })
   })
 
-  await page.getByLabel('Daily').check()
+  await expect(page.getByLabel('Daily')).toBeChecked()
   await page.getByLabel('Time of day').fill('25:00')
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('Must be a time such as 02:30.')).toBeVisible()
@@ -103,11 +105,35 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await expect(page.getByLabel('Time of day')).toHaveValue('03:15')
   await expectAccessible(page)
 
+  await test.step('an SFTP server is tested, saved and receives the backup', async () => {
+    const work = await mkdtemp(join(tmpdir(), 'holdfast-sftp-'))
+    await using cleanup = new AsyncDisposableStack()
+    cleanup.defer(() => rm(work, { recursive: true }))
+    const server = cleanup.use(await startSshd(work))
+    await page.getByRole('button', { name: 'Set up target' }).click()
+    const dialog = page.getByRole('dialog')
+    await dialog.getByLabel('SFTP server').check()
+    const fields = { Server: '127.0.0.1', Port: String(server.port), Folder: work, 'User name': serverUser }
+    for (const [name, value] of Object.entries(fields))
+      await dialog.getByRole('textbox', { name }).fill(value)
+    await dialog.getByRole('radio', { name: 'SSH key' }).check()
+    const publicKey = dialog.getByRole('textbox', { name: 'Public key' })
+    await expect(publicKey).toHaveValue(/^ssh-ed25519 /)
+    await dialog.getByRole('button', { name: 'Test connection' }).click()
+    await expect(dialog.getByText('rejected the SSH key')).toBeVisible()
+    server.authorize(await publicKey.inputValue())
+    await dialog.getByRole('button', { name: 'Test connection' }).click()
+    await expect(dialog.getByRole('textbox', { name: 'Host key' })).toHaveValue(server.hostKey)
+    await dialog.getByRole('button', { name: 'Save' }).click()
+    await expect(page.getByText(/Latest backup stored off its node.*sftp:/)).toBeVisible()
+  })
+
   await table.getByRole('button', { name: 'Kebab toggle' }).click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete' }).click()
   await expect(page.getByText('No backups yet')).toBeVisible()
 
   await page.goto(`${node.url}/`)
-  await expect(page.getByText('Newest backup')).toBeVisible()
+  await expect(page.getByRole('region', { name: 'Last backup' })).toContainText('Copy: ')
+  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
 })

@@ -85,7 +85,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   })
 
   await test.step('two nodes are updated only by somebody who knows that nobody can write meanwhile', async () => {
-    await page.goto(`${first.url}/settings?tab=updates`)
+    await page.goto(`${first.url}/updates`)
     await page.locator('input[type=file]').setInputFiles(vendor.bundle)
     await page.getByRole('button', { name: 'Upload and check' }).click()
     await expect(page.getByText('A cluster of 2 is read-only while either node restarts')).toBeVisible()
@@ -160,7 +160,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   })
 
   await test.step('a bundle goes to all nodes, the first one is asked, and no other after it is stopped', async () => {
-    await page.goto(`${first.url}/settings?tab=updates`)
+    await page.goto(`${first.url}/updates`)
     await page.locator('input[type=file]').setInputFiles(vendor.bundle)
     await page.getByRole('button', { name: 'Upload and check' }).click()
     await expect(page.getByText('Holdfast 0.2.0, signed by the vendor')).toBeVisible()

@@ -1,5 +1,6 @@
+import { readFile } from 'node:fs/promises'
 import type { Page } from '@playwright/test'
-import { approveDevice } from './approve-device.ts'
+import { approveDevice, showPending } from './approve-device.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
@@ -32,7 +33,7 @@ test('a device waits, is approved with its key in view, is found by status, pers
 
   await signIn(context, node)
   await page.goto(`${node.url}/devices`)
-  await expect(page.getByRole('heading', { name: /waiting for approval/ })).toBeVisible()
+  await expect(page.getByRole('button', { name: /waiting for approval/ })).toBeVisible()
   await expectAccessible(page)
   await approveDevice(page, name)
   await expect(page.getByText(`${name} approved`)).toBeVisible()
@@ -63,7 +64,7 @@ test('a device waits, is approved with its key in view, is found by status, pers
   await page.getByRole('textbox', { name: 'Site' }).fill('north gate')
   await page.getByRole('textbox', { name: 'Tags' }).fill('patrol, spare')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(detail.getByText('north gate')).toBeVisible()
+  await expect(detail.getByText('north gate', { exact: true })).toBeVisible()
   await expect(detail.getByText('patrol')).toBeVisible()
 
   await detail.getByRole('button', { name: 'Revoke…' }).click()
@@ -88,13 +89,13 @@ test('regression: a second click at the same place approves no other device', as
   await signIn(context, node)
   await page.goto(`${node.url}/devices`)
   await approveDevice(page, names[0] ?? '')
-  await expect(page.getByRole('heading', { name: '1 device waiting for approval' })).toBeVisible()
+  await expect(page.getByRole('button', { name: '1 device waiting for approval' })).toBeVisible()
   // The other one has moved to the place of the first.
   await page.getByRole('button', { name: `Approve ${names[1]}` }).click()
   await expect(page.getByRole('dialog', { name: `Approve “${names[1]}”?` })).toBeVisible()
   await page.keyboard.press('Escape')
   await expect(page.getByRole('dialog')).toHaveCount(0)
-  await expect(page.getByRole('heading', { name: '1 device waiting for approval' })).toBeVisible()
+  await expect(page.getByRole('button', { name: '1 device waiting for approval' })).toBeVisible()
 })
 
 test('the helpdesk sees and revokes devices, and is not offered to approve them', async ({
@@ -111,6 +112,7 @@ test('the helpdesk sees and revokes devices, and is not offered to approve them'
   await ownersContext.close()
   await signIn(context, node, await addPerson(node, { role: 'helpdesk' }))
   await page.goto(`${node.url}/devices`)
+  await showPending(page)
   // Regression: refusing a device of a person with a higher role was offered, and then forbidden.
   const waiting = page.getByRole('list', { name: 'Devices waiting for approval' })
   await expect(waiting.getByRole('button', { name: ownersName, exact: true })).toBeVisible()
@@ -159,4 +161,59 @@ test('where only approved devices may talk, an enrolled browser proves its key t
   expect(await search('quicksilver')).toEqual(expect.stringMatching(/^ey/))
   await expect(ana.page.locator('mark', { hasText: 'quicksilver' })).toBeVisible()
   expect(ana.faults).toEqual([])
+})
+
+test('devices are approved by code, and one that goes offline is listed, watched and exported', async ({
+  browser,
+  page,
+  context,
+}) => {
+  await using node = await startNode()
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Ben Osei')
+  const [radio, spare] = [await enrol(ana.page, node.url), await enrol(ben.page, node.url)]
+  const code = (await ana.page.getByText(/^\d{4}( \d{4}){4}$/).textContent()) ?? 'no code'
+  await expect(ana.page.getByRole('img', { name: 'QR code that opens the approval' })).toBeVisible()
+  await signIn(context, node)
+  await page.goto(`${node.url}/devices`)
+  await page
+    .getByRole('row', { name: new RegExp(radio) })
+    .getByRole('button', { name: radio })
+    .click()
+  await expect(page).toHaveURL(/\?id=/)
+  // The address in the QR code.
+  await page.goto(`${page.url()}&approve=1`)
+  await expect(page.getByRole('dialog', { name: `Approve “${radio}”?` })).toContainText(code)
+
+  await page.goto(`${node.url}/devices`)
+  await expect(page.getByRole('row', { name: new RegExp(spare) })).toContainText('Ben Osei')
+  await page.getByRole('checkbox', { name: 'Select this page' }).check()
+  await page.getByRole('button', { name: 'Approve', exact: true }).click()
+  const bulk = page.getByRole('dialog')
+  await expect(bulk).toContainText(code)
+  await bulk.getByRole('button', { name: 'Approve' }).click()
+  await expect(bulk).toContainText('2 done')
+
+  for (const talker of [ana, ben]) await talker.page.reload()
+  await page.goto(`${node.url}/devices`)
+  await expect(page.getByRole('row', { name: /Online/ })).toHaveCount(2)
+  await ana.page.close()
+  await page.goto(`${node.url}/devices?filter=offline`)
+  const row = page.getByRole('row', { name: new RegExp(radio) })
+  await expect(row).toContainText(/127\.0\.0\.1|::1/)
+  await expect(page.getByRole('row', { name: new RegExp(spare) })).toHaveCount(0)
+  const download = page.waitForEvent('download')
+  await page.getByRole('button', { name: 'Export CSV' }).click()
+  const csv = await readFile(await (await download).path(), 'utf8')
+  expect(csv).toMatch(new RegExp(`${radio},.*,offline,.*holdfast-browser/\\d`))
+  expect(csv).not.toContain(spare)
+
+  await row.getByRole('button', { name: radio }).click()
+  await expect(page.getByRole('list', { name: 'Connections' })).toContainText(/Offline since.*Connected from/)
+  await page.getByRole('button', { name: 'Offline alert…' }).click()
+  await page.getByRole('spinbutton', { name: 'Offline for' }).fill('15')
+  await page.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByText('After 15 minutes')).toBeVisible()
+  await expect(page.getByRole('link', { name: 'Offline alert changed' })).toBeVisible()
+  await expectAccessible(page)
 })

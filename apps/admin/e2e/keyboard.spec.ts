@@ -87,6 +87,7 @@ test('signing in, adding a person, approving a device and writing to somebody ne
   await expect(shown).toBeHidden()
 
   await goTo(page, 'Devices')
+  await press(page, page.getByRole('button', { name: /devices? waiting for approval$/ }))
   await press(page, page.getByRole('button', { name: `Approve ${device}` }))
   await press(page, page.getByRole('dialog').getByRole('button', { name: 'Approve' }))
   await expect(page.getByText(`${device} approved`)).toBeVisible()

@@ -255,7 +255,7 @@ test('this browser becomes a device with a key that cannot be taken out of it', 
   await ana.page.getByRole('button', { name: 'Enrol this browser' }).click()
   const dialog = ana.page.getByRole('dialog', { name: 'This browser as a device' })
   await expect(dialog).toContainText('Desk of Ana')
-  await expect(dialog.getByText('Key thumbprint (RFC 7638)')).toBeVisible()
+  await expect(dialog.getByText('Approval code', { exact: true })).toBeVisible()
   const extractable = await ana.page.evaluate(
     () =>
       new Promise((done, fail) => {

@@ -1,56 +1,37 @@
-import { addPerson, asOwner, signIn } from './calls.ts'
+import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 
-test('the overview tells what the node is and follows it live', async ({ page, context, node }) => {
+test('the status board is not green without a backup, and leads to the remedies', async ({
+  page,
+  context,
+}) => {
+  await using node = await startNode()
   await signIn(context, node)
   await page.goto(node.url)
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'This node', exact: true })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'Your data is not protected' })).toBeVisible()
+  const tile = (name: string) => page.getByRole('region', { name, exact: true })
+  await expect(tile('Nodes')).toContainText('1 of 1 online')
+  await expect(tile('Last backup')).toContainText('No backup key yet')
+  await expect(tile('Disk')).toContainText(/\d+ % of/)
+  await expect(tile('Certificate')).toContainText('Valid')
+  await expect(tile('Devices')).toContainText('0 offline')
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
-  for (const chart of ['Messages per second', 'Time to store', 'Connections', 'Memory use'])
-    await expect(page.getByRole('img', { name: new RegExp(`^${chart}`) })).toBeVisible()
-  await expect(page.getByRole('img', { name: /^Memory.*used by Holdfast: now \d+(\.\d)? MB/ })).toBeVisible()
-
-  const index = page.locator('dt', { hasText: 'Log index' }).locator('xpath=following-sibling::dd')
-  const before = Number(((await index.textContent()) ?? '').replaceAll(',', ''))
-  await addPerson(node)
-  await expect(async () => {
-    expect(Number(((await index.textContent()) ?? '').replaceAll(',', ''))).toBeGreaterThan(before)
-  }).toPass()
   await expectAccessible(page)
-})
 
-test('messages show in the rates and in the count', async ({ page, context, node }) => {
-  await asOwner(node, (call) => call('channels.create', { name: 'rate-check', kind: 'open' }))
-  await signIn(context, node)
-  await page.goto(node.url)
-  const stored = page.locator('dt', { hasText: /^Messages$/ }).locator('xpath=following-sibling::dd')
-  await expect(stored).toHaveText(/^\d/)
-  const before = Number(((await stored.textContent()) ?? '').replaceAll(',', ''))
-  // The page's own cookie speaks for this socket, as it does for the Messages page.
-  await page.evaluate(async () => {
-    const socket = new WebSocket(`wss://${location.host}/client/v1`)
-    await new Promise<void>((done, fail) => {
-      socket.onerror = () => fail(new Error('The socket failed.'))
-      socket.onmessage = (event) => {
-        for (const frame of [JSON.parse(String(event.data))].flat()) {
-          if (frame.t === 'hello') socket.send(JSON.stringify({ t: 'auth' }))
-          if (frame.t === 'error') fail(new Error(frame.message))
-          if (frame.t === 'ack') done()
-          if (frame.t !== 'ready') continue
-          const channel = frame.channels.find((each: { name: string | null }) => each.name === 'rate-check')
-          socket.send(JSON.stringify({ t: 'send', channel: channel.id, id: 'rate-1', body: 'counted' }))
-        }
-      }
-    })
-    socket.close()
-  })
-  await expect(page.getByRole('img', { name: /median: now [\d.]+ ms/ })).toBeVisible()
+  const trust = page.getByRole('link', { name: 'Trust the facility’s CA on this computer' })
+  await expect(trust).toHaveAttribute('href', '/trust')
+  await page.getByRole('button', { name: /^Mark as done: Trust/ }).click()
   await page.reload()
-  await expect(async () => {
-    expect(Number(((await stored.textContent()) ?? '').replaceAll(',', ''))).toBeGreaterThan(before)
-  }).toPass()
+  await expect(page.getByRole('link', { name: 'Create a backup key' })).toBeVisible()
+  await expect(trust).toBeHidden()
+
+  await tile('Last backup').getByRole('link').click()
+  await expect(page.getByRole('heading', { name: 'Backups', level: 1 })).toBeVisible()
+  // The address of 0.2.0 still works.
+  await page.goto(`${node.url}/settings?tab=updates`)
+  await expect(page.getByRole('heading', { name: 'Updates', level: 1 })).toBeVisible()
 })
 
 test('a node that stops is said to be unreachable, and the page goes on when it is back', async ({

@@ -1,6 +1,7 @@
 import type { APIResponse } from '@playwright/test'
 import { signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
 import { addTalker } from './talk.ts'
 
 test('who comes and goes is seen live, can be found and counted', async ({
@@ -51,8 +52,9 @@ test('regression: the list of people shows who comes and goes at once, not when 
   browser,
   page,
   context,
-  node,
 }) => {
+  // On the shared node, the row may be on the second page.
+  await using node = await startNode()
   const bo = await addTalker(browser, node, `Bo Presence ${process.pid}`)
   await signIn(context, node)
   let asked: Promise<APIResponse> | undefined
@@ -77,6 +79,6 @@ test('presence fits a narrow screen', async ({ page, context, node }) => {
   await expectAccessible(page)
   const wider = await page.evaluate(() => document.documentElement.scrollWidth > window.innerWidth)
   expect(wider, 'the page is wider than the screen').toBe(false)
-  const state = await page.locator('tbody .pf-v6-c-label').first().boundingBox()
+  const state = await page.locator('tbody .hf-state').first().boundingBox()
   expect(state?.width, 'a label is as wide as its word').toBeLessThan(120)
 })

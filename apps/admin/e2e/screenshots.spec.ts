@@ -14,8 +14,6 @@ const forDocs = process.env.HOLDFAST_SCREENSHOTS === '1'
 const images = resolve(import.meta.dirname, '../../../docs/images')
 /** Larger ones make a clone heavy. */
 const maxImageBytes = 200_000
-/** Traffic that the charts need to show more than a dot; only for the pictures that are kept. */
-const chartMs = 100_000
 
 test.beforeAll(() => {
   // The nodes started from here take variables with this prefix for their settings, and refuse unknown ones.
@@ -50,11 +48,7 @@ test.describe('a facility full of people', () => {
     await page.goto(demo.url)
     await expect(page.getByText('Port of Kaldvik').first()).toBeVisible()
     await expect(page.getByText('Live', { exact: true })).toBeVisible()
-    await expect(page.getByRole('img', { name: /^Messages per second/ })).toBeVisible()
-    if (forDocs) {
-      test.setTimeout(2 * chartMs)
-      await page.waitForTimeout(chartMs)
-    }
+    await expect(page.getByRole('region', { name: 'Last backup' })).toBeVisible()
     await take(page, 'overview')
   })
 

@@ -29,34 +29,13 @@ test.describe('theme', () => {
 
 test.describe('navigation', () => {
   test('shows each role its own pages', async ({ browser, node }) => {
+    const daily = ['Overview', 'Messages', 'Presence', 'People & groups', 'Devices', 'Channels', 'Files']
+    const system = ['Nodes', 'Cluster', 'Topology', 'Alerts']
     const pages: Record<string, string[]> = {
-      owner: [
-        'Overview',
-        'Cluster',
-        'Topology',
-        'Messages',
-        'Presence',
-        'People & groups',
-        'Devices',
-        'Channels',
-        'Files',
-        'Audit',
-        'Settings',
-      ],
-      operator: [
-        'Overview',
-        'Cluster',
-        'Topology',
-        'Messages',
-        'Presence',
-        'People & groups',
-        'Devices',
-        'Channels',
-        'Files',
-        'Settings',
-      ],
-      auditor: ['Overview', 'Cluster', 'Topology', 'Audit', 'Settings'],
-      installer: ['Overview', 'Cluster', 'Topology', 'Settings'],
+      owner: [...daily, 'Audit', ...system, 'Backups', 'Updates', 'Settings'],
+      operator: [...daily, ...system, 'Backups', 'Updates', 'Settings'],
+      auditor: ['Overview', 'Audit', ...system, 'Updates', 'Settings'],
+      installer: ['Overview', ...system, 'Updates', 'Settings'],
       member: ['Messages', 'Presence', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {

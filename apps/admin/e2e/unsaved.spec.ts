@@ -15,7 +15,7 @@ test('the bell keeps unsaved settings, and leaving them asks first', async ({ pa
   await length.fill('15')
   const bell = page.getByRole('button', { name: /^Notifications/ })
   await bell.click()
-  await expect(page.getByRole('heading', { name: 'Your account' })).toBeInViewport()
+  await expect(page.getByRole('heading', { name: 'Inbox' })).toBeInViewport()
   await expectAccessible(page)
   await bell.click()
   await expect(length).toHaveValue('15')

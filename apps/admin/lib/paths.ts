@@ -7,8 +7,6 @@ export const settingsTabs = [
   'node',
   'clock',
   'certificates',
-  'backups',
-  'updates',
   'tokens',
   'grants',
   'account',
@@ -19,6 +17,15 @@ export const paths = {
   overview: () => '/',
   cluster: () => '/cluster',
   topology: () => '/topology',
+  /** All nodes, or one node's page by its name. */
+  nodes: (node?: string, tab?: string) =>
+    node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
+  /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */
+  confirmNetwork: (token: string) => `/confirm-network#${token}`,
+  alerts: (tab?: 'notifications') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
+  /** Singular, because the node serves backup files below `/backups/`. */
+  backups: () => '/backup',
+  updates: () => '/updates',
   /** `replaced`: for somebody who was signed in at this address, to another node. */
   setup: (reason?: 'replaced') => (reason === undefined ? '/setup' : `/setup?reason=${reason}`),
   login: (options: { next?: string; reason?: string } = {}) => {
@@ -35,6 +42,8 @@ export const paths = {
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),
   devices: (device?: string) => withId('/devices', device),
+  /** Opens the approval dialog of a pending device. */
+  approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,
   channels: (channel?: string) => withId('/channels', channel),
   storedFiles: (file?: string) => withId('/stored-files', file),
   audit: (seq?: number) => withId('/audit', seq?.toString()),

@@ -18,7 +18,9 @@ it('every event of the audit log has its words on the Audit page and its row in 
       .flatMap(({ text }) => [...text.matchAll(eventName)].map(([, action]) => action)),
   )
   expect(written.size).toBeGreaterThan(30)
-  const page = readFileSync(join(repoRoot, 'apps/admin/features/audit/action-text.ts'), 'utf8')
+  const page = ['action-text', 'account-actions', 'system-actions']
+    .map((name) => readFileSync(join(repoRoot, `apps/admin/features/audit/${name}.ts`), 'utf8'))
+    .join('')
   const manual = readFileSync(join(repoRoot, 'docs/concepts/audit.md'), 'utf8')
   const lacking = [...written].flatMap((action = '') => {
     const [area = '', verb = ''] = action.split('.')

@@ -12,6 +12,7 @@ const heavy = [
   'aedes',
   'smtp-server',
   'postal-mime',
+  'nodemailer',
   '@peculiar/asn1-cms',
   '@peculiar/x509',
 ]

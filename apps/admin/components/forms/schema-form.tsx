@@ -17,6 +17,8 @@ interface SchemaFormProps {
   isReady?: boolean
   /** As wide as the form, on the pages of somebody who is not signed in. */
   isBlock?: boolean
+  /** Keeps the buttons in view while a long form scrolls. */
+  isSticky?: boolean
   /** Instead of the usual words for a refusal. */
   failure?: ReactNode
   /** Beside the button, or below it where that is wide. */
@@ -54,7 +56,14 @@ export function SchemaForm(props: SchemaFormProps) {
           )}
         </div>
       )}
-      {!form.isReadOnly && (isBlock ? buttons : <Flex gap={{ default: 'gapSm' }}>{buttons}</Flex>)}
+      {!form.isReadOnly &&
+        (isBlock ? (
+          buttons
+        ) : (
+          <Flex gap={{ default: 'gapSm' }} className={props.isSticky ? 'hf-form-bar' : ''}>
+            {buttons}
+          </Flex>
+        ))}
     </Form>
   )
 }
@@ -67,6 +76,7 @@ export function EditForm({ form, children }: { form: FormState; children: ReactN
       form={form}
       submit={t`Save`}
       isReady={form.isChanged}
+      isSticky={form.isChanged}
       actions={
         form.isChanged && (
           <Button variant="link" isDisabled={form.isPending} onClick={form.discard}>

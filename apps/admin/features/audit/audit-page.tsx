@@ -36,7 +36,7 @@ import { actionText } from './action-text.ts'
 import { AuditDetail } from './audit-detail.tsx'
 import { ExportDialog } from './audit-export.tsx'
 import { AuditFilterBar, type AuditFilters, noFilters } from './audit-filters.tsx'
-import { CheckpointPanel } from './checkpoint-panel.tsx'
+import { CheckpointDisputes, CheckpointPanel } from './checkpoint-panel.tsx'
 import { TargetName } from './target-name.tsx'
 import { rangeBounds, rangeFault } from './time-range.ts'
 import { VerifyPanel } from './verify-panel.tsx'
@@ -149,8 +149,8 @@ export function AuditPage() {
       />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
-          <WhatItMeans />
-          {may('audit.checkpoint') && <CheckpointPanel />}
+          {may('audit.checkpoint') && <CheckpointDisputes />}
+          <TamperDetection />
           <FailureAlert error={verify.error} onRetry={() => verify.mutate()} />
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
           {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
@@ -179,14 +179,20 @@ export function AuditPage() {
   )
 }
 
-function WhatItMeans() {
+function TamperDetection() {
+  const may = useAllowed()
   const [isOpen, setIsOpen] = useState(false)
   return (
     <ExpandableSection
-      toggleText={t`How tampering is detected`}
+      toggleText={t`Checkpoint and tamper detection`}
       isExpanded={isOpen}
       onToggle={(_event, open) => setIsOpen(open)}
     >
+      {isOpen && may('audit.checkpoint') && (
+        <div className="hf-gap-below">
+          <CheckpointPanel />
+        </div>
+      )}
       <Content component="p">
         <Trans>
           Each event has a hash of its content and of the previous event, and is written to an append-only

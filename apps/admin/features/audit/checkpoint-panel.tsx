@@ -37,10 +37,27 @@ const refreshMs = 30_000
 /** Characters of the root that are shown; the whole gets copied. */
 const rootShown = 16
 
+const useCheckpoint = () => useQuery(trpc.audit.checkpoint.queryOptions({}, { refetchInterval: refreshMs }))
+
+/** Shown outside the collapsed section, so that a dispute cannot be missed. */
+export function CheckpointDisputes() {
+  const disputes = useCheckpoint().data?.disputes ?? []
+  if (disputes.length === 0) return null
+  return (
+    <Alert variant="danger" isInline title={t`The audit log differs between nodes`}>
+      {disputes.map((each) => (
+        <p key={each.node}>
+          {t`${{ node: each.name }} disputes the checkpoint of ${plural({ count: each.size }, { one: '# event', other: '# events' })} (${{ time: formatDateTime(each.at) }}). Verify the log on every node, and preserve the data folder of any node that fails verification.`}
+        </p>
+      ))}
+    </Alert>
+  )
+}
+
 /** The newest signed checkpoint: which nodes vouch for it, and which do not. */
 export function CheckpointPanel() {
   const may = useAllowed()
-  const query = useQuery(trpc.audit.checkpoint.queryOptions({}, { refetchInterval: refreshMs }))
+  const query = useCheckpoint()
   const take = useMutation(
     trpc.audit.takeCheckpoint.mutationOptions({
       onSuccess: (status) => queryClient.setQueryData(trpc.audit.checkpoint.queryKey({}), status),
@@ -86,19 +103,10 @@ function keep({ note, size }: CheckpointView): void {
 }
 
 function Status({ status }: { status: CheckpointStatus }) {
-  const { newest, disputes } = status
+  const { newest } = status
   const facts = newest === null ? [] : factsOf(newest, status)
   return (
     <>
-      {disputes.length > 0 && (
-        <Alert variant="danger" isInline title={t`The audit log differs between nodes`}>
-          {disputes.map((each) => (
-            <p key={each.node}>
-              {t`${{ node: each.name }} disputes the checkpoint of ${plural({ count: each.size }, { one: '# event', other: '# events' })} (${{ time: formatDateTime(each.at) }}). Verify the log on every node, and preserve the data folder of any node that fails verification.`}
-            </p>
-          ))}
-        </Alert>
-      )}
       {newest === null ? (
         <Content component="p">
           <Trans>No checkpoint yet. The first one is signed within 10 minutes of the first event.</Trans>

@@ -3,7 +3,7 @@
 import { type BackupFile, type BackupStatus, contentText } from '@holdfast/api/contract/backups'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, ExpandableSection, Progress, Stack, StackItem } from '@patternfly/react-core'
+import { Alert, Button, ExpandableSection, Progress, Stack, StackItem } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
@@ -52,6 +52,20 @@ const columns: Column<BackupFile>[] = [
     modifier: 'breakWord',
   },
 ]
+
+const downloadColumn: Column<BackupFile> = {
+  key: 'download',
+  title: t`Download`,
+  isTitleHidden: true,
+  modifier: 'fitContent',
+  cell: (row) =>
+    row.problem === null && (
+      <Button variant="secondary" size="sm" onClick={() => downloadFrom(paths.backup(row.file), row.file)}>
+        <Trans>Download</Trans>
+      </Button>
+    ),
+}
+const columnsWithDownload = [...columns, downloadColumn]
 
 const technicalColumns: Column<BackupFile>[] = [
   { key: 'file', title: t`File`, cell: (row) => row.file, modifier: 'breakWord' },
@@ -108,13 +122,10 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       <StackItem>
         <DataTable
           label={t`Backups`}
-          columns={columns}
+          columns={may('backups.download') ? columnsWithDownload : columns}
           rows={list.data?.files}
           rowKey={(row) => row.file}
           actions={(row) => [
-            ...(may('backups.download') && row.problem === null
-              ? [{ title: t`Download`, onClick: () => downloadFrom(paths.backup(row.file), row.file) }]
-              : []),
             ...(may('backups.download') && row.files !== null && row.files.count > 0
               ? [
                   {

@@ -11,11 +11,12 @@ import { BackupFiles } from './backup-files.tsx'
 import { OutsideNote } from './outside-note.tsx'
 import { RecoveryKeyCard } from './recovery-key-card.tsx'
 import { ScheduleForm } from './schedule-form.tsx'
+import { TargetCard } from './target-card.tsx'
 
 const refreshMs = 5_000
 const workingMs = 500
 
-/** The recovery key, the schedule, and the backups of the node that serves this page. */
+/** The backup key, the schedule, the target, and the backups of the node that serves this page. */
 export function BackupsTab() {
   const may = useAllowed()
   const status = useQuery(
@@ -65,6 +66,11 @@ export function BackupsTab() {
               />
             </CardBody>
           </Card>
+        </StackItem>
+      )}
+      {hasKey && may('backupTarget.status') && (
+        <StackItem>
+          <TargetCard />
         </StackItem>
       )}
       <StackItem>

@@ -16,6 +16,11 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
             Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, on the USB stick{' '}
             {ph({ label: outside.place })}.
           </Trans>
+        ) : outside.to !== 'download' ? (
+          <Trans>
+            Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, on{' '}
+            {ph({ location: outside.place })}.
+          </Trans>
         ) : (
           <Trans>
             Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, downloaded by{' '}
@@ -33,8 +38,8 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
       title={t`No known backup copy outside this node`}
     >
       <Trans>
-        If the node’s disk fails, its backups are lost too. Download the latest backup and store it on another
-        machine.
+        If the node’s disk fails, its backups are lost too. Set up a backup target, or download the latest
+        backup and store it on another machine.
       </Trans>
     </Alert>
   )

@@ -17,9 +17,11 @@ import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
 import { useState } from 'react'
+import type { LoadPage } from '../../components/all-rows.ts'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { DetailDrawer } from '../../components/detail-drawer.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { ExportButton } from '../../components/export-button.tsx'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
@@ -28,7 +30,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
@@ -40,6 +42,7 @@ import { ChannelArchive } from './channel-archive.tsx'
 import { ChannelCreate, ChannelEdit } from './channel-dialogs.tsx'
 import { ChannelExport } from './channel-export.tsx'
 import { ChannelMembers } from './channel-members.tsx'
+import { channelActions, channelCsv } from './channels-bulk.tsx'
 import { KindLabel } from './kind-label.tsx'
 import { refreshChannels } from './refresh.ts'
 
@@ -105,11 +108,14 @@ export function ChannelsPage() {
   const [archiving, setArchiving] = useState<ChannelView | null>(null)
   const [exporting, setExporting] = useState<ChannelView | null>(null)
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', kind: '' })
+  const wanted = {
+    text: query.text,
+    kind: filters.kind || undefined,
+    archived: withArchived ? undefined : false,
+  }
+  const loadPage: LoadPage<ChannelView> = (page) => api.channels.listAll.query({ ...wanted, ...page })
   const list = useQuery(
-    trpc.channels.listAll.queryOptions(
-      { ...query, kind: filters.kind || undefined, archived: withArchived ? undefined : false },
-      { placeholderData: keepPreviousData },
-    ),
+    trpc.channels.listAll.queryOptions({ ...query, ...wanted }, { placeholderData: keepPreviousData }),
   )
   const detail = useQuery(
     trpc.channels.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
@@ -230,6 +236,13 @@ export function ChannelsPage() {
           onOpen={(row) => select(row.id)}
           openKey={selectedId}
           actions={act}
+          bulk={{
+            actions: channelActions.filter(({ key }) => may(key)),
+            nameOf: (row) => row.title,
+            filters: wanted,
+            loadPage,
+            onDone: refreshChannels,
+          }}
           initialSort={{ key: 'title', direction: 'asc' }}
           empty={{
             title: t`No channels yet`,
@@ -261,6 +274,12 @@ export function ChannelsPage() {
                   setWithArchived(isOn)
                   change({})
                 }}
+              />
+              <ExportButton
+                name="channels"
+                columns={channelCsv}
+                loadPage={loadPage}
+                rowKey={(row) => row.id}
               />
             </TableToolbar>
           }

@@ -19,7 +19,7 @@ import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/
 import { Facts } from '../../components/facts.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { formatNumber } from '../../lib/format.ts'
-import { PaceStages, PaceText } from '../overview/pace-text.tsx'
+import { PaceStages, PaceText } from '../nodes/status/pace-text.tsx'
 import { useAllowed } from '../session/use-session.ts'
 import css from './cluster.module.css'
 import { ClusterRing } from './cluster-ring.tsx'

@@ -1,20 +1,27 @@
 'use client'
 
-import { type DeviceView, deviceRevoke, deviceUpdate } from '@holdfast/api/contract/devices'
+import {
+  type DeviceView,
+  deviceOfflineAlert,
+  deviceRevoke,
+  deviceUpdate,
+} from '@holdfast/api/contract/devices'
 import { mayGrant } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content } from '@patternfly/react-core'
+import { Content, ExpandableSection } from '@patternfly/react-core'
 import * as z from 'zod'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { CheckboxField } from '../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
+import { NumberField } from '../../components/forms/number-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
+import { ApprovalCode } from './approval-code.tsx'
 import { parseTags } from './parse-tags.ts'
 
 /** Everything that shows devices is asked for again: lists, details, counts. */
@@ -26,12 +33,16 @@ export const refreshDevices = () =>
     queryClient.invalidateQueries(trpc.audit.search.pathFilter()),
   ])
 
+/** Display names are not unique, so a decision also shows the login name. */
+export const holderOf = ({ personName, personDisplayName = personName }: DeviceView): string =>
+  personDisplayName === personName ? personName : `${personDisplayName} (${personName})`
+
 interface DeviceDialogProps {
   device: DeviceView
   onClose: () => void
 }
 
-/** Asks with the whole thumbprint, because nothing else tells one pending device from another. */
+/** Shows the approval code, because names are chosen by whoever enrols the device. */
 export function ApproveDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
   const approve = async () => {
@@ -51,11 +62,17 @@ export function ApproveDialog({ device, onClose }: DeviceDialogProps) {
     >
       <Content component="p">
         <Trans>
-          Approve this device only if <strong dir="auto">{ph({ person: device.personName })}</strong> confirms
-          that it shows the same key thumbprint:
+          Approve this device only if <strong dir="auto">{ph({ person: holderOf(device) })}</strong> confirms
+          that it shows the same approval code:
         </Trans>
       </Content>
-      <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />
+      <p>
+        <ApprovalCode thumbprint={device.thumbprint} isLarge />
+      </p>
+      <ExpandableSection toggleText={t`Technical details`}>
+        <p>{t`Key thumbprint (RFC 7638)`}</p>
+        <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />
+      </ExpandableSection>
     </ConfirmDialog>
   )
 }
@@ -144,6 +161,34 @@ export function EditDeviceDialog({ device, onClose }: DeviceDialogProps) {
         label={t`Tags`}
         help={t`Separate tags with commas: patrol, north gate`}
       />
+    </FormDialog>
+  )
+}
+
+const defaultAlertMinutes = 10
+const alertSchema = z.object({ isOn: z.boolean(), minutes: deviceOfflineAlert.shape.minutes.unwrap() })
+
+export function OfflineAlertDialog({ device, onClose }: DeviceDialogProps) {
+  const toasts = useToasts()
+  const { id, name, offlineAlertMinutes: previous = null } = device
+  const form = useSchemaForm({
+    schema: alertSchema,
+    values: { isOn: true, minutes: previous ?? defaultAlertMinutes },
+    send: async ({ isOn, minutes }) => {
+      await api.devices.setOfflineAlert.mutate({ id, minutes: isOn ? minutes : null, previous })
+      onClose()
+      toasts.success(isOn ? t`Offline alert set for ${name}` : t`Offline alert turned off for ${name}`)
+      await refreshDevices()
+    },
+  })
+  return (
+    <FormDialog form={form} title={t`Offline alert for ${name}`} confirm={t`Save`} onClose={onClose}>
+      <CheckboxField
+        field={form.field('isOn')}
+        label={t`Alert when this device is offline`}
+        description={t`The alert clears when the device reconnects.`}
+      />
+      <NumberField field={form.field('minutes')} label={t`Offline for`} unit={t`minutes`} />
     </FormDialog>
   )
 }

@@ -1,7 +1,7 @@
 'use client'
 
-import type { DeviceDetail } from '@holdfast/api/contract/devices'
-import { t } from '@lingui/core/macro'
+import { type DeviceDetail, deviceSite } from '@holdfast/api/contract/devices'
+import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
   ClipboardCopy,
@@ -17,6 +17,8 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { formatDateTime } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
+import { ApprovalCode } from './approval-code.tsx'
+import { holderOf } from './device-dialogs.tsx'
 
 /** A certificate that ends within this is pointed out. */
 const expiresSoonMs = 30 * 24 * 3600_000
@@ -69,15 +71,24 @@ function Pem({ certificate }: { certificate: string }) {
 }
 
 export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number }) {
-  const { serial, certificate, expiresAt, decidedAt } = device
+  const { serial, certificate, expiresAt, decidedAt, lastConnection, offlineAlertMinutes: minutes } = device
   return (
     <>
       <Facts
         label={t`Device`}
         facts={[
-          { term: t`Person`, value: <Link href={paths.people(device.personId)}>{device.personName}</Link> },
+          { term: t`Person`, value: <Link href={paths.people(device.personId)}>{holderOf(device)}</Link> },
           { term: t`Platform`, value: device.platform },
-          { term: t`Site`, value: device.site },
+          { term: t`Site`, value: deviceSite(device) },
+          { term: t`Last address`, value: lastConnection?.address },
+          { term: t`Node`, value: lastConnection?.node },
+          { term: t`Client`, value: lastConnection?.client },
+          {
+            term: t`Offline alert`,
+            value:
+              device.status === 'approved' &&
+              (minutes ? plural(minutes, { one: 'After # minute', other: 'After # minutes' }) : t`Off`),
+          },
           { term: t`Tags`, value: device.tags.length > 0 && <Tags tags={device.tags} /> },
           { term: t`Last seen`, value: <RelativeTime at={device.lastSeenAt} /> },
           { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
@@ -86,8 +97,8 @@ export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number
             value: decidedAt !== null && <Decision at={decidedAt} by={device.decidedBy} />,
           },
           {
-            term: t`Key thumbprint`,
-            value: <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />,
+            term: t`Approval code`,
+            value: device.status === 'pending' && <ApprovalCode thumbprint={device.thumbprint} />,
           },
           {
             term: t`Certificate valid until`,
@@ -99,7 +110,10 @@ export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number
         <Facts
           label={t`Technical details`}
           facts={[
-            { term: t`Thumbprint format`, value: 'RFC 7638' },
+            {
+              term: t`Key thumbprint (RFC 7638)`,
+              value: <CopyableText text={device.thumbprint} label={t`key thumbprint`} isWrapped />,
+            },
             {
               term: t`Certificate serial`,
               value: serial !== null && (

@@ -15,31 +15,41 @@ import {
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { type Column, DataTable } from '../../components/data-table.tsx'
+import { DataTable } from '../../components/data-table.tsx'
 import { DetailDrawer } from '../../components/detail-drawer.tsx'
-import { Ellipsis } from '../../components/ellipsis.tsx'
+import { ExportButton } from '../../components/export-button.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
-import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
+import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
 import { PersonPicker, type Picked } from '../people/person-picker.tsx'
 import { useAllowed } from '../session/use-session.ts'
-import { ApproveDialog, EditDeviceDialog, RevokeDialog } from './device-dialogs.tsx'
+import { ConnectionTimeline } from './connection-timeline.tsx'
+import { deviceColumns, deviceCsv } from './device-columns.tsx'
+import {
+  ApproveDialog,
+  EditDeviceDialog,
+  OfflineAlertDialog,
+  RevokeDialog,
+  refreshDevices,
+} from './device-dialogs.tsx'
 import { DeviceFacts } from './device-facts.tsx'
 import css from './devices.module.css'
 import { PendingDevices } from './pending-devices.tsx'
+import { useDeviceActions } from './use-device-actions.tsx'
 import { useMayDecide } from './use-may-decide.ts'
 
 /** A device that somebody just enrolled shows up within this. */
 const refetchMs = 5_000
 const pendingShown = 20
-const statuses = [
+const views = [
+  ['offline', t`Offline`],
   ['approved', t`Approved`],
   ['pending', t`Pending`],
   ['revoked', t`Revoked`],
@@ -47,63 +57,15 @@ const statuses = [
 
 interface Filters {
   text: string
-  status: (typeof statuses)[number][0] | ''
   person: Picked[]
 }
 
-const columns: Column<DeviceView>[] = [
-  {
-    key: 'name',
-    title: t`Device`,
-    cell: (row) => <Ellipsis text={row.name} />,
-    sort: (row) => row.name,
-    modifier: 'truncate',
-    width: 25,
-  },
-  {
-    key: 'person',
-    title: t`Person`,
-    cell: (row) => <Ellipsis text={row.personName} />,
-    sort: (row) => row.personName,
-    modifier: 'truncate',
-    width: 15,
-  },
-  {
-    key: 'status',
-    title: t`Status`,
-    cell: (row) => <StatusLabel status={row.status} />,
-    sort: (row) => row.status,
-    modifier: 'nowrap',
-  },
-  {
-    key: 'platform',
-    title: t`Platform`,
-    cell: (row) => <Ellipsis text={row.platform} />,
-    sort: (row) => row.platform,
-    modifier: 'truncate',
-    width: 15,
-  },
-  {
-    key: 'site',
-    title: t`Site`,
-    cell: (row) => <Ellipsis text={row.site} />,
-    sort: (row) => row.site,
-    modifier: 'truncate',
-    width: 20,
-  },
-  {
-    key: 'seen',
-    title: t`Last seen`,
-    cell: (row) =>
-      row.presence === 'offline' ? (
-        <RelativeTime at={row.lastSeenAt} />
-      ) : (
-        <StatusLabel status={row.presence} />
-      ),
-    sort: (row) => row.lastSeenAt,
-    modifier: 'nowrap',
-  },
-]
+function setParameter(name: string, value: string | null): void {
+  const address = new URL(window.location.href)
+  if (value === null) address.searchParams.delete(name)
+  else address.searchParams.set(name, value)
+  changeQuery(address, { replace: true })
+}
 
 export function DevicesPage() {
   const may = useAllowed()
@@ -113,10 +75,26 @@ export function DevicesPage() {
   const [approving, setApproving] = useState<DeviceView | null>(null)
   const [revoking, setRevoking] = useState<DeviceView | null>(null)
   const [editing, setEditing] = useState<DeviceView | null>(null)
-  const { filters, change, query, table } = useTableFilters<Filters>({ text: '', status: '', person: [] })
+  const [alerting, setAlerting] = useState<DeviceView | null>(null)
+  const bulkActions = useDeviceActions()
+  const { filters, change, query, table } = useTableFilters<Filters>({ text: '', person: [] })
+  const address = usePageQuery()
+  const view = views.find(([name]) => name === address.get('filter'))?.[0]
+  const setView = (name: string | null) => {
+    setParameter('filter', name)
+    // Returns to the first page.
+    change({})
+  }
+  const criteria = {
+    text: query.text,
+    person: filters.person[0]?.id,
+    ...(view === 'offline' ? { offline: true } : { status: view }),
+  }
+  const loadPage = (page: { offset: number; limit: number }) =>
+    api.devices.list.query({ ...criteria, ...page })
   const list = useQuery(
     trpc.devices.list.queryOptions(
-      { ...query, status: filters.status || undefined, person: filters.person[0]?.id },
+      { ...query, ...criteria },
       { refetchInterval: refetchMs, placeholderData: keepPreviousData },
     ),
   )
@@ -127,15 +105,34 @@ export function DevicesPage() {
     ),
   )
   const detail = useQuery(
-    trpc.devices.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
+    trpc.devices.get.queryOptions(
+      { id: selectedId ?? '' },
+      { enabled: selectedId !== null, refetchInterval: refetchMs },
+    ),
   )
   const device = detail.data
+  // The QR code on an enrolling browser leads here.
+  const linked =
+    address.has('approve') && device?.status === 'pending' && mayDecide.approve(device) ? device : null
+  const toApprove = approving ?? linked
+  const closeApproval = () => {
+    setApproving(null)
+    if (address.has('approve')) setParameter('approve', null)
+  }
+  const { onClearFilters, ...listed } = table(list)
+  const clearFilters = () => {
+    onClearFilters?.()
+    setView(null)
+  }
   const decide = (row: DeviceView) => [
     ...(row.status === 'pending' && mayDecide.approve(row)
       ? [{ title: t`Approve…`, isPrimary: true, onClick: () => setApproving(row) }]
       : []),
     ...(may('devices.update') && row.status !== 'revoked'
       ? [{ title: t`Edit…`, onClick: () => setEditing(row) }]
+      : []),
+    ...(may('devices.setOfflineAlert') && row.status === 'approved' && mayDecide.revoke(row)
+      ? [{ title: t`Offline alert…`, onClick: () => setAlerting(row) }]
       : []),
     ...(row.status !== 'revoked' && mayDecide.revoke(row)
       ? [
@@ -178,6 +175,14 @@ export function DevicesPage() {
         <Stack hasGutter>
           <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
           {device && <DeviceFacts device={device} now={now} />}
+          {device && device.status !== 'pending' && (
+            <StackItem>
+              <Title headingLevel="h3" size="md">
+                <Trans>Connections</Trans>
+              </Title>
+              <ConnectionTimeline id={device.id} now={now} />
+            </StackItem>
+          )}
           {device && may('audit.search') && (
             <StackItem>
               <Title headingLevel="h3" size="md">
@@ -189,10 +194,7 @@ export function DevicesPage() {
         </Stack>
       }
     >
-      <PageHeader
-        title={t`Devices`}
-        description={t`Each device authenticates with its own key and receives a certificate only after approval.`}
-      />
+      <PageHeader title={t`Devices`} description={t`Enrolled devices, and when each was last connected.`} />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {(pending.data?.total ?? 0) > 0 && pending.data && (
@@ -207,8 +209,16 @@ export function DevicesPage() {
           )}
           <DataTable
             label={t`Devices`}
-            columns={columns}
-            {...table(list)}
+            columns={deviceColumns}
+            {...listed}
+            onClearFilters={onClearFilters || view ? clearFilters : undefined}
+            bulk={{
+              actions: bulkActions,
+              nameOf: (row) => row.name,
+              filters: criteria,
+              loadPage,
+              onDone: refreshDevices,
+            }}
             rowKey={(row) => row.id}
             onOpen={(row) => select(row.id)}
             openKey={selectedId}
@@ -222,7 +232,7 @@ export function DevicesPage() {
             toolbar={
               <TableToolbar
                 label={t`Search devices`}
-                placeholder={t`Name, platform, site, tag`}
+                placeholder={t`Name, site, address, tag`}
                 text={filters.text}
                 onText={(text) => change({ text })}
                 found={
@@ -239,21 +249,28 @@ export function DevicesPage() {
                   />
                 </div>
                 <ToggleGroup aria-label={t`Status`}>
-                  {statuses.map(([status, title]) => (
+                  {views.map(([name, title]) => (
                     <ToggleGroupItem
-                      key={status}
+                      key={name}
                       text={title}
-                      isSelected={filters.status === status}
-                      onChange={(_event, isOn) => change({ status: isOn ? status : '' })}
+                      isSelected={view === name}
+                      onChange={(_event, isOn) => setView(isOn ? name : null)}
                     />
                   ))}
                 </ToggleGroup>
+                <ExportButton
+                  name="devices"
+                  columns={deviceCsv}
+                  loadPage={loadPage}
+                  rowKey={(row) => row.id}
+                />
               </TableToolbar>
             }
           />
         </Stack>
       </PageSection>
-      {approving !== null && <ApproveDialog device={approving} onClose={() => setApproving(null)} />}
+      {toApprove !== null && <ApproveDialog device={toApprove} onClose={closeApproval} />}
+      {alerting !== null && <OfflineAlertDialog device={alerting} onClose={() => setAlerting(null)} />}
       {revoking !== null && <RevokeDialog device={revoking} onClose={() => setRevoking(null)} />}
       {editing !== null && <EditDeviceDialog device={editing} onClose={() => setEditing(null)} />}
     </DetailDrawer>

@@ -7,13 +7,17 @@ import { Button } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import type { LoadPage } from '../../components/all-rows.ts'
+import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { formatNumber } from '../../lib/format.ts'
+import { refreshPeople } from '../people/refresh.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { GroupCreate } from './group-dialogs.tsx'
 
@@ -46,6 +50,25 @@ const columns: Column<GroupView>[] = [
   },
 ]
 
+const csv: CsvColumns<GroupView> = {
+  name: (row) => row.name,
+  description: (row) => row.description,
+  members: (row) => row.members.map(({ name }) => name).join(' '),
+  createdAt: (row) => csvTime(row.createdAt),
+  id: (row) => row.id,
+}
+
+const remove: BulkAction<GroupView> = {
+  key: 'remove',
+  title: t`Remove`,
+  question: (count) => plural(count, { one: 'Remove # group?', other: 'Remove # groups?' }),
+  body: (
+    <p>{t`People who are in a channel only through these groups lose access to that channel. Their accounts are not affected.`}</p>
+  ),
+  isDanger: true,
+  run: ({ id }) => api.groups.remove.mutate({ id }),
+}
+
 interface GroupsTableProps {
   selectedId: string | null
   onSelect: (id: string | null) => void
@@ -56,6 +79,7 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
   const [isCreating, setIsCreating] = useState(false)
   const { filters, change, query, table } = useTableFilters({ text: '' })
   const list = useQuery(trpc.groups.list.queryOptions(query, { placeholderData: keepPreviousData }))
+  const loadPage: LoadPage<GroupView> = (page) => api.groups.list.query({ ...query, ...page })
   const create = may('groups.create') && (
     <Button onClick={() => setIsCreating(true)}>
       <Trans>Create group</Trans>
@@ -70,6 +94,16 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
         rowKey={(row) => row.id}
         onOpen={(row) => onSelect(row.id)}
         openKey={selectedId}
+        bulk={{
+          actions: may('groups.remove') ? [remove] : [],
+          nameOf: (row) => row.name,
+          filters: query.text,
+          loadPage,
+          onDone: () => {
+            onSelect(null)
+            return refreshPeople()
+          },
+        }}
         initialSort={{ key: 'name', direction: 'asc' }}
         empty={{
           title: t`No groups yet`,
@@ -86,6 +120,7 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
             found={list.data && plural({ count: list.data.total }, { one: '# group', other: '# groups' })}
           >
             {create}
+            <ExportButton name="groups" columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
           </TableToolbar>
         }
       />

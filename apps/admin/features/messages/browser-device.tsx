@@ -5,7 +5,16 @@ import { enrol } from '@holdfast/api/client/login'
 import { deviceEnrol } from '@holdfast/api/contract/devices'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Content, ModalBody, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core'
+import {
+  Alert,
+  Button,
+  Content,
+  ExpandableSection,
+  ModalBody,
+  ModalFooter,
+  ModalHeader,
+  Spinner,
+} from '@patternfly/react-core'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -17,11 +26,14 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
+import { QrPlace } from '../../components/qr-code.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
 import { browserKeyOptions } from '../../lib/browser-proof.ts'
+import { paths } from '../../lib/paths.ts'
+import { ApprovalCode } from '../devices/approval-code.tsx'
 import { browserName, platformName } from './browser-name.ts'
 import css from './messages.module.css'
 import { useBrowserDevice } from './use-browser-device.ts'
@@ -122,9 +134,18 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
       {device.status === 'pending' && (
         <Alert variant="info" isInline title={t`Waiting for approval`}>
           <Trans>
-            Read the key thumbprint to the person who approves devices, so that they approve the right one.
+            Read the approval code to the person who approves devices, or let them scan the QR code.
           </Trans>
         </Alert>
+      )}
+      {device.status === 'pending' && deviceKey && (
+        <QrPlace
+          text={`${window.location.origin}${paths.approveDevice(device.id)}`}
+          label={t`QR code that opens the approval`}
+        >
+          <p>{t`Approval code`}</p>
+          <ApprovalCode thumbprint={deviceKey.thumbprint} isLarge />
+        </QrPlace>
       )}
       {device.status === 'revoked' && (
         <Alert variant="danger" isInline title={t`This device was revoked`}>
@@ -142,12 +163,6 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
             term: t`In use`,
             value: device.status === 'approved' && t`This page authenticates its connection with this key.`,
           },
-          {
-            term: t`Key thumbprint (RFC 7638)`,
-            value: deviceKey && (
-              <CopyableText text={deviceKey.thumbprint} label={t`key thumbprint`} isWrapped />
-            ),
-          },
           { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
           {
             term: t`Certificate expires`,
@@ -155,6 +170,12 @@ function EnrolledDevice({ device, deviceKey }: { device: MyDevice; deviceKey: De
           },
         ]}
       />
+      {deviceKey && (
+        <ExpandableSection toggleText={t`Technical details`}>
+          <p>{t`Key thumbprint (RFC 7638)`}</p>
+          <CopyableText text={deviceKey.thumbprint} label={t`key thumbprint`} isWrapped />
+        </ExpandableSection>
+      )}
       <FailureAlert error={forget.error} />
       {device.status === 'revoked' && (
         <Content>

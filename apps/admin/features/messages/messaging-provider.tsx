@@ -5,6 +5,7 @@ import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { onRecovery } from '../../lib/reachability.ts'
+import packageJson from '../../package.json' with { type: 'json' }
 import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
@@ -60,7 +61,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const client = new Client({
       urls: [window.location.origin],
       begin: 'now',
-      program: 'holdfast-browser',
+      program: `holdfast-browser/${packageJson.version}`,
       backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),
     })

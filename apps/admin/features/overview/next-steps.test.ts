@@ -15,17 +15,37 @@ const made = { node: 'n_1', nodeName: 'one', at: 1 } as never
 const fresh = { people: 1, channels: 0, devices: { approved: 0, pending: 0 } }
 const done = { people: 9, channels: 3, devices: { approved: 4, pending: 0 } }
 const titles = (known: Partial<Parameters<typeof nextSteps>[0]>) =>
-  nextSteps({ status: done, backups: undefined, may: () => true, ...known }).map(({ title }) => title)
+  nextSteps({
+    status: done,
+    backups: undefined,
+    may: () => true,
+    marked: ['trust'],
+    host: 'one.port.internal',
+    pageHost: 'port.internal',
+    ...known,
+  }).map(({ title }) => title)
 
 test('a new facility is told what it lacks, and one that lacks nothing is told nothing', () => {
-  expect(titles({ status: fresh, backups: { settings, last: [] } })).toEqual([
+  expect(titles({ status: fresh, backups: { settings, last: [], lastCopy: null } })).toEqual([
     'Create a backup key',
     'Add people',
     'Create a channel',
   ])
   const keyed = { ...settings, recipient: 'age1' }
-  expect(titles({ backups: { settings: keyed, last: [] } })).toEqual(['Create the first backup'])
-  expect(titles({ backups: { settings: keyed, last: [made] } })).toEqual([])
+  expect(titles({ backups: { settings: keyed, last: [], lastCopy: null } })).toEqual([
+    'Create the first backup',
+    'Copy backups off this machine',
+  ])
+  expect(titles({ backups: { settings: keyed, last: [made], lastCopy: made } })).toEqual([])
+})
+
+test('DNS is a step until the page is opened by name, and trusting the CA until it is marked as done', () => {
+  expect(titles({ pageHost: '10.0.0.5', marked: [] })).toEqual([
+    'Add the facility’s names to your DNS',
+    'Trust the facility’s CA on this computer',
+  ])
+  expect(titles({ pageHost: '10.0.0.5', marked: ['dns', 'trust'] })).toEqual([])
+  expect(titles({ pageHost: 'two.port.internal' })).toEqual([])
 })
 
 test('waiting devices come first, and only for people who may decide about them', () => {

@@ -8,17 +8,24 @@ interface NextStep {
   title: string
   text: string
   path: string
+  /** The user may mark the step as done, under this key. */
+  markAs?: 'dns' | 'trust'
 }
 
 interface Known {
   status: Pick<StatusView, 'people' | 'channels' | 'devices'>
   /** Undefined for those who may not see it. */
-  backups: Pick<BackupStatus, 'settings' | 'last'> | undefined
+  backups: Pick<BackupStatus, 'settings' | 'last' | 'lastCopy'> | undefined
   may: (action: string) => boolean
+  /** Keys of the steps that were marked as done. */
+  marked: string[]
+  /** The node's name in the facility's domain, and the host by which this page was opened. */
+  host: string | null
+  pageHost: string
 }
 
 /** Only steps that the signed-in person can take. */
-export function nextSteps({ status, backups, may }: Known): NextStep[] {
+export function nextSteps({ status, backups, may, marked, host, pageHost }: Known): NextStep[] {
   const { people, channels, devices } = status
   const steps: (NextStep & { isOpen: boolean; action: string })[] = [
     {
@@ -28,7 +35,7 @@ export function nextSteps({ status, backups, may }: Known): NextStep[] {
         { count: devices.pending },
         { one: '# device waiting for approval', other: '# devices waiting for approval' },
       ),
-      text: t`Verify the key thumbprint with the device’s user, then approve or reject the device.`,
+      text: t`Compare the approval code with the device’s user, then approve or reject the device.`,
       path: paths.devices(),
     },
     {
@@ -36,14 +43,38 @@ export function nextSteps({ status, backups, may }: Known): NextStep[] {
       action: 'backups.setKey',
       title: t`Create a backup key`,
       text: t`Backups are encrypted with this key. Without it there are no backups, and a disk failure can destroy all data.`,
-      path: paths.settings('backups'),
+      path: paths.backups(),
     },
     {
       isOpen: backups !== undefined && backups.settings.recipient !== null && backups.last.length === 0,
       action: 'backups.create',
       title: t`Create the first backup`,
-      text: t`Then set a backup schedule, and keep a copy on another machine.`,
-      path: paths.settings('backups'),
+      text: t`Do not wait for the schedule: until then, nothing can be restored.`,
+      path: paths.backups(),
+    },
+    {
+      isOpen: backups !== undefined && backups.settings.recipient !== null && backups.lastCopy === null,
+      action: 'backups.configure',
+      title: t`Copy backups off this machine`,
+      text: t`Choose a USB stick, a file server or another node. A backup on the same disk is lost with it.`,
+      path: paths.backups(),
+    },
+    {
+      // A page that was opened by a name in the facility's domain proves that DNS works.
+      isOpen: host !== null && !`.${pageHost}`.endsWith(host.slice(host.indexOf('.'))),
+      action: 'discovery.dns',
+      title: t`Add the facility’s names to your DNS`,
+      text: t`Passkeys work only by name, and a name survives a change of address.`,
+      path: paths.settings('node'),
+      markAs: 'dns',
+    },
+    {
+      isOpen: true,
+      action: 'auth.me',
+      title: t`Trust the facility’s CA on this computer`,
+      text: t`The browser then stops warning about the certificate.`,
+      path: paths.trust(),
+      markAs: 'trust',
     },
     {
       isOpen: people <= 1,
@@ -60,7 +91,7 @@ export function nextSteps({ status, backups, may }: Known): NextStep[] {
       path: paths.channels(),
     },
   ]
-  return steps
-    .filter(({ isOpen, action }) => isOpen && may(action))
-    .map(({ title, text, path }) => ({ title, text, path }))
+  return steps.filter(
+    ({ isOpen, action, markAs }) => isOpen && may(action) && !(markAs && marked.includes(markAs)),
+  )
 }

@@ -1,20 +1,25 @@
 'use client'
 
 import type { Alert as NodeAlert } from '@holdfast/api/contract/overview'
-import { plural, t } from '@lingui/core/macro'
+import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, AlertGroup, Card, CardBody, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
+import Link from 'next/link'
 import { HelpLink } from '../../components/help-link.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { formatDuration } from '../../lib/format.ts'
 import { alertHelp, alertTable } from '../../lib/help.ts'
+import { paths } from '../../lib/paths.ts'
+import type { Verdict } from './verdict.ts'
 
 interface OverviewHealthProps {
-  alerts: NodeAlert[]
+  verdict: Verdict
+  /** `node` is set for the alerts of other nodes. */
+  alerts: (NodeAlert & { node?: string })[]
   isStale: boolean
   lastAt: number | null
 }
@@ -22,63 +27,44 @@ interface OverviewHealthProps {
 /** A clock further off than this makes times in messages and logs misleading. */
 const tolerableOffsetMs = 60_000
 const variants = { alert: 'danger', warning: 'warning', info: 'info' } as const
+const icons = { success: CheckCircleIcon, warning: ExclamationTriangleIcon, danger: ExclamationCircleIcon }
+/** More would push the tiles out of view. */
+const alertsShown = 3
 
-/** One sentence on how the node is, then each thing that needs attention, the gravest first. */
-export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps) {
+/** The headline of the status board, then the most severe open alerts. */
+export function OverviewHealth({ verdict, alerts, isStale, lastAt }: OverviewHealthProps) {
   const offset = clockOffsetMs()
   const difference = formatDuration(Math.abs(offset))
-  const grave = alerts.filter((alert) => alert.level === 'alert').length
-  const warnings = alerts.filter((alert) => alert.level === 'warning').length
-  const summary =
-    alerts.length > 0
-      ? t`Each alert describes the problem and how to fix it.`
-      : t`No problems. Updated every second.`
-  const state =
-    isStale || lastAt === null
-      ? ({ look: 'warning', icon: ExclamationTriangleIcon, text: t`No response from the node` } as const)
-      : grave > 0
-        ? ({
-            look: 'danger',
-            icon: ExclamationCircleIcon,
-            text: plural(grave, {
-              one: '# alert needs immediate action',
-              other: '# alerts need immediate action',
-            }),
-          } as const)
-        : warnings > 0
-          ? ({
-              look: 'warning',
-              icon: ExclamationTriangleIcon,
-              text: plural(warnings, { one: '# warning', other: '# warnings' }),
-            } as const)
-          : ({ look: 'success', icon: CheckCircleIcon, text: t`Healthy` } as const)
+  const isSilent = isStale || lastAt === null
+  const look = isSilent ? 'warning' : verdict.look
+  const StateIcon = icons[look]
   return (
-    <Card isCompact className="hf-health" data-state={state.look}>
+    <Card isCompact className="hf-health" data-state={look}>
       <CardBody>
         <Flex alignItems={{ default: 'alignItemsCenter' }} flexWrap={{ default: 'nowrap' }}>
-          <Icon size="xl" status={state.look}>
-            <state.icon />
+          <Icon size="xl" status={look}>
+            <StateIcon />
           </Icon>
           <FlexItem className="hf-shrink">
             <Title headingLevel="h2" size="lg">
-              {state.text}
+              {isSilent ? t`No response from the node` : verdict.title}
             </Title>
             <p className="hf-subtle">
-              {isStale || lastAt === null ? (
+              {isSilent ? (
                 <Trans>
                   Last update: <RelativeTime at={lastAt} />. This page may be out of date.
                 </Trans>
               ) : (
-                summary
+                verdict.text
               )}
             </p>
           </FlexItem>
         </Flex>
         {(alerts.length > 0 || Math.abs(offset) > tolerableOffsetMs) && (
           <AlertGroup className="hf-gap-above" aria-label={t`Alerts`}>
-            {alerts.map((alert) => (
+            {alerts.slice(0, alertsShown).map((alert) => (
               <Alert
-                key={alert.code}
+                key={`${alert.node} ${alert.code}`}
                 variant={variants[alert.level]}
                 isInline
                 component="h3"
@@ -88,9 +74,9 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
                   <Trans>
                     Raised <RelativeTime at={alert.since} />
                   </Trans>{' '}
-                  · {alert.code}
+                  · {alert.node === undefined ? alert.code : `${alert.node} · ${alert.code}`}
                 </span>{' '}
-                <HelpLink section={alertHelp[alert.code] ?? alertTable}>
+                <HelpLink section={alertHelp[alert.code.split(':')[0] ?? ''] ?? alertTable}>
                   <Trans>How to fix this</Trans>
                 </HelpLink>
               </Alert>
@@ -112,6 +98,11 @@ export function OverviewHealth({ alerts, isStale, lastAt }: OverviewHealthProps)
               </Alert>
             )}
           </AlertGroup>
+        )}
+        {alerts.length > alertsShown && (
+          <p className="hf-gap-above">
+            <Link href={paths.alerts()}>{t`Show all ${{ count: alerts.length }} alerts`}</Link>
+          </p>
         )}
       </CardBody>
     </Card>

@@ -2,59 +2,77 @@
 
 import type { Alert, StatusView } from '@holdfast/api/contract/overview'
 import { plural, t } from '@lingui/core/macro'
-import { PageSection, Skeleton, Stack, StackItem } from '@patternfly/react-core'
+import { PageSection, Skeleton, Stack } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { useNow } from '../../components/use-now.ts'
+import { trpc } from '../../lib/api.ts'
 import { formatDuration } from '../../lib/format.ts'
-import { OverviewCharts } from './overview-charts.tsx'
-import { OverviewFacts } from './overview-facts.tsx'
+import { useNodes } from '../nodes/use-nodes.ts'
+import { boardTiles } from './board.ts'
+import { OverviewFacility } from './overview-facility.tsx'
 import { OverviewHealth } from './overview-health.tsx'
 import { OverviewNextSteps } from './overview-next-steps.tsx'
+import { OverviewTiles } from './overview-tiles.tsx'
 import { useOverview } from './use-overview.ts'
+import { verdictOf } from './verdict.ts'
 
-/** How the node is: health first, then what it does right now, then what it is. */
+const refreshMs = 10_000
+const severity = { alert: 0, warning: 1, info: 2 }
+
+/** The status board of the facility: the verdict and open alerts, a tile per subject, and the next steps. */
 export function OverviewPage() {
   const overview = useOverview()
   const { status, samples, lastAt, isStale } = overview
-  const sample = samples.at(-1) ?? status?.sample
+  const now = useNow()
+  const nodes = useNodes()
+  const backups = useQuery(trpc.backups.status.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const listed = useQuery(trpc.alerts.list.queryOptions(undefined, { refetchInterval: refreshMs }))
+  const isLoading = backups.isPending || (nodes.rows === undefined && nodes.error === null)
+
+  // This node's alerts arrive every second, and also without a quorum or a link to the core.
+  const own = [...cutLine(status), ...overview.alerts]
+  const all = listed.data?.alerts ?? []
+  const others = all.filter(({ node }) => node !== status?.nodeName)
+  const facilityWide = all.filter(
+    ({ node, code }) => node === status?.nodeName && !own.some((each) => each.code === code),
+  )
+  const alerts = [...own, ...facilityWide, ...others].toSorted(
+    (a, b) => severity[a.level] - severity[b.level],
+  )
+  const tiles = status && boardTiles({ status, nodes: nodes.rows, backups: backups.data, now })
   return (
     <>
       <PageHeader
         title={t`Overview`}
-        description={status === undefined ? t`Health and traffic of this node` : <Summary status={status} />}
+        description={status === undefined ? t`Status of the facility` : <Summary status={status} />}
         status={lastAt !== null && <Freshness lastAt={lastAt} isStale={isStale} />}
       />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {overview.error !== null && status === undefined && (
-            <StackItem>
-              <FailureAlert error={overview.error} onRetry={overview.refetch} />
-            </StackItem>
+            <FailureAlert error={overview.error} onRetry={overview.refetch} />
           )}
-          <StackItem>
-            {status === undefined && lastAt === null ? (
-              <Skeleton height="5rem" screenreaderText={t`Loading the node status`} />
-            ) : (
+          {status === undefined || tiles === undefined || (isLoading && own.length === 0 && !isStale) ? (
+            <Skeleton height="20rem" screenreaderText={t`Loading the status`} />
+          ) : (
+            <>
               <OverviewHealth
-                alerts={[...cutLine(status), ...overview.alerts]}
+                verdict={verdictOf(tiles, alerts)}
+                alerts={alerts}
                 isStale={isStale}
                 lastAt={lastAt}
               />
-            )}
-          </StackItem>
-          {status !== undefined && <OverviewNextSteps status={status} />}
-          <StackItem>
-            <OverviewCharts samples={samples} />
-          </StackItem>
-          <StackItem>
-            {status === undefined || sample === undefined ? (
-              <Skeleton height="16rem" screenreaderText={t`Loading the node details`} />
-            ) : (
-              <OverviewFacts status={status} sample={sample} />
-            )}
-          </StackItem>
+              <OverviewTiles tiles={tiles} />
+              <OverviewNextSteps status={status} backups={backups.data} />
+              <OverviewFacility
+                status={status}
+                peopleOnline={(samples.at(-1) ?? status.sample).peopleOnline}
+              />
+            </>
+          )}
         </Stack>
       </PageSection>
     </>

@@ -11,6 +11,7 @@ import { DataTable } from '../../components/data-table.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { downloadText } from '../../lib/download.ts'
+import { PrintInvitations } from './invitation/print-invitations.tsx'
 
 export const csvType = 'text/csv;charset=utf-8'
 
@@ -28,6 +29,14 @@ export function ImportOutcome({
   onClose,
 }: Outcome & { onClose: () => void }) {
   const made = added.filter(({ isMade }) => isMade)
+  const invitees = added
+    .filter(({ person }) => person.kind === 'person')
+    .map(({ person: { name, displayName = name, password = null, mustChange } }) => ({
+      name,
+      displayName,
+      password,
+      mustChange,
+    }))
   const paging = usePaging(20)
   const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${why}` }))]
   return (
@@ -77,10 +86,11 @@ export function ImportOutcome({
           />
         )}
       </ModalBody>
-      <ModalFooter>
+      <ModalFooter className="hf-dialog-footer">
         <Button onClick={onClose}>
           <Trans>Done</Trans>
         </Button>
+        {invitees.length > 0 && <PrintInvitations people={invitees} />}
       </ModalFooter>
     </OnceDialog>
   )

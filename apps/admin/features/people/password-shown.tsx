@@ -1,20 +1,31 @@
 'use client'
 
+import type { PersonView } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { Facts } from '../../components/facts.tsx'
+import { InvitationDialog } from './invitation/invitation-dialog.tsx'
+import { PrintInvitations } from './invitation/print-invitations.tsx'
 
-interface PasswordShownProps {
-  name: string
+export interface NewPassword {
+  person: Pick<PersonView, 'name' | 'displayName' | 'kind' | 'mustChange'>
   password: string
-  onClose: () => void
+  isGenerated: boolean
 }
 
-/** The one time that a password made here is seen. */
-export function PasswordShown({ name, password, onClose }: PasswordShownProps) {
+/** Follows a new password: shows a generated one once, and offers a person's invitation. */
+export function PasswordShown({
+  person,
+  password,
+  isGenerated,
+  onClose,
+}: NewPassword & { onClose: () => void }) {
+  const { name } = person
+  const invitee = person.kind === 'person' ? { ...person, password } : null
+  if (!isGenerated) return invitee && <InvitationDialog person={invitee} onClose={onClose} />
   return (
     <OnceDialog variant="small" isOpen aria-labelledby="password-title">
       <ModalHeader title={t`Password for ${name}`} labelId="password-title" />
@@ -34,10 +45,11 @@ export function PasswordShown({ name, password, onClose }: PasswordShownProps) {
           ]}
         />
       </ModalBody>
-      <ModalFooter>
+      <ModalFooter className="hf-dialog-footer">
         <Button onClick={onClose}>
           <Trans>I have shared the password</Trans>
         </Button>
+        {invitee && <PrintInvitations people={[invitee]} />}
       </ModalFooter>
     </OnceDialog>
   )

@@ -1,7 +1,6 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
 import {
   Button,
   PageSection,
@@ -23,18 +22,21 @@ import { useSelectedId } from '../../lib/use-selected-id.ts'
 import { GroupDetail, useGroup } from '../groups/group-detail.tsx'
 import { GroupsTable } from '../groups/groups-table.tsx'
 import { usePresenceNow } from '../presence/use-live-presence.ts'
+import { AddPeopleButtons } from './add-people-buttons.tsx'
 import { PeopleTable } from './people-table.tsx'
 import { PersonDetailView } from './person-detail.tsx'
 import { usePersonActions } from './use-person-actions.tsx'
 
 const personPrefix = 'p_'
+const tabs = { people: t`People`, groups: t`Groups`, programs: t`Programs` }
+type TabKey = keyof typeof tabs
 
 /** People and groups, each with its detail at the side. An id in the address says by its prefix which it is. */
 export function PeoplePage() {
   const [selectedId, select] = useSelectedId()
   const isPerson = selectedId?.startsWith(personPrefix) ?? false
   const isGroup = selectedId !== null && !isPerson
-  const [tab, setTab] = useState<'people' | 'groups'>(isGroup ? 'groups' : 'people')
+  const [tab, setTab] = useState<TabKey>(isGroup ? 'groups' : 'people')
   const { actionsOf, dialog, showPassword } = usePersonActions()
   const presenceNow = usePresenceNow()
   const detail = useQuery(
@@ -51,7 +53,7 @@ export function PeoplePage() {
         person && (
           <>
             <StatusLabel status={person.lockedUntil === null ? person.status : 'locked'} />{' '}
-            {person.status !== 'erased' && <StatusLabel status={presenceNow(person)} />}
+            {person.status !== 'erased' && !person.isProgram && <StatusLabel status={presenceNow(person)} />}
           </>
         )
       }
@@ -83,51 +85,38 @@ export function PeoplePage() {
     >
       <PageHeader
         title={t`People & groups`}
-        description={t`Manage accounts and roles. Use groups to add several people to a channel at once.`}
+        description={t`Accounts, roles and groups.`}
+        actions={<AddPeopleButtons onPassword={showPassword} />}
       />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs
           activeKey={tab}
           aria-label={t`People or groups`}
           onSelect={(_event, key) => {
-            setTab(key === 'groups' ? 'groups' : 'people')
+            setTab(key as TabKey)
             select(null)
           }}
         >
-          <Tab
-            eventKey="people"
-            tabContentId="panel-people"
-            title={
-              <TabTitleText>
-                <Trans>People</Trans>
-              </TabTitleText>
-            }
-          />
-          <Tab
-            eventKey="groups"
-            tabContentId="panel-groups"
-            title={
-              <TabTitleText>
-                <Trans>Groups</Trans>
-              </TabTitleText>
-            }
-          />
+          {Object.entries(tabs).map(([key, title]) => (
+            <Tab
+              key={key}
+              eventKey={key}
+              tabContentId={`panel-${key}`}
+              title={<TabTitleText>{title}</TabTitleText>}
+            />
+          ))}
         </Tabs>
       </PageSection>
       <PageSection hasBodyWrapper={false}>
-        <TabContent
-          id={`panel-${tab}`}
-          eventKey={tab}
-          activeKey={tab}
-          aria-label={tab === 'people' ? t`People` : t`Groups`}
-        >
-          {tab === 'people' ? (
+        <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
+          {tab !== 'groups' ? (
             <PeopleTable
+              key={tab}
+              view={tab}
               selectedId={selectedId}
               onSelect={select}
               actionsOf={actionsOf}
               presenceNow={presenceNow}
-              onPassword={showPassword}
             />
           ) : (
             <GroupsTable selectedId={selectedId} onSelect={select} />

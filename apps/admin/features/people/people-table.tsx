@@ -4,20 +4,20 @@ import type { PersonView } from '@holdfast/api/contract/people'
 import { type Role, roles, roleTitles } from '@holdfast/api/contract/policy'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Label } from '@patternfly/react-core'
+import { Label } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
+import type { LoadPage } from '../../components/all-rows.ts'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
-import { useAllowed } from '../session/use-session.ts'
-import { PersonAdd } from './person-add.tsx'
-import { PersonImport } from './person-import.tsx'
+import { api, trpc } from '../../lib/api.ts'
+import { refreshPeople } from './refresh.ts'
+import { usePeopleBulk } from './use-people-bulk.tsx'
 import type { OfferedAction } from './use-person-actions.tsx'
 
 const refetchMs = 15_000
@@ -86,49 +86,93 @@ const columns: Column<PersonView>[] = [
   },
 ]
 
+/** A program posts with a token and keeps no connection, so it has no presence. */
+const programColumns = columns.filter(({ key }) => key !== 'presence' && key !== 'role')
+
+/** The first columns are those of the import. */
+const csv: CsvColumns<PersonView> = {
+  name: (row) => row.name,
+  displayName: (row) => row.displayName,
+  role: (row) => row.role,
+  status: (row) => row.status,
+  kind: (row) => row.kind,
+  factors: (row) => row.factors.join(' '),
+  lastSeenAt: (row) => csvTime(row.lastSeenAt),
+  createdAt: (row) => csvTime(row.createdAt),
+  id: (row) => row.id,
+}
+
+const views = {
+  people: {
+    label: t`People`,
+    search: t`Search people`,
+    count: (count: number) => plural(count, { one: '# person', other: '# people' }),
+    empty: { title: t`No people yet`, body: t`Add people one by one, or import a list.` },
+    columns,
+  },
+  programs: {
+    label: t`Programs`,
+    search: t`Search programs`,
+    count: (count: number) => plural(count, { one: '# program', other: '# programs' }),
+    empty: { title: t`No programs yet`, body: t`A program gets its account when you create a token for it.` },
+    columns: programColumns,
+  },
+}
+
 interface PeopleTableProps {
+  view: keyof typeof views
   selectedId: string | null
   onSelect: (id: string) => void
   actionsOf: (person: PersonView) => OfferedAction[]
   presenceNow: (person: PersonView) => PersonView['presence']
-  onPassword: (made: { name: string; password: string }) => void
 }
 
-export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPassword }: PeopleTableProps) {
-  const may = useAllowed()
-  const [dialog, setDialog] = useState<'add' | 'import' | null>(null)
+export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow }: PeopleTableProps) {
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', role: '', status: '' })
+  const isProgram = view === 'programs'
+  const { label, search, count, empty, columns } = views[view]
+  const wanted = {
+    text: query.text,
+    role: filters.role || undefined,
+    status: filters.status || undefined,
+    isProgram,
+  }
+  const loadPage: LoadPage<PersonView> = (page) => api.people.list.query({ ...wanted, ...page })
+  const bulkActions = usePeopleBulk()
   const list = useQuery(
     trpc.people.list.queryOptions(
-      { ...query, role: filters.role || undefined, status: filters.status || undefined },
+      { ...query, ...wanted },
       { refetchInterval: refetchMs, placeholderData: keepPreviousData },
     ),
   )
   return (
-    <>
-      <DataTable
-        label={t`People`}
-        columns={columns}
-        {...table(list)}
-        rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
-        rowKey={(row) => row.id}
-        onOpen={(row) => onSelect(row.id)}
-        openKey={selectedId}
-        actions={actionsOf}
-        initialSort={{ key: 'name', direction: 'asc' }}
-        empty={{
-          title: t`No people yet`,
-          icon: UsersIcon,
-          body: t`Add people one by one, or import a list.`,
-        }}
-        toolbar={
-          <TableToolbar
-            label={t`Search people`}
-            placeholder={t`Name`}
-            text={filters.text}
-            onText={(text) => change({ text })}
-            found={list.data && plural({ count: list.data.total }, { one: '# person', other: '# people' })}
-          >
+    <DataTable
+      label={label}
+      columns={columns}
+      {...table(list)}
+      rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
+      rowKey={(row) => row.id}
+      onOpen={(row) => onSelect(row.id)}
+      openKey={selectedId}
+      actions={actionsOf}
+      bulk={{
+        actions: bulkActions,
+        nameOf: (row) => row.displayName,
+        filters: wanted,
+        loadPage,
+        onDone: refreshPeople,
+      }}
+      initialSort={{ key: 'name', direction: 'asc' }}
+      empty={{ ...empty, icon: UsersIcon }}
+      toolbar={
+        <TableToolbar
+          label={search}
+          placeholder={t`Name`}
+          text={filters.text}
+          onText={(text) => change({ text })}
+          found={list.data && count(list.data.total)}
+        >
+          {!isProgram && (
             <FilterSelect
               label={t`Role`}
               any={t`All roles`}
@@ -136,36 +180,17 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow, onPa
               value={filters.role}
               onChange={(role) => change({ role })}
             />
-            <FilterSelect
-              label={t`Status`}
-              any={t`All statuses`}
-              options={statuses}
-              value={filters.status}
-              onChange={(status) => change({ status })}
-            />
-            {may('people.add') && (
-              <Button onClick={() => setDialog('add')}>
-                <Trans>Add a person</Trans>
-              </Button>
-            )}
-            {may('people.addMany') && (
-              <Button variant="secondary" onClick={() => setDialog('import')}>
-                <Trans>Import…</Trans>
-              </Button>
-            )}
-          </TableToolbar>
-        }
-      />
-      {dialog === 'add' && (
-        <PersonAdd
-          onClose={() => setDialog(null)}
-          onAdded={(name, password) => {
-            setDialog(null)
-            if (password !== null) onPassword({ name, password })
-          }}
-        />
-      )}
-      {dialog === 'import' && <PersonImport onClose={() => setDialog(null)} />}
-    </>
+          )}
+          <FilterSelect
+            label={t`Status`}
+            any={t`All statuses`}
+            options={statuses}
+            value={filters.status}
+            onChange={(status) => change({ status })}
+          />
+          <ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
+        </TableToolbar>
+      }
+    />
   )
 }

@@ -11,6 +11,7 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { PasswordChoiceField } from './password-choice-field.tsx'
+import type { NewPassword } from './password-shown.tsx'
 import { refreshPeople } from './refresh.ts'
 import { RoleField } from './role-field.tsx'
 
@@ -26,8 +27,7 @@ const schema = z.object({
 
 interface PersonAddProps {
   onClose: () => void
-  /** With the password when it was generated here. */
-  onAdded: (name: string, madePassword: string | null) => void
+  onAdded: (added: NewPassword) => void
 }
 
 /** A new person, or a service account for a machine. */
@@ -38,16 +38,16 @@ export function PersonAdd({ onClose, onAdded }: PersonAddProps) {
     values: { name: '', displayName: '', role: 'member', isService: false, password: null, mustChange: true },
     refusals: { 'name-taken': 'name', 'weak-password': 'password' },
     send: async ({ isService, ...person }) => {
-      const made = person.password === null ? generatePassword() : null
+      const password = person.password ?? generatePassword()
       const added = await api.people.add.mutate({
         ...person,
         kind: isService ? 'service' : 'person',
         // A machine cannot choose a password.
         mustChange: person.mustChange && !isService,
-        password: person.password ?? made ?? undefined,
+        password,
       })
       toasts.success(t`${{ name: added.displayName }} added`)
-      onAdded(added.name, made)
+      onAdded({ person: added, password, isGenerated: person.password === null })
       await refreshPeople()
     },
   })

@@ -14,6 +14,7 @@ import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
 import { useSession } from '../session/use-session.ts'
 import { PasswordChoiceField } from './password-choice-field.tsx'
+import type { NewPassword } from './password-shown.tsx'
 import { refreshPeople } from './refresh.ts'
 import { RoleField } from './role-field.tsx'
 
@@ -84,7 +85,7 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
 const passwordSchema = setPassword.extend({ password: setPassword.shape.password.nullable() })
 
 interface PasswordDialogProps extends PersonDialogProps {
-  onMade: (name: string, password: string) => void
+  onMade: (made: NewPassword) => void
 }
 
 export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps) {
@@ -98,7 +99,7 @@ export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps)
       const password = typed ?? generatePassword()
       await api.people.setPassword.mutate({ ...rest, password })
       onClose()
-      if (typed === null) onMade(name, password)
+      onMade({ person: { ...person, mustChange: true }, password, isGenerated: typed === null })
       done(t`Password set for ${displayName}`)
     },
   })

@@ -1,6 +1,6 @@
 import { mayGrant, roles } from '@holdfast/api/contract/policy'
 import { describe, expect, test } from 'vitest'
-import { beginningFirst, grantableRoles, personActions } from './person-rules.ts'
+import { beginningFirst, grantableRoles, personActions, skipReason } from './person-rules.ts'
 
 const person = (more: Partial<Parameters<typeof personActions>[1]> = {}) => ({
   id: 'p_2',
@@ -9,13 +9,20 @@ const person = (more: Partial<Parameters<typeof personActions>[1]> = {}) => ({
   lockedUntil: null,
   factors: [],
   isProgram: false,
+  kind: 'person' as const,
   ...more,
 })
 
 describe('what is offered for a person', () => {
   test('helpdesk looks after members and nobody else', () => {
     const helpdesk = { personId: 'p_1', role: 'helpdesk' as const }
-    expect(personActions(helpdesk, person())).toEqual(['update', 'setPassword', 'endSessions', 'suspend'])
+    expect(personActions(helpdesk, person())).toEqual([
+      'update',
+      'setPassword',
+      'invite',
+      'endSessions',
+      'suspend',
+    ])
     expect(personActions(helpdesk, person({ factors: ['code'] }))).toContain('resetFactors')
     expect(personActions(helpdesk, person({ role: 'operator' }))).toEqual([])
   })
@@ -26,6 +33,7 @@ describe('what is offered for a person', () => {
       'update',
       'setRole',
       'setPassword',
+      'invite',
       'endSessions',
       'unlock',
       'suspend',
@@ -34,6 +42,7 @@ describe('what is offered for a person', () => {
     expect(personActions(owner, person({ id: 'p_1', role: 'owner' }))).toEqual([
       'update',
       'setPassword',
+      'invite',
       'endSessions',
     ])
   })
@@ -50,6 +59,14 @@ describe('what is offered for a person', () => {
       for (const other of roles)
         if (!mayGrant(role, other))
           expect(personActions({ personId: 'p_1', role }, person({ role: other }))).toEqual([])
+  })
+
+  test('a bulk action skips the actor, higher roles and accounts in the wrong state', () => {
+    const helpdesk = { personId: 'p_1', role: 'helpdesk' as const }
+    expect(skipReason(helpdesk, person(), 'suspend')).toBeNull()
+    expect(skipReason(helpdesk, person({ id: 'p_1' }), 'endSessions')).toMatch(/your own/)
+    expect(skipReason(helpdesk, person({ role: 'owner' }), 'suspend')).toMatch(/Your role/)
+    expect(skipReason(helpdesk, person(), 'resume')).toMatch(/not suspended/)
   })
 
   test('roles to give', () => {

@@ -7,6 +7,7 @@ export type PersonAction =
   | 'update'
   | 'setRole'
   | 'setPassword'
+  | 'invite'
   | 'resetFactors'
   | 'endSessions'
   | 'unlock'
@@ -19,13 +20,14 @@ interface Actor {
   role: Role
 }
 
-type Subject = Pick<PersonView, 'id' | 'role' | 'status' | 'lockedUntil' | 'factors' | 'isProgram'>
+type Subject = Pick<PersonView, 'id' | 'role' | 'status' | 'lockedUntil' | 'factors' | 'isProgram' | 'kind'>
 
 /** Whether the action makes sense in the state that the person is in. */
 const fits: Record<PersonAction, (person: Subject, isSelf: boolean) => boolean> = {
   update: () => true,
   setRole: ({ isProgram }, isSelf) => !isSelf && !isProgram,
   setPassword: ({ isProgram }) => !isProgram,
+  invite: ({ kind, status }) => kind === 'person' && status === 'active',
   resetFactors: (person, isSelf) => person.factors.length > 0 && !isSelf,
   endSessions: ({ isProgram }) => !isProgram,
   unlock: (person) => person.lockedUntil !== null,
@@ -39,9 +41,26 @@ export function personActions(actor: Actor, person: Subject): PersonAction[] {
   if (person.status === 'erased' || !mayGrant(actor.role, person.role)) return []
   const isSelf = actor.personId === person.id
   return (Object.keys(fits) as PersonAction[]).filter((action) => {
-    const rule: Action = `people.${action}`
+    const rule: Action = action === 'invite' ? 'people.add' : `people.${action}`
     return allowed(rule, actor.role) && fits[action](person, isSelf)
   })
+}
+
+export type BulkPersonAction = Extract<PersonAction, 'suspend' | 'resume' | 'unlock' | 'endSessions'>
+
+const unfitReasons: Record<BulkPersonAction, string> = {
+  suspend: t`The account is already suspended.`,
+  resume: t`The account is not suspended.`,
+  unlock: t`The account is not locked out.`,
+  endSessions: t`Programs have tokens instead of sessions.`,
+}
+
+/** The reason why a bulk action skips a person, or null. It skips the actor, whose sign-out would end the run. */
+export function skipReason(actor: Actor, person: Subject, action: BulkPersonAction): string | null {
+  if (person.status === 'erased') return t`The account is erased.`
+  if (actor.personId === person.id) return t`This is your own account.`
+  if (!mayGrant(actor.role, person.role)) return t`Your role cannot manage this account.`
+  return fits[action](person, false) ? null : unfitReasons[action]
 }
 
 /** Of people who were found by a part of their name, those first of whom a name begins with it. */

@@ -8,7 +8,8 @@ import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useSession } from '../session/use-session.ts'
-import { PasswordShown } from './password-shown.tsx'
+import { InvitationDialog } from './invitation/invitation-dialog.tsx'
+import { type NewPassword, PasswordShown } from './password-shown.tsx'
 import {
   EndSessionsDialog,
   EraseDialog,
@@ -26,6 +27,7 @@ const words: Record<PersonAction, string> = {
   update: t`Edit…`,
   setRole: t`Change role…`,
   setPassword: t`Set password…`,
+  invite: t`Invitation…`,
   resetFactors: t`Reset second factor…`,
   endSessions: t`End all sessions…`,
   unlock: t`Unlock`,
@@ -38,6 +40,9 @@ const dangerous: ReadonlySet<PersonAction> = new Set(['suspend', 'erase'])
 const dialogs: Partial<Record<PersonAction, ComponentType<PersonDialogProps>>> = {
   update: RenameDialog,
   setRole: RoleDialog,
+  invite: ({ person, onClose }) => (
+    <InvitationDialog person={{ ...person, password: null }} onClose={onClose} />
+  ),
   resetFactors: ResetFactorsDialog,
   endSessions: EndSessionsDialog,
   suspend: SuspendDialog,
@@ -56,7 +61,7 @@ export function usePersonActions() {
   const session = useSession()
   const toasts = useToasts()
   const [open, setOpen] = useState<{ action: PersonAction; person: PersonView } | null>(null)
-  const [made, setMade] = useState<{ name: string; password: string } | null>(null)
+  const [made, setMade] = useState<NewPassword | null>(null)
   const report = (title: string) => ({
     onSuccess: async () => {
       toasts.success(title)
@@ -84,11 +89,7 @@ export function usePersonActions() {
     <>
       {open !== null && Dialog !== undefined && <Dialog person={open.person} onClose={close} />}
       {open?.action === 'setPassword' && (
-        <PasswordDialog
-          person={open.person}
-          onClose={close}
-          onMade={(name, password) => setMade({ name, password })}
-        />
+        <PasswordDialog person={open.person} onClose={close} onMade={setMade} />
       )}
       {made !== null && <PasswordShown {...made} onClose={() => setMade(null)} />}
     </>

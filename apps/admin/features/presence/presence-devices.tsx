@@ -39,14 +39,8 @@ export function PresenceDevices({ person }: { person: PresentPerson }) {
             </>
           }
         >
-          <Label
-            isCompact
-            variant="outline"
-            status={device.state === 'online' ? 'success' : 'warning'}
-            textMaxWidth="14rem"
-            tabIndex={0}
-          >
-            {nameOf(device)}
+          <Label isCompact variant="outline" textMaxWidth="14rem" tabIndex={0}>
+            {device.state === 'away' ? t`${{ name: nameOf(device) }} (away)` : nameOf(device)}
           </Label>
         </Tooltip>
       ))}

@@ -4,9 +4,10 @@ import { plural, t } from '@lingui/core/macro'
 import { PageSection, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
 import Link from 'next/link'
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
@@ -17,7 +18,7 @@ import { paths } from '../../lib/paths.ts'
 import { useDirectory } from '../people/use-directory.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
-import { countPresence, type PresenceFilter, type PresentPerson, selectPresence } from './summary.ts'
+import { countPresence, type PresenceFilter, type PresentPerson, selectPresence, sitesOf } from './summary.ts'
 import { useLivePresence } from './use-live-presence.ts'
 
 const filters: { filter: PresenceFilter; word: string }[] = [
@@ -32,16 +33,20 @@ function LiveMark({ status, isLoaded }: { status: string; isLoaded: boolean }) {
   return <StatusLabel status="stale">{isLoaded ? t`Not live, reconnecting` : t`Connecting`}</StatusLabel>
 }
 
-/** Where a person was seen: the sites of their devices, each once. */
-function sitesOf(person: PresentPerson): string {
-  return [...new Set(person.devices.map((device) => device.site).filter((site) => site !== ''))].join(', ')
+const csv: CsvColumns<PresentPerson> = {
+  name: (row) => row.name,
+  displayName: (row) => row.displayName,
+  state: (row) => row.state,
+  lastSeen: (row) => csvTime(row.lastSeenAt),
+  site: sitesOf,
+  devices: (row) => row.devices.map((device) => device.name).join(', '),
 }
 
-function columnsFor(mayWrite: boolean, maySeePeople: boolean): Column<PresentPerson>[] {
+function columnsFor(mayWrite: boolean, maySeePeople: boolean, isPrograms: boolean): Column<PresentPerson>[] {
   return [
     {
       key: 'person',
-      title: t`Person`,
+      title: isPrograms ? t`Program` : t`Person`,
       cell: (row) =>
         maySeePeople ? (
           <Link href={paths.people(row.person)}>
@@ -68,7 +73,7 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean): Column<PresentPer
       cell: (row) => (row.state === 'offline' ? <RelativeTime at={row.lastSeenAt} /> : t`now`),
       modifier: 'nowrap',
     },
-    ...(mayWrite
+    ...(mayWrite && !isPrograms
       ? [
           {
             key: 'write',
@@ -90,21 +95,32 @@ export function PresencePage() {
   const [filter, setFilter] = useState<PresenceFilter>('all')
   const [text, setText] = useState('')
   const paging = usePaging()
+  const [showsPrograms, setShowsPrograms] = useState(false)
 
-  const everybody =
-    live.people === null || !directory.isLoaded
-      ? undefined
-      : [...live.people.values()].flatMap((state): PresentPerson[] => {
-          const person = directory.byId.get(state.person)
-          // A person who was erased, or is newer than the list of names, has no row.
-          if (person === undefined || person.status === 'erased') return []
-          return [{ ...state, name: person.name, displayName: person.displayName }]
-        })
-  const counts = countPresence(everybody ?? [])
-  const { online } = counts
-  const away = formatNumber(counts.away)
-  const offline = formatNumber(counts.offline)
-  const selected = everybody && selectPresence(everybody, filter, text)
+  const accounts = useMemo(() => {
+    if (live.people === null || !directory.isLoaded) return undefined
+    const people: PresentPerson[] = []
+    const programs: PresentPerson[] = []
+    for (const state of live.people.values()) {
+      const person = directory.byId.get(state.person)
+      // A person who was erased, or is newer than the list of names, has no row.
+      if (person === undefined || person.status === 'erased') continue
+      const list = person.kind === 'person' ? people : programs
+      list.push({ ...state, name: person.name, displayName: person.displayName })
+    }
+    return { people, programs }
+  }, [live.people, directory])
+  const listed = showsPrograms ? accounts?.programs : accounts?.people
+  const counts = countPresence(listed ?? [])
+  const peopleCounts = countPresence(accounts?.people ?? [])
+  const { online } = peopleCounts
+  const away = formatNumber(peopleCounts.away)
+  const offline = formatNumber(peopleCounts.offline)
+  const selected = useMemo(() => listed && selectPresence(listed, filter, text), [listed, filter, text])
+  const showPrograms = (isOn: boolean) => {
+    setShowsPrograms(isOn)
+    paging.reset()
+  }
   const offset = selected !== undefined && paging.offset >= selected.length ? 0 : paging.offset
   const isFiltered = filter !== 'all' || text.trim() !== ''
   const clear = () => {
@@ -118,7 +134,7 @@ export function PresencePage() {
       <PageHeader
         title={t`Presence`}
         description={
-          everybody === undefined
+          accounts === undefined
             ? t`People who are online now, and when the others were last seen.`
             : t`${plural(online, { one: '# person', other: '# people' })} online, ${away} away, ${offline} offline.`
         }
@@ -127,7 +143,7 @@ export function PresencePage() {
       <PageSection hasBodyWrapper={false}>
         <DataTable
           label={t`Presence`}
-          columns={columnsFor(may('channels.direct'), may('people.get'))}
+          columns={columnsFor(may('channels.direct'), may('people.get'), showsPrograms)}
           rows={selected?.slice(offset, offset + paging.limit)}
           rowKey={(row) => row.person}
           error={live.people === null ? (directory.error ?? live.error) : null}
@@ -162,6 +178,28 @@ export function PresencePage() {
                   />
                 ))}
               </ToggleGroup>
+              {(showsPrograms || (accounts?.programs.length ?? 0) > 0) && (
+                <ToggleGroup aria-label={t`Account type`}>
+                  <ToggleGroupItem
+                    text={t`People`}
+                    isSelected={!showsPrograms}
+                    onChange={() => showPrograms(false)}
+                  />
+                  <ToggleGroupItem
+                    text={t`Programs`}
+                    isSelected={showsPrograms}
+                    onChange={() => showPrograms(true)}
+                  />
+                </ToggleGroup>
+              )}
+              {selected && (
+                <ExportButton
+                  name="presence"
+                  columns={csv}
+                  loadPage={async () => ({ rows: selected, total: selected.length })}
+                  rowKey={(row) => row.person}
+                />
+              )}
             </TableToolbar>
           }
         />

@@ -30,3 +30,8 @@ test('later batches change only those they name', () => {
   expect([...second.values()].map((one) => one.state)).toEqual(['online', 'online', 'away'])
   expect(mergePresence(second, [])).toBe(second)
 })
+
+test('an offline person is found by their last site', () => {
+  const gone = { ...person('Gus', 'offline'), devices: [], lastSite: 'quarry' }
+  expect(selectPresence([gone, person('Hal', 'offline')], 'offline', 'quarry')).toEqual([gone])
+})

@@ -30,8 +30,16 @@ export function mergePresence(
 
 const order = { online: 0, away: 1, offline: 2 } as const
 
+const byName = new Intl.Collator()
+
+/** The sites of a person's connections, each once; for an offline person, the last site. */
+export function sitesOf({ devices, lastSite = '' }: PresenceState): string {
+  if (devices.length === 0) return lastSite
+  return [...new Set(devices.map((device) => device.site).filter((site) => site !== ''))].join(', ')
+}
+
 function matches(person: PresentPerson, text: string): boolean {
-  const places = person.devices.flatMap((device) => [device.name, device.site])
+  const places = [...person.devices.map((device) => device.name), sitesOf(person)]
   return [person.name, person.displayName, ...places].some((value) => value.toLowerCase().includes(text))
 }
 
@@ -46,5 +54,5 @@ export function selectPresence(
     .filter(
       (person) => (filter === 'all' || person.state === filter) && (text === '' || matches(person, text)),
     )
-    .sort((a, b) => order[a.state] - order[b.state] || a.displayName.localeCompare(b.displayName))
+    .sort((a, b) => order[a.state] - order[b.state] || byName.compare(a.displayName, b.displayName))
 }

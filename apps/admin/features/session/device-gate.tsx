@@ -34,14 +34,14 @@ export function DeviceGate() {
       >
         <EmptyStateBody>
           {device === undefined
-            ? t`Enrol this browser and give its key thumbprint to an administrator.`
-            : t`This browser is enrolled. Give its key thumbprint to an administrator.`}{' '}
+            ? t`Enrol this browser and give its approval code to an administrator.`
+            : t`This browser is enrolled. Give its approval code to an administrator.`}{' '}
           <Trans>This page opens automatically once the browser is approved.</Trans>
         </EmptyStateBody>
         <EmptyStateFooter>
           {isLoaded && (
             <Button onClick={() => setIsOpen(true)}>
-              {device === undefined ? t`Enrol this browser` : t`Show key thumbprint`}
+              {device === undefined ? t`Enrol this browser` : t`Show approval code`}
             </Button>
           )}
         </EmptyStateFooter>

@@ -1,12 +1,16 @@
 import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
+import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
+import { DatabaseIcon } from '@patternfly/react-icons/dist/esm/icons/database-icon'
 import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-open-icon'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
+import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
+import { SyncAltIcon } from '@patternfly/react-icons/dist/esm/icons/sync-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
 import { TopologyIcon } from '@patternfly/react-icons/dist/esm/icons/topology-icon'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
@@ -25,11 +29,9 @@ interface Entry {
 /** The pages by group, in the order of the sidebar. */
 const groups: { title: string; entries: Entry[] }[] = [
   {
-    title: t`Node`,
+    title: t`Status`,
     entries: [
       { path: paths.overview(), title: t`Overview`, icon: TachometerAltIcon, action: 'overview.status' },
-      { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
-      { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
     ],
   },
   {
@@ -47,6 +49,17 @@ const groups: { title: string; entries: Entry[] }[] = [
       { path: paths.channels(), title: t`Channels`, icon: HashtagIcon, action: 'channels.listAll' },
       { path: paths.storedFiles(), title: t`Files`, icon: FolderOpenIcon, action: 'storedFiles.list' },
       { path: paths.audit(), title: t`Audit`, icon: HistoryIcon, action: 'audit.search' },
+    ],
+  },
+  {
+    title: t`System`,
+    entries: [
+      { path: paths.nodes(), title: t`Nodes`, icon: ServerIcon, action: 'cluster.status' },
+      { path: paths.cluster(), title: t`Cluster`, icon: ClusterIcon, action: 'cluster.status' },
+      { path: paths.topology(), title: t`Topology`, icon: TopologyIcon, action: 'topology.get' },
+      { path: paths.alerts(), title: t`Alerts`, icon: BellIcon, action: 'alerts.list' },
+      { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
+      { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
       { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
     ],
   },

@@ -96,7 +96,8 @@ export function SignedInShell({ children }: { children: ReactNode }) {
 
   const notices = useNotices({
     isSignedIn: me.data !== undefined && !leaving && !mustChange,
-    onSessions: () => confirmLeave(() => router.push(paths.settings('account'))),
+    role: me.data?.deviceMissing || me.data?.factorDue?.isOver ? null : (me.data?.role ?? null),
+    onOpen: (path) => confirmLeave(() => router.push(path)),
   })
 
   if (me.data === undefined || leaving) {

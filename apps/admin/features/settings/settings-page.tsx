@@ -3,12 +3,11 @@
 import { t } from '@lingui/core/macro'
 import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
 import { useRouter, useSearchParams } from 'next/navigation'
-import type { ReactNode } from 'react'
+import { type ReactNode, useEffect } from 'react'
 import { PageHeader } from '../../components/page-header.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { settingsHelp } from '../../lib/help.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../lib/paths.ts'
-import { BackupsTab } from '../backups/backups-tab.tsx'
 import { GrantsTab } from '../grants/grants-tab.tsx'
 import { useAllowed } from '../session/use-session.ts'
 import { TokensTab } from '../tokens/tokens-tab.tsx'
@@ -17,19 +16,22 @@ import { CertificatesTab } from './certificates-tab.tsx'
 import { ClockCard } from './clock-card.tsx'
 import { FacilityTab } from './facility-tab.tsx'
 import { NodeTab } from './node-tab.tsx'
-import { UpdatesTab } from './updates-tab.tsx'
 
 const tabs: Record<SettingsTab, { title: string; action: string; content: () => ReactNode }> = {
   facility: { title: t`Facility policy`, action: 'settings.get', content: () => <FacilityTab /> },
   node: { title: t`Discovery`, action: 'settings.node', content: () => <NodeTab /> },
   clock: { title: t`Clock`, action: 'time.read', content: () => <ClockCard /> },
   certificates: { title: t`Certificates`, action: 'auth.me', content: () => <CertificatesTab /> },
-  backups: { title: t`Backups`, action: 'backups.list', content: () => <BackupsTab /> },
-  updates: { title: t`Updates`, action: 'updates.status', content: () => <UpdatesTab /> },
   tokens: { title: t`Tokens`, action: 'tokens.list', content: () => <TokensTab /> },
   grants: { title: t`Script approvals`, action: 'grants.list', content: () => <GrantsTab /> },
   account: { title: t`My account`, action: 'auth.me', content: () => <AccountTab /> },
 }
+
+/** Former tabs, for bookmarks. */
+const movedTabs = new Map([
+  ['backups', paths.backups()],
+  ['updates', paths.updates()],
+])
 
 const contentId = (tab: SettingsTab) => `settings-${tab}`
 
@@ -40,12 +42,17 @@ export function SettingsPage() {
   const may = useAllowed()
   const shown = settingsTabs.filter((tab) => may(tabs[tab].action))
   const active = shown.find((tab) => tab === query.get('tab')) ?? shown[0] ?? 'account'
+  const moved = movedTabs.get(query.get('tab') ?? '')
+  useEffect(() => {
+    if (moved !== undefined) router.replace(moved)
+  }, [moved, router])
+  if (moved !== undefined) return null
   return (
     <>
       <PageHeader
         title={t`Settings`}
         help={settingsHelp[active]}
-        description={t`Manage the facility policy, this node, its certificates and your account.`}
+        description={t`Manage the facility policy, certificates, tokens and your account.`}
       />
       <PageSection hasBodyWrapper={false} type="tabs">
         <Tabs

@@ -11,7 +11,9 @@ import { BusyButton } from '../../components/busy-button.tsx'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
 import { uploadFile } from '../../lib/upload.ts'
+import { ReleaseNotes } from './release-notes.tsx'
 
 const variants = { ok: 'success', warn: 'warning', confirm: 'warning', stop: 'danger' } as const
 
@@ -78,7 +80,13 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
           />
         </StackItem>
       )}
-      <FailureAlert error={upload.error} />
+      {upload.error && failureOf(upload.error).code === 'bad-request' ? (
+        <Alert variant="danger" isInline role="alert" title={t`The bundle was rejected`}>
+          {failureOf(upload.error).text}
+        </Alert>
+      ) : (
+        <FailureAlert error={upload.error} />
+      )}
       {checked && (
         <StackItem>
           <h3>
@@ -95,7 +103,7 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
               {mend}
             </Alert>
           ))}
-          <pre className="hf-code-wrap">{checked.notes}</pre>
+          <ReleaseNotes notes={checked.notes} />
         </StackItem>
       )}
       <StackItem>

@@ -12,6 +12,7 @@ import { trpc } from '../../lib/api.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { UpdateInstaller } from './update-installer.tsx'
 import { UpdateRollout } from './update-rollout.tsx'
+import { UpdateSteps } from './update-steps.tsx'
 
 const refreshMs = 5_000
 
@@ -76,6 +77,7 @@ export function UpdatesTab() {
             )}
           </CardTitle>
           <CardBody>
+            {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
             {isUnderWay ? (
               <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
             ) : !canInstall ? (

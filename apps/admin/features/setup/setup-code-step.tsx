@@ -2,11 +2,12 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Content } from '@patternfly/react-core'
+import { Alert } from '@patternfly/react-core'
 import { RadioField } from '../../components/forms/choice-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
+import { CertificateCheck } from './certificate-check.tsx'
 import { stepsOf } from './draft.ts'
 import { codeStep } from './schemas.ts'
 import { StepForm, type StepProps } from './step-form.tsx'
@@ -71,16 +72,11 @@ export function SetupCodeStep({ draft, refusal, onDraft }: CodeStepProps) {
           </p>
         </div>
       )}
-      <Content component="p">
-        <Trans>
-          The node printed a one-time code on its console at startup. The code confirms that you have access
-          to the machine, and is no longer valid after set-up.
-        </Trans>
-      </Content>
+      <CertificateCheck />
       <TextField
         field={form.field('code')}
         label={t`Set-up code`}
-        help={t`8 letters and digits, such as ABCD-1234. On a server, the code is also in the log.`}
+        help={t`The one-time code from the node’s console or log. It proves that you have access to the machine.`}
         placeholder="ABCD-1234"
         isRequired
         autoFocus

@@ -4,6 +4,7 @@ import type { HeldDecision, HeldFile } from '@holdfast/api/contract/stored-files
 import { plural, t } from '@lingui/core/macro'
 import { Card, CardBody, CardHeader, CardTitle } from '@patternfly/react-core'
 import { useState } from 'react'
+import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
@@ -54,6 +55,18 @@ const questions: Record<HeldDecision['decision'], Question> = {
   },
 }
 
+const refresh = () => queryClient.invalidateQueries(trpc.storedFiles.pathFilter())
+
+/** Releasing has no bulk action, because each file needs its own review. */
+const deleteAll: BulkAction<HeldFile> = {
+  key: 'delete',
+  title: t`Delete`,
+  question: (count) => plural(count, { one: 'Delete # file?', other: 'Delete # files?' }),
+  body: <p>{t`The files are permanently deleted from every node. Their messages remain.`}</p>,
+  isDanger: true,
+  run: ({ id }) => api.storedFiles.decide.mutate({ id, decision: 'delete' }),
+}
+
 interface HeldFilesProps {
   files: HeldFile[]
   onOpen: (file: HeldFile) => void
@@ -62,6 +75,10 @@ interface HeldFilesProps {
 /** Files that may hold malware and wait for a decision, above everything else. */
 export function HeldFiles({ files, onOpen }: HeldFilesProps) {
   const [asked, setAsked] = useState<{ file: HeldFile; decision: HeldDecision['decision'] } | null>(null)
+  const [hadFiles, setHadFiles] = useState(false)
+  if (files.length > 0 && !hadFiles) setHadFiles(true)
+  // The card stays after its last file is gone, so that the results of a bulk action remain open.
+  if (!hadFiles) return null
   const question = asked && questions[asked.decision]
   return (
     <Card isCompact>
@@ -77,6 +94,7 @@ export function HeldFiles({ files, onOpen }: HeldFilesProps) {
           rows={files}
           rowKey={(row) => row.id}
           onOpen={onOpen}
+          bulk={{ actions: [deleteAll], nameOf: (row) => row.name, onDone: refresh }}
           actions={(file) => [
             { title: t`Release…`, onClick: () => setAsked({ file, decision: 'release' }) },
             { title: t`Delete…`, isDanger: true, onClick: () => setAsked({ file, decision: 'delete' }) },
@@ -91,7 +109,7 @@ export function HeldFiles({ files, onOpen }: HeldFilesProps) {
           confirm={question.confirm}
           run={async () => {
             await api.storedFiles.decide.mutate({ id: asked.file.id, decision: asked.decision })
-            await queryClient.invalidateQueries(trpc.storedFiles.pathFilter())
+            await refresh()
           }}
           onClose={() => setAsked(null)}
         >

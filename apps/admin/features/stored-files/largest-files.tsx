@@ -6,10 +6,11 @@ import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-op
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { type Column, DataTable } from '../../components/data-table.tsx'
 import { Ellipsis } from '../../components/ellipsis.tsx'
+import { type CsvColumns, csvTime, ExportButton } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
-import { trpc } from '../../lib/api.ts'
+import { api, trpc } from '../../lib/api.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { fileTitle } from './file-title.ts'
 
@@ -46,6 +47,15 @@ const columns: Column<StoredFile>[] = [
   },
 ]
 
+const csv: CsvColumns<StoredFile> = {
+  name: (row) => row.name,
+  type: (row) => row.type,
+  bytes: (row) => row.size,
+  sentBy: (row) => row.personName,
+  uploadedAt: (row) => csvTime(row.at),
+  id: (row) => row.id,
+}
+
 interface LargestFilesProps {
   selectedId: string | null
   onSelect: (id: string) => void
@@ -76,7 +86,14 @@ export function LargestFiles({ selectedId, onSelect }: LargestFilesProps) {
           text={filters.text}
           onText={(text) => change({ text })}
           found={list.data && plural({ count: list.data.total }, { one: '# file', other: '# files' })}
-        />
+        >
+          <ExportButton
+            name="files"
+            columns={csv}
+            loadPage={(page) => api.storedFiles.list.query({ ...query, ...page })}
+            rowKey={(row) => row.id}
+          />
+        </TableToolbar>
       }
     />
   )

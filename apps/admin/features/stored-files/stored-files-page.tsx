@@ -57,9 +57,7 @@ export function StoredFilesPage() {
   const panels: Record<TabKey, ReactNode> = {
     files: (
       <Stack hasGutter>
-        {held.data !== undefined && held.data.length > 0 && (
-          <HeldFiles files={held.data} onOpen={(row) => select(row.id)} />
-        )}
+        {held.data !== undefined && <HeldFiles files={held.data} onOpen={(row) => select(row.id)} />}
         <LargestFiles selectedId={selectedId} onSelect={select} />
       </Stack>
     ),

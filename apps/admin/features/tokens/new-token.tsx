@@ -6,6 +6,7 @@ import { Trans } from '@lingui/react/macro'
 import { Content, StackItem } from '@patternfly/react-core'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { SecretDialog } from '../../components/secret-dialog.tsx'
+import { InputSummary } from '../nodes/inputs/input-summary.tsx'
 
 interface NewTokenDialogProps {
   made: NewToken
@@ -23,6 +24,11 @@ export function NewTokenDialog({ made: { token, program }, onClose }: NewTokenDi
       warning={t`Anyone who has this token has the permissions of ${{ name: program.name }}. Store it in a file that only the program can read.`}
       onClose={onClose}
     >
+      {program.can.includes('device') && (
+        <StackItem>
+          <InputSummary />
+        </StackItem>
+      )}
       {channels.map(({ id, name }) => (
         <StackItem key={id}>
           <Content component="p">

@@ -8,6 +8,7 @@ import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
+import { InputSummary } from '../nodes/inputs/input-summary.tsx'
 import { ChannelsField } from './channels-field.tsx'
 import { NewTokenDialog } from './new-token.tsx'
 import { refreshTokens } from './refresh.ts'
@@ -30,6 +31,7 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
       await refreshTokens()
     },
   })
+  const isDevice = form.watch('purpose') === 'post device'
   if (made !== null) return <NewTokenDialog made={made} onClose={onClose} />
   return (
     <FormDialog
@@ -52,6 +54,7 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
         help={t`The name that people see. Leave empty to use the name above.`}
       />
       <RadioField field={form.field('purpose')} label={t`Permissions`} options={purposeOptions} />
+      {isDevice && <InputSummary />}
       <ChannelsField
         field={form.field('channels')}
         label={t`Channels`}
@@ -61,7 +64,12 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
       <TextField
         field={form.field('networks')}
         label={t`Allowed addresses`}
-        help={t`IP addresses and networks, such as 10.0.1.0/24. Leave empty to allow any address.`}
+        help={
+          isDevice
+            ? t`The device’s IP address or network, such as 10.0.1.7. The node identifies the device by it.`
+            : t`IP addresses and networks, such as 10.0.1.0/24. Leave empty to allow any address.`
+        }
+        isRequired={isDevice}
       />
       <SelectField field={form.field('days')} label={t`Token lifetime`} options={lives} />
     </FormDialog>

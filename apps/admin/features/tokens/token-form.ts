@@ -12,7 +12,7 @@ export const purposes = {
   'read post': { label: t`Read and post`, description: t`For example, a bot that replies to messages.` },
   'post device': {
     label: t`Post as a device`,
-    description: t`Uses syslog, SNMP, mail or MQTT, without a token. Enter the device’s address below, and enable the port in the node’s settings.`,
+    description: t`Uses syslog, SNMP, mail or MQTT, without a token. Enter the device’s address below.`,
   },
 } as const
 type Purpose = keyof typeof purposes

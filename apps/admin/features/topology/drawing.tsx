@@ -35,6 +35,7 @@ const icons = { member: ServerIcon, edge: NetworkWiredIcon, relay: ExchangeAltIc
 /** The nodes, their networks and the lines between them. Each node is a button, so the drawing works without a mouse. */
 export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingProps) {
   const { nodes, drawing } = view
+  const loneAddress = nodes.length === 1 ? nodes[0]?.address : undefined
   const holder = useRef<HTMLDivElement>(null)
   const [room, setRoom] = useState(0)
   useLayoutEffect(() => {
@@ -64,7 +65,7 @@ export function Drawing({ view, picture, selected, onSelect, onMove }: DrawingPr
             isBlank={onMove !== undefined}
           />
           {scene.boxes.map(({ network, x, y, nameWidth }) => {
-            const name = drawing.networks[network] ?? (network || t`Unknown network`)
+            const name = drawing.networks[network] ?? (network || loneAddress || t`Unknown network`)
             return (
               <span
                 key={`${network} ${x} ${y}`}

@@ -40,3 +40,10 @@ export function describeNode(
   if (node.kind === 'member') return { text: node.isLeader ? t`Leader` : t`Online`, look: 'ok' }
   return { text: delayMs === null ? t`Online` : t`Online, ${{ latency: formatMs(delayMs) }}`, look: 'ok' }
 }
+
+/** A single node without a LAN interface reports no address. The browser has reached it at `hostname`. */
+export function withOwnAddress(view: TopologyView, hostname: string): TopologyView {
+  const [node, ...others] = view.nodes
+  if (node === undefined || others.length > 0 || node.address !== '') return view
+  return { ...view, nodes: [{ ...node, address: hostname }] }
+}

@@ -50,10 +50,16 @@ export function NodesTable({ view }: { view: TopologyView }) {
         atHome === null && there === null ? '–' : formatNumber((atHome ?? 0) + (there ?? 0)),
     },
   ]
+  const hasEdges = nodes.some(({ kind }) => kind !== 'member')
+  const isEmpty: Record<string, boolean> = {
+    network: nodes.every(({ networks }) => networks.length === 0) && drawing.networks[''] === undefined,
+    follows: !hasEdges,
+    waiting: !hasEdges,
+  }
   return (
     <SearchedTable
       label={t`Nodes`}
-      columns={columns}
+      columns={columns.filter(({ key }) => !isEmpty[key])}
       rows={nodes}
       rowKey={({ id }) => id}
       textOf={({ name }) => name}

@@ -22,6 +22,7 @@ import { Drawing } from './drawing.tsx'
 import { FirewallCard } from './firewall-card.tsx'
 import { startPlaces } from './layout.ts'
 import { NodeFacts } from './node-facts.tsx'
+import { withOwnAddress } from './node-text.ts'
 import { NodesTable } from './nodes-table.tsx'
 import { PathsCard } from './paths-card.tsx'
 import { useTopology } from './use-topology.ts'
@@ -35,7 +36,10 @@ export function TopologyPage() {
   const [draft, setDraft] = useState<DrawingView | null>(null)
   const { data, error } = topology
   // What was true before would show a site that is cut off as connected.
-  const view = error === null || draft !== null ? data : undefined
+  const view =
+    data !== undefined && (error === null || draft !== null)
+      ? withOwnAddress(data, window.location.hostname)
+      : undefined
   const chosen = view?.nodes.find(({ id }) => id === selected)
   const arrange = () => {
     if (view === undefined) return

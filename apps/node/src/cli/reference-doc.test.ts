@@ -57,7 +57,9 @@ test('the words that scripts depend on are there', async () => {
   expect(words('channel')).toEqual(
     expect.arrayContaining(['create', 'list', 'show', 'add', 'remove', 'archive', 'join', 'leave', 'set']),
   )
-  expect(words('device')).toEqual(['list', 'show', 'approve', 'revoke', 'enrol', 'mine'])
+  expect(words('device')).toEqual(
+    expect.arrayContaining(['list', 'show', 'approve', 'revoke', 'enrol', 'mine']),
+  )
   expect(words('audit')).toEqual(['verify', 'checkpoint', 'keys', 'prove', 'check-proof', 'search', 'export'])
   expect(words('settings')).toEqual(['get', 'set'])
 })

@@ -26,6 +26,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'show the status of the node',
     load: async () => (await import('./node/status.ts')).statusCommand(),
   },
+  alerts: {
+    summary: 'list the open alerts of all nodes',
+    load: async () => (await import('./node/alerts.ts')).alertsCommand(),
+  },
   login: {
     summary: 'sign in to a node and save the session',
     load: async () => (await import('./session/login.ts')).loginCommand(),
@@ -162,6 +166,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   discover: {
     summary: 'find nodes on the LAN',
     load: async () => (await import('./node/discover.ts')).discoverCommand(),
+  },
+  node: {
+    summary: "show and change a node's settings, read its log, or restart it",
+    load: async () => (await import('./node-admin/node.ts')).nodeCommand(),
   },
   discovery: {
     summary: "print the DNS records for the facility's nodes",

@@ -13,7 +13,21 @@ import {
 } from './config.ts'
 import { ConfigError } from './errors.ts'
 
-type Raw = Partial<Record<ConfigKey, unknown>>
+export type RawSettings = Partial<Record<ConfigKey, unknown>>
+
+interface ConfigSources {
+  flags: ConfigInput
+  variables: Readonly<Record<string, string>>
+}
+
+/** The unvalidated settings of each source. */
+export interface ConfigLayers {
+  /** Of the settings file. */
+  path: string
+  file: RawSettings
+  variables: RawSettings
+  flags: RawSettings
+}
 
 /**
  * Puts a node's settings together; see config.ts for the order.
@@ -22,13 +36,22 @@ type Raw = Partial<Record<ConfigKey, unknown>>
  * @param sources.variables the HOLDFAST_ variables, see readEnvironment
  * @throws ConfigError in one line that names the setting and where it came from
  */
-export async function loadConfig(sources: {
-  flags: ConfigInput
-  variables: Readonly<Record<string, string>>
-}): Promise<Config> {
+export async function loadConfig(sources: ConfigSources): Promise<Config> {
+  return withClusterAddress(mergeLayers(await readLayers(sources)))
+}
+
+/** The other nodes look for the cluster address in the certificate, as clients do for the public names. */
+export function withClusterAddress(config: Config): Config {
+  const { publicNames, clusterAddress } = config
+  if (clusterAddress === null) return config
+  return { ...config, publicNames: [...new Set([...publicNames, clusterAddress])] }
+}
+
+/** @throws ConfigError */
+export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> {
   const flags = Object.fromEntries(
     Object.entries(sources.flags).filter(([, value]) => value !== undefined),
-  ) as Raw
+  ) as RawSettings
   const variables = fromVariables(sources.variables)
   const dataDir = flags.dataDir ?? variables.dataDir
   if (typeof dataDir !== 'string' || dataDir === '') {
@@ -37,23 +60,27 @@ export async function loadConfig(sources: {
     )
   }
   const path = join(dataDir, settingsFileName)
-  const file = await fromFile(path)
+  return { path, file: await fromFile(path), variables, flags }
+}
+
+/** @throws ConfigError */
+export function mergeLayers(
+  { path, file, variables, flags }: ConfigLayers,
+  { namesSource = true } = {},
+): Config {
   const parsed = configSchema.safeParse({ ...file, ...variables, ...flags })
   if (!parsed.success) {
     const origin = (key: ConfigKey) =>
       key in flags ? flagName(key) : key in variables ? variableName(key) : path
-    throw new ConfigError(explain(parsed.error, origin), { cause: parsed.error })
+    throw new ConfigError(explain(parsed.error, namesSource ? origin : null), { cause: parsed.error })
   }
-  const { publicNames, clusterAddress } = parsed.data
-  // The other nodes look for the name in the certificate, as clients do.
-  const names = clusterAddress === null ? publicNames : [...new Set([...publicNames, clusterAddress])]
-  return { ...parsed.data, publicNames: names, dataDir: resolve(dataDir) }
+  return { ...parsed.data, dataDir: resolve(parsed.data.dataDir) }
 }
 
 /** Reads what is text in a variable as the setting's type; what cannot be read stays text and fails the schema. */
-function fromVariables(variables: Readonly<Record<string, string>>): Raw {
+function fromVariables(variables: Readonly<Record<string, string>>): RawSettings {
   const keys = new Map(configKeys.map((key) => [variableName(key), key]))
-  const raw: Raw = {}
+  const raw: RawSettings = {}
   for (const [name, text] of Object.entries(variables)) {
     const key = keys.get(name)
     if (key === undefined) {
@@ -66,10 +93,16 @@ function fromVariables(variables: Readonly<Record<string, string>>): Raw {
   return raw
 }
 
+/** A setting's schema without its default and without null. */
+export function valueSchema(key: ConfigKey): z.core.$ZodType {
+  let schema: z.core.$ZodType = configSchema.shape[key]
+  while (schema instanceof z.ZodDefault || schema instanceof z.ZodNullable) schema = schema.unwrap()
+  return schema
+}
+
 /** A setting as text, from a variable or a flag: numbers in digits, lists with commas. */
 export function fromText(key: ConfigKey, text: string): unknown {
-  const schema = configSchema.shape[key].def
-  const inner = 'innerType' in schema ? schema.innerType : null
+  const inner = valueSchema(key)
   if (inner instanceof z.ZodNumber) return /^\d{1,15}$/.test(text) ? Number(text) : text
   if (inner instanceof z.ZodArray) {
     return text
@@ -80,7 +113,7 @@ export function fromText(key: ConfigKey, text: string): unknown {
   return text
 }
 
-async function fromFile(path: string): Promise<Raw> {
+async function fromFile(path: string): Promise<RawSettings> {
   let text: string
   try {
     text = await readText(path)
@@ -114,13 +147,14 @@ async function fromFile(path: string): Promise<Raw> {
       )
     }
   }
-  return value as Raw
+  return value as RawSettings
 }
 
-function explain(error: z.ZodError, origin: (key: ConfigKey) => string): string {
+function explain(error: z.ZodError, origin: ((key: ConfigKey) => string) | null): string {
   const issue = error.issues[0]!
   if (issue.code === 'unrecognized_keys') return `Unknown setting: ${issue.keys.join(', ')}.`
   const [key, ...rest] = issue.path as [ConfigKey, ...PropertyKey[]]
   const place = rest.length > 0 ? `, entry ${rest.map(String).join('.')}` : ''
-  return `The setting ${key}${place} (from ${origin(key)}) is invalid: ${issue.message}.`
+  const source = origin === null ? '' : ` (from ${origin(key)})`
+  return `The setting ${key}${place}${source} is invalid: ${issue.message}.`
 }

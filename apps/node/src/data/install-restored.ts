@@ -19,7 +19,7 @@ const movingFolder = (dataDir: string): string => join(dataDir, 'restored-moving
 export const restoreFolder = (dataDir: string): string => join(dataDir, 'restore')
 
 const databases = ['cluster.db', 'node.db', 'search.db']
-/** All that makes a folder a node; settings, updates and backups of the machine stay. */
+/** All that makes a folder a node; settings, updates, backups, logs and charts of the machine stay. */
 const ofNode = [
   ...databases.flatMap((name) => ['', '-wal', '-shm', '-journal'].map((suffix) => `${name}${suffix}`)),
   ...[

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { isIP, isIPv4 } from 'node:net'
 import { hostname, type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { checkHost, hostOf } from '@holdfast/api/contract/domain'
-import { httpsUrl } from '../platform/addresses.ts'
+import { httpsUrl, isProvisional } from '../platform/addresses.ts'
 import { certificateLimits, isHostname } from '../trust/ca.ts'
 
 export interface OwnNames {
@@ -57,11 +57,14 @@ export const ownPublicNames = (publicNames: readonly string[]): string[] => [
   ...ownNames([]).ipAddresses.filter(isIPv4),
 ]
 
-/** Where browsers reach this node, by number. */
-export const ownUrls = (publicNames: readonly string[], port: number): string[] =>
-  ownNames(publicNames)
-    .ipAddresses.filter((a) => a !== '127.0.0.1' && !a.startsWith('::1') && !a.startsWith('fe80'))
-    .map((a) => httpsUrl(a, port))
+/** Where browsers reach this node, by number. Link-local addresses are listed only if there is no other. */
+export function ownUrls(publicNames: readonly string[], port: number): string[] {
+  const all = ownNames(publicNames).ipAddresses.filter(
+    (a) => a !== '127.0.0.1' && !a.startsWith('::1') && !a.startsWith('fe80'),
+  )
+  const lasting = all.filter((a) => !isProvisional(a))
+  return (lasting.length > 0 ? lasting : all).map((a) => httpsUrl(a, port))
+}
 
 /** The names of a node in the domain of its facility, which any node answers for. */
 export const domainNames = (domain: string | null, nodeName: string): string[] =>

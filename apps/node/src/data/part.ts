@@ -33,6 +33,8 @@ export interface News {
   setUp(): unknown
   /** The data folder has new certificates, to be taken into use. */
   certificates(): void
+  /** The machine's IP addresses have changed. */
+  addresses(): unknown
   /** The node's own settings have changed. */
   nodeSettings(): void
   /** Whether the node gives way to a copy of itself. */

@@ -128,6 +128,8 @@ export interface HttpDependencies {
   metrics(): string
   /** Opens /metrics to requests that carry it; null: there is none. Signed-in staff need none. */
   metricsToken: Secret | null
+  /** Whether this is the metrics token that was generated through the API. */
+  isGeneratedMetricsToken?: (token: string) => boolean
   /** Hears whether each request for /metrics was served. */
   scrapes?: Pick<ScrapeAlert, 'served' | 'refused'>
   /** The facility's domain; null: it has none. */

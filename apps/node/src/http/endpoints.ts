@@ -53,7 +53,7 @@ export async function metrics(
     response.setHeader('WWW-Authenticate', 'Bearer realm="metrics"')
     answer(response, {
       status: 401,
-      body: 'Sign in as staff, or send the metrics token (setting metricsTokenFile) as "Authorization: Bearer".\n',
+      body: 'Sign in as staff, or send the metrics token (from the Settings tab of the node, or metricsTokenFile) as "Authorization: Bearer".\n',
     })
     return
   }
@@ -69,6 +69,7 @@ async function mayReadMetrics(dependencies: HttpDependencies, request: IncomingM
   if (token !== null && dependencies.metricsToken !== null && isToken(token, dependencies.metricsToken)) {
     return true
   }
+  if (token !== null && dependencies.isGeneratedMetricsToken?.(token)) return true
   const { caller } = await findCaller(dependencies, request)
   return refusalOf('overview.status', caller) === null
 }

@@ -16,12 +16,12 @@ export class ScrapeAlert {
   /** Runs while the alert is raised. */
   #timer: NodeJS.Timeout | null = null
 
-  /** @param hasToken whether the node has a metrics token */
+  /** @param hasToken whether metricsTokenFile is set */
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>, hasToken: boolean) {
     this.#alerts = alerts
     this.#remedy = hasToken
       ? 'Configure the scraper to send the token in metricsTokenFile'
-      : 'Set metricsTokenFile to a file with a token, restart the node, and configure the scraper to send that token'
+      : 'Generate a metrics token on the Settings tab of the node, or set metricsTokenFile, and configure the scraper to send that token'
   }
 
   refused(request: IncomingMessage): void {

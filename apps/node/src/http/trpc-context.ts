@@ -6,6 +6,7 @@ import { appRouter } from '@holdfast/api/router'
 import type { Action, Context } from '@holdfast/api/router/trpc'
 import { callTRPCProcedure } from '@trpc/server'
 import { addressKey } from '../trust/rate-limit.ts'
+import { withDefaultNode } from './default-node.ts'
 import type { Credentials, HttpDependencies } from './dependencies.ts'
 import {
   browserCookie,
@@ -90,6 +91,10 @@ export function requestContext(
     lapse: () => called.caller && dependencies.lapseOf(called.caller),
     origin: { ...originOf(request), ...(browser !== null && { browser }) },
     turn: () => turnOf(dependencies, called.caller, request),
+    completeInput: (path, input) =>
+      withDefaultNode(path, input, () =>
+        'nodes' in context.services ? context.services.nodes.edgeOf(context.origin.remote) : null,
+      ),
     callAs: (caller, { action, input }) =>
       callTRPCProcedure({
         router: appRouter,

@@ -4,6 +4,7 @@ import { protocolVersion } from '@holdfast/api/contract/frames'
 import type { Config } from '../config/config.ts'
 import { readSecretFile, type Secret } from '../config/secrets.ts'
 import type { Listeners } from '../data/changes.ts'
+import type { NodeValues } from '../data/node-values.ts'
 import type { Part, Parts } from '../data/part.ts'
 import type { StateView } from '../data/state-view.ts'
 import type { Log } from '../log/log.ts'
@@ -13,6 +14,7 @@ import type { SessionGuard } from '../services/auth/session-guard.ts'
 import type { SetupService } from '../services/auth/setup.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Edges } from '../services/edges/edges.ts'
+import { isMetricsToken } from '../services/node-config/metrics-token.ts'
 import type { Overview } from '../services/overview/overview.ts'
 import { prometheusText } from '../services/overview/prometheus.ts'
 import type { Presence } from '../services/presence/presence.ts'
@@ -31,6 +33,7 @@ import { ServiceRequests } from './service-requests.ts'
 export interface WebOptions {
   core: StateView & { log: Log }
   config: Config
+  values: Pick<NodeValues, 'read'>
   parts: Parts
   sessions: SessionGuard
   setup: SetupService
@@ -179,6 +182,7 @@ export class Web implements Part {
           exceeded: budgets.exceeded,
         }),
       metricsToken,
+      isGeneratedMetricsToken: (token) => isMetricsToken(this.#o.values, token),
       scrapes: this.#scrapes,
       domain: () => facilityDomain(directory),
       wellKnown: () => ({

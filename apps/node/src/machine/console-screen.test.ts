@@ -1,10 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ConsoleScreen } from './console-screen.ts'
-import { setNetwork } from './network.ts'
 import { appliancePaths } from './paths.ts'
 
 let root: string
@@ -14,7 +13,6 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
 const paths = () => appliancePaths(root)
-const kept = () => readFileSync(join(paths().network, '10-fixed.network'), 'utf8')
 
 /** Answers each question in turn; a program that is run answers with `output`. @returns what was shown and run */
 async function typing(answers: readonly (readonly [RegExp, string])[], output = '') {
@@ -41,29 +39,16 @@ async function typing(answers: readonly (readonly [RegExp, string])[], output = 
   return { text, ran }
 }
 
-const fixed = [
-  [/Type a number, then press Enter/, '1'],
-  [/Network:/, '2'],
-  [/Address with prefix/, '10.0.0.9/24'],
-  [/Gateway/, ''],
-] as const
 const goesOn = [/Press Enter to continue/, ''] as const
 
-test('a fixed address keeps the time servers that are set, or takes others', async () => {
-  await setNetwork(paths(), { address: '10.0.0.5/24', ntp: ['10.0.0.2', 'fd00::2'] }, async () => '')
-  await typing([...fixed, [/Time servers.*Enter for 10\.0\.0\.2 fd00::2/, ''], goesOn])
-  expect(kept()).toMatch(/Address=10\.0\.0\.9\/24[\s\S]*NTP=10\.0\.0\.2\nNTP=fd00::2\n/)
-  const { text } = await typing([...fixed, [/Time servers/, '10.0.0.3  10.0.0.4'], goesOn])
-  expect(kept()).toMatch(/NTP=10\.0\.0\.3\nNTP=10\.0\.0\.4\n$/)
-  expect(text).toContain("The node's certificate will include it within 1 minute.")
-  await typing([...fixed, [/Time servers/, '-'], goesOn])
-  expect(kept()).not.toContain('NTP=')
-})
-
-test('a time server that is no address changes nothing', async () => {
-  const { text, ran } = await typing([...fixed, [/Enter for none/, '10.0.0.300'], goesOn])
-  expect(text).toContain('time servers, as IP addresses')
-  expect(ran).toEqual([])
+test('key 1 opens the network menu', async () => {
+  const { ran } = await typing([
+    [/Type a number, then press Enter/, '1'],
+    [/Network:/, 't'],
+    [/Time servers \[none]/, '10.0.0.2'],
+    goesOn,
+  ])
+  expect(ran).toContainEqual(['systemctl', '--no-block', 'restart', 'systemd-timesyncd.service'])
 })
 
 test('the log of all units of the machine is shown, and does not drive the terminal', async () => {

@@ -9,16 +9,9 @@ import { giveProof } from '../trust/local-proof.ts'
 import { type MachineFacts, screenLines } from './console-view.ts'
 import { LocalNode } from './local-node.ts'
 import { goOnAlone } from './lost-majority.ts'
-import { setClockAtMachine, typedTime } from './machine-clock.ts'
+import { setClockAtMachine, timeServerState, typedTime } from './machine-clock.ts'
 import { machineFacts } from './machine-facts.ts'
-import {
-  addressFault,
-  fixedTimeServers,
-  gatewayFault,
-  isAddress,
-  maxTimeServers,
-  setNetwork,
-} from './network.ts'
+import { networkDialogue } from './network/network-dialogue.ts'
 import type { AppliancePaths } from './paths.ts'
 import { type RunTool, runTool } from './tools.ts'
 
@@ -58,6 +51,7 @@ export class ConsoleScreen {
   readonly #run: RunTool
   readonly #more: readonly ConsoleAction[]
   #shown = ''
+  #hint = ''
   #busy = false
 
   constructor(
@@ -93,7 +87,7 @@ export class ConsoleScreen {
     const text = screenLines(facts, this.#more).join('\r\n')
     if (this.#busy || text === this.#shown) return
     this.#shown = text
-    this.#output.write(`${clear}${text}\r\n\r\n  Type a number, then press Enter: `)
+    this.#output.write(`${clear}${text}\r\n\r\n${this.#hint}  Type a number, then press Enter: `)
   }
 
   #redraw(): void {
@@ -110,6 +104,7 @@ export class ConsoleScreen {
     }
     for (const each of this.#more) actions[each.key] = () => each.run(this.#dialogue)
     const action = actions[key]
+    this.#hint = action || key === '' ? '' : '  That number is not in the menu.\r\n'
     if (!action) return this.#redraw()
     this.#busy = true
     try {
@@ -123,34 +118,8 @@ export class ConsoleScreen {
   }
 
   async #network(): Promise<void> {
-    const choice = await this.#ask('Network: [1] DHCP   [2] Static address   Enter: back')
-    if (choice === '1') {
-      await setNetwork(this.#paths, null, this.#run)
-      return await this.#tell('The machine now uses DHCP.')
-    }
-    if (choice !== '2') return
-    const address = await this.#ask('Address with prefix, such as 10.0.0.5/24')
-    const fault = addressFault(address)
-    if (fault) return await this.#tell(fault)
-    const gateway = await this.#ask('Gateway, or Enter for none')
-    const wrong = gateway === '' ? null : gatewayFault(gateway, address)
-    if (wrong) return await this.#tell(wrong)
-    const ntp = await this.#timeServers()
-    if (ntp === null) return
-    await setNetwork(this.#paths, { address, gateway: gateway || undefined, ntp }, this.#run)
-    await this.#tell(`The address is ${address}.\nThe node's certificate will include it within 1 minute.`)
-  }
-
-  /** @returns null when the input was not valid; the screen has said so */
-  async #timeServers(): Promise<string[] | null> {
-    const set = fixedTimeServers(this.#paths)
-    const otherwise = set.length > 0 ? `- for none, or Enter for ${set.join(' ')}` : 'or Enter for none'
-    const typed = await this.#ask(`Time servers, separated by spaces, ${otherwise}`)
-    if (typed === '') return set
-    const servers = typed === '-' ? [] : typed.split(/\s+/)
-    if (servers.length <= maxTimeServers && servers.every(isAddress)) return servers
-    await this.#tell(`Enter at most ${maxTimeServers} time servers, as IP addresses such as 10.0.0.2.`)
-    return null
+    const timeServer = await timeServerState(this.#run, Date.now())
+    await networkDialogue({ paths: this.#paths, run: this.#run, dialogue: this.#dialogue, timeServer })
   }
 
   async #clock(): Promise<void> {
@@ -237,7 +206,7 @@ export class ConsoleScreen {
 
   async #factoryReset(): Promise<void> {
     const word = await this.#ask(
-      `Factory reset deletes every message, person, key and log on this machine.\r\nThis cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before disposal.\r\nType ${resetWord} to continue, or press Enter to cancel`,
+      `Factory reset deletes every message, person, key and log on this machine.\r\nThe network settings return to DHCP. This cannot be undone.\r\nTraces may remain on the disk: destroy or overwrite it before disposal.\r\nType ${resetWord} to continue, or press Enter to cancel`,
     )
     if (word !== resetWord) return
     await this.#run('systemctl', ['stop', 'holdfast.service'])

@@ -48,3 +48,13 @@ test('regression: a node that has lost its majority is not shown as well', () =>
     'read-only: This node cannot reach the other nodes.',
   )
 })
+
+test('the certificate is shown until set-up, and a reminder of the set-up stick afterwards', () => {
+  const machine = { ...facts, certificateFingerprint: 'CD:EF', hasSetupStick: true }
+  const before = screenLines(machine).join('\n')
+  const after = screenLines({ ...machine, setupCode: null, facility: 'Kaldvik' }).join('\n')
+  expect(before).toMatch(/Certificate +CD:EF/)
+  expect(before).not.toContain('Set-up stick')
+  expect(after).not.toContain('CD:EF')
+  expect(after).toMatch(/Set-up stick +remove it now/)
+})

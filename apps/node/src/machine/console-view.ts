@@ -15,6 +15,9 @@ export interface MachineFacts {
   facility: string | null
   nodeName: string | null
   caFingerprint: string | null
+  /** SHA-256 of the node's own certificate, as a browser's certificate viewer shows it. */
+  certificateFingerprint?: string | null
+  hasSetupStick?: boolean
   /** Result of an unattended set-up; null: none was offered, or the node is set up. */
   setup: string | null
   /** The one-time code; null once the node is set up. */
@@ -49,6 +52,8 @@ export function screenLines(
   if (facts.facility) lines.push(...row('Facility', `${facts.facility}, node ${facts.nodeName ?? '-'}`))
   const addresses = facts.addresses.map((address) => url(address, facts.port))
   lines.push(...row('Address', ...(addresses.length > 0 ? addresses : ['none yet: check the network cable'])))
+  if (facts.setupCode !== null && facts.certificateFingerprint)
+    lines.push(...row('Certificate', ...fingerprintLines(facts.certificateFingerprint)))
   lines.push(...row('CA fingerprint', ...fingerprintLines(facts.caFingerprint)))
   if (facts.isEncrypted) lines.push(...row('Disk', 'encrypted; every boot needs the HF-KEY stick'))
   if (facts.setup) lines.push(...row('Set-up', facts.setup))
@@ -56,8 +61,10 @@ export function screenLines(
     lines.push(
       ...row('Set-up code', facts.setupCode),
       '',
-      '  Open the address in a browser, compare the fingerprint and enter the code.',
+      '  Open the address in a browser, compare its certificate and enter the code.',
     )
+  if (facts.hasSetupStick && facts.facility)
+    lines.push(...row('Set-up stick', 'remove it now: it holds a password or join code'))
   if (facts.update) lines.push(...row('Update', facts.update))
   const entries = [...menu, ...more].toSorted((a, b) => a.key.localeCompare(b.key))
   lines.push('', ...menuLines(entries))

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import { isErrorCode } from '@holdfast/api/client/errors'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import { trustPaths } from '../trust/files.ts'
 import { answeringAuthority, askOwnNode } from '../trust/own-node.ts'
 import type { AppliancePaths } from './paths.ts'
 
@@ -54,6 +55,15 @@ export class LocalNode {
   authority(): X509Certificate | null {
     try {
       return new X509Certificate(readFileSync(answeringAuthority(this.#paths.node)))
+    } catch {
+      return null
+    }
+  }
+
+  /** The certificate that a browser sees at the node's addresses; null until the node has one. */
+  certificate(): X509Certificate | null {
+    try {
+      return new X509Certificate(readFileSync(trustPaths(this.#paths.node).node))
     } catch {
       return null
     }
@@ -118,7 +128,11 @@ export class LocalNode {
       if (status === 200 || onTrial) return { ready: true, readOnly, ...about }
       return { ready: false, reason: reason ?? `the node returned status ${status}`, ...about }
     } catch (error) {
-      return { ready: false, reason: (error as Error).message }
+      const { code, message } = error as NodeJS.ErrnoException
+      return {
+        ready: false,
+        reason: code === 'ECONNREFUSED' ? 'the service is starting or stopped' : message,
+      }
     }
   }
 }

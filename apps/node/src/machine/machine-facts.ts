@@ -24,6 +24,8 @@ export async function machineFacts(paths: AppliancePaths, node: LocalNode): Prom
     facility: known?.setUp ? (known.facility ?? null) : null,
     nodeName: known?.node?.name ?? null,
     caFingerprint: node.authority()?.fingerprint256 ?? null,
+    certificateFingerprint: node.certificate()?.fingerprint256 ?? null,
+    hasSetupStick: existsSync(paths.setupStick),
     setup: known?.setUp ? null : setupState(paths),
     setupCode: textOf(join(paths.node, 'setup-code')),
     isEncrypted: existsSync(paths.encryptedData),

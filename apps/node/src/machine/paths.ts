@@ -23,12 +23,22 @@ export interface AppliancePaths {
   joinOffer: string
   /** Result of an unattended set-up, for the console; in memory. */
   setupState: string
+  /** The device of a stick with a set-up file, while it is plugged in. */
+  setupStick: string
   /** What the daemon asks root to do with a stick; the daemon's. */
   stickRequest: string
   /** What root answers; in memory. */
   stickAnswers: string
-  /** Network settings from the console, one systemd.network file. */
+  /** The daemon's request to change the network, time servers or power state; the daemon's. */
+  machineRequest: string
+  /** Root's answers to those requests; in memory. */
+  machineStatus: string
+  /** The saved network settings and time servers. */
   network: string
+  /** The network settings in effect, as files of systemd-networkd; in memory. */
+  networkd: string
+  /** The kernel's list of network interfaces. */
+  cards: string
   /** The product: Node, the daemon, the UI. */
   product: string
   /** Version of what runs. */
@@ -53,9 +63,14 @@ export function appliancePaths(root = '/'): AppliancePaths {
     clockRequest: at('var/lib/holdfast/set-clock.json'),
     joinOffer: at('run/holdfast-join.json'),
     setupState: at('run/holdfast-setup.state'),
+    setupStick: at('dev/disk/by-label/HOLDFAST'),
     stickRequest: at('var/lib/holdfast/stick-request.json'),
     stickAnswers: at('run/holdfast-stick'),
+    machineRequest: at('var/lib/holdfast/machine-request.json'),
+    machineStatus: at('run/holdfast-machine.json'),
     network: at('data/network'),
+    networkd: at('run/systemd/network'),
+    cards: at('sys/class/net'),
     product: at('usr/lib/holdfast'),
     release,
     releaseRoot: at('usr/lib/holdfast/keys/release-ca.pem'),

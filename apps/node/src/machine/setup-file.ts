@@ -6,13 +6,14 @@
 
 import { addressSchema, joinCodeSchema } from '@holdfast/api/contract/cluster'
 import { domainSchema, publicNamesSchema } from '@holdfast/api/contract/domain'
+import { cardSettingsSchema, machineLimits } from '@holdfast/api/contract/machine'
 import { displayNameSchema, nameSchema } from '@holdfast/api/contract/names'
 import * as z from 'zod'
 import { unicodeText } from '../platform/unicode-text.ts'
 import { defaultPolicy } from '../state/facility-settings.ts'
 import { checkPassword } from '../trust/password-rules.ts'
 import { syntaxErrorLine } from './json-error-line.ts'
-import { addressFault, gatewayFault, isAddress, maxTimeServers } from './network.ts'
+import { addressFault, gatewayFault, isAddress } from './network/addresses.ts'
 
 /** A password is longer than a name and shorter than a page. */
 const maxPasswordChars = 1024
@@ -23,12 +24,18 @@ const networkSchema = z
   .strictObject({
     address: z.string().superRefine((text, context) => say(context, addressFault(text))),
     gateway: z.string().optional(),
+    /** Name or MAC address; without it, every card gets the address. */
+    card: z.string().min(1).max(64).optional(),
+    vlan: cardSettingsSchema.shape.vlan.optional(),
+    dns: cardSettingsSchema.shape.dns.optional(),
     ntp: z
       .array(z.string().refine(isAddress, 'it must be an IP address, such as 10.0.0.2'))
-      .max(maxTimeServers)
+      .max(machineLimits.timeServers)
       .default([]),
   })
-  .superRefine(({ address, gateway }, context) => {
+  .superRefine(({ address, gateway, card, vlan, dns }, context) => {
+    if (card === undefined && (vlan ?? dns) !== undefined) say(context, 'vlan and dns need a card', 'card')
+    if (addressFault(address) !== null) return
     if (gateway !== undefined) say(context, gatewayFault(gateway, address), 'gateway')
   })
 

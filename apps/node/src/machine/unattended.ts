@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { SignatureError, verifiedContent } from './cms.ts'
 import { leaveJoinOffer, noteSetup } from './join-offer.ts'
-import { setNetwork } from './network.ts'
+import { setUpNetwork } from './network/setup-network.ts'
 import type { AppliancePaths } from './paths.ts'
 import {
   type FacilitySetup,
@@ -16,8 +16,6 @@ import {
 import { type RunTool, ToolError } from './tools.ts'
 
 const credentialName = 'holdfast.setup'
-/** Label of a stick with a set-up file. */
-const stickLabel = 'HOLDFAST'
 export const stickFile = 'holdfast-setup.p7s'
 const mountPoint = '/run/holdfast-stick'
 
@@ -43,7 +41,7 @@ export async function setUpUnattended(options: UnattendedOptions): Promise<boole
   try {
     const offered = fromCredential(options) ?? (await fromStick(options))
     if (offered === null) return false
-    if (offered.network) await setNetwork(paths, offered.network, options.run)
+    if (offered.network) await setUpNetwork(paths, offered.network, options.run)
     if ('join' in offered) {
       await leaveJoinOffer(paths, offered)
       say(`SET-UP-JOIN node ${offered.nodeName} will join the cluster with the supplied code`)
@@ -72,7 +70,7 @@ function fromCredential({ credentials }: UnattendedOptions): SetupFile | null {
 }
 
 async function fromStick({ paths, run }: UnattendedOptions): Promise<SetupFile | null> {
-  const device = `/dev/disk/by-label/${stickLabel}`
+  const device = paths.setupStick
   if (!existsSync(device)) return null
   mkdirSync(mountPoint, { recursive: true, mode: 0o700 })
   await run('mount', ['-t', 'vfat,exfat', '-o', 'ro,nosuid,nodev,noexec', device, mountPoint])

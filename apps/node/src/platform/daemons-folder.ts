@@ -26,3 +26,13 @@ export async function copyOut(from: string, to: string): Promise<void> {
   // The file that is open, whatever has its name by now.
   await copyFile(`/proc/self/fd/${file.fd}`, to)
 }
+
+/** @throws Error when `path` is not a regular file of at most `maxBytes`; the system's error */
+export async function readSmallFile(path: string, maxBytes: number): Promise<string> {
+  await using file = await open(path, itself)
+  const about = await file.stat()
+  if (!about.isFile() || about.size > maxBytes)
+    throw new Error(`${path} is not a regular file of at most ${maxBytes} bytes.`)
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(about.size), 0, about.size, 0)
+  return buffer.toString('utf8', 0, bytesRead)
+}

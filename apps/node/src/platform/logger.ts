@@ -31,17 +31,24 @@ const ownFields = new Set(['level', 'time', 'msg', 'name', 'err'])
  * @param options.readable one line for people instead of JSON; by default when the output is a terminal
  * @param options.destination where lines go; by default standard error, written before the call returns so that
  *   the last line before a crash is there
+ * @param options.copy also receives every line, always as JSON
  */
 export function createLogger(options: {
   level: LogLevel
   readable?: boolean
   destination?: DestinationStream
+  copy?: DestinationStream
 }): Logger {
   const readable = options.readable ?? process.stderr.isTTY === true
   const out = options.destination ?? { write: writeToStderr }
   // What others wrote may be in any field.
   const text = readable ? readableLine : printableJson
-  const destination = { write: (line: string) => out.write(text(line)) }
+  const destination = {
+    write: (line: string) => {
+      out.write(text(line))
+      options.copy?.write(printableJson(line))
+    },
+  }
   return pino(
     {
       level: options.level,

@@ -11,9 +11,9 @@ import type { Logger } from './logger.ts'
 const run = promisify(execFile)
 const defaultCommand = '/usr/bin/systemd-notify'
 /** A helper that hangs is killed; the service manager's own timeouts then decide. */
-const notifyTimeoutMs = 5_000
-/** systemd asks for a sign of life twice within its period (sd_watchdog_enabled(3)). */
-const signsPerPeriod = 2
+const notifyTimeoutMs = 15_000
+/** sd_watchdog_enabled(3) recommends 2. With 2, a single failed helper on a busy machine gets the node killed. */
+const signsPerPeriod = 3
 
 export class ServiceManager implements AsyncDisposable {
   readonly #socket: string | null

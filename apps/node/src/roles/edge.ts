@@ -12,14 +12,21 @@ import { Web } from '../http/web.ts'
 import { edgeCourier } from '../log/follow/edge-courier.ts'
 import { FollowLog } from '../log/follow/follow-log.ts'
 import { version } from '../platform/version.ts'
+import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { keepSignIn } from '../services/auth/site-sign-in.ts'
+import { defineNodeFolders } from '../services/backup/targets/node-folder.ts'
 import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
+import { edgeMachinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
+import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -32,7 +39,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
-  { host, config, listeningSockets }: NodeRoleOptions,
+  { host, config, flags, listeningSockets, ...service }: NodeRoleOptions,
   home: HomePlace,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
@@ -61,9 +68,11 @@ export async function edge(
   })
   const core = makeAuthority(host, log)
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
-  const shared = sharedServices(core, { config, standing, httpsPort: () => web.port })
+  const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
   const trust = new EdgeTrust(core, log, home)
+  shared.nodeCalls.identifyAsEdge(edgeId)
+  shareAlerts(shared)
   const line = linePart(shared)
   const requests = new HomeRequests({
     connect: (about, meter) => log.stream(about, meter),
@@ -73,27 +82,33 @@ export async function edge(
     onSignIn: isGateway ? null : (signedIn) => keepSignIn(core, log, signedIn),
   })
   const web: Web = new Web(shared, { listeningSockets, home: requests })
+  defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
   const list = [
     edgeClock(host),
+    edgeMachinePart(shared),
     indexPart(core),
     core.disk,
     presencePart(shared),
     shared.marks,
+    new NodeRestart(shared, service),
     accessPart(shared),
     localPart(core, edgeCourier({ dataDir: folder.path, edgeId, log })),
     signInPart(shared),
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
+    nodeConfigPart(shared, null),
     devicesPart(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     web,
     gateway,
     certificatesPart(shared, trust),
     new Announced(shared),
     new EdgeWays({ clock, authorities, kind: 'edge', edgeId, line: log, members }),
     line,
+    edgeCallsPart(shared, log),
     shared.trial,
     // Home counts the messages itself.
     isGateway && loadTeller(log.peers, () => ({ ...gateway.status(), messages: 0 })),

@@ -15,6 +15,7 @@ import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -24,7 +25,9 @@ import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { MemberCluster } from '../services/cluster/member-cluster.ts'
 import { copiesPart } from '../services/copies/copies-part.ts'
+import { ConnectionRecorder } from '../services/devices/connection-recorder.ts'
 import { devicesPart } from '../services/devices/devices.ts'
+import { OfflineAlerts } from '../services/devices/offline-alerts.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { edgesParts } from '../services/edges/edges-parts.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
@@ -33,9 +36,14 @@ import { Files } from '../services/files/files.ts'
 import { MemberFiles } from '../services/files/member-files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
+import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
+import { CoreTransport } from '../services/nodes/core-transport.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -52,7 +60,7 @@ import { sharedServices } from './shared-services.ts'
 
 /** A node that shares the log with the other members of a cluster. */
 export function member(options: NodeRoleOptions, membership: Membership): NodeRole {
-  const { host, listeningSockets, restart } = options
+  const { host, flags, listeningSockets, restart } = options
   // Its services cannot be in other processes: these would have to take part in the cluster.
   const config = { ...options.config, services: [...services] }
   const { folder, clock, machineClock, logger, holds, values, batchFailed } = host
@@ -63,6 +71,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const core = makeAuthority(host, cluster.log)
   const shared = sharedServices(core, {
     config,
+    flags,
     standing: standingOf(cluster),
     httpsPort: () => web.port,
     spread: (ids) => fileCopies.spread(ids),
@@ -70,6 +79,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const { parts, gateway, httpsPort } = shared
   const lost = new LostEntries({ ...core, readIndex: () => core.log.readIndex() })
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: files.uploads })
   const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
   const backups = new Backups({ ...shared, snapshots: cluster.snapshots })
   const machines = new MemberMachines(core, cluster)
@@ -102,6 +112,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id))
   parts.use([
     new Timekeeper(core),
+    machinePart(shared),
     indexPart(core),
     new AuditLog(core, shared.standing),
     core.disk,
@@ -116,21 +127,28 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, options),
+    new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),
     lost,
     files,
     fileCopies,
-    new Intake({ ...shared, uploads: files.uploads }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
+    new ConnectionRecorder(shared),
+    new OfflineAlerts(shared),
     new SettingsService(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     new Retention(shared),
     backupsPart(backups),
     updates,
     new ClusterRollout({ core, cluster, machines, updates }),
     { name: 'members', api: { cluster: service, others } },
+    new CoreTransport(shared, cluster),
     web,
     gateway,
     edges,

@@ -1,14 +1,18 @@
-import type { Config } from '../config/config.ts'
+import type { Config, ConfigInput } from '../config/config.ts'
 import type { Host } from '../data/host.ts'
 import type { Role } from './role.ts'
 
 export interface NodeRoleOptions {
   host: Host
   config: Config
+  /** The settings that were given on the command line. */
+  flags?: ConfigInput
   /** Sockets that the service manager opened for this node. */
   listeningSockets: readonly number[]
   /** Stops this node and starts it again, in this process; used when it changes what it is. */
   restart: (reason: string) => void
+  /** Reads the settings as the next start would. @throws ConfigError */
+  checkSettings?: () => Promise<unknown>
 }
 
 /** A node that serves people. */

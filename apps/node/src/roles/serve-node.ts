@@ -1,4 +1,5 @@
 /** Runs a node in this process, and restarts it when its cluster, its address or its whole state changes. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
@@ -7,6 +8,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { homePlace } from '../data/home-place.ts'
 import { makeHost } from '../data/host.ts'
 import { systemClock } from '../platform/clock.ts'
+import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
 import { Restarts } from '../platform/restarts.ts'
 import { ServiceManager } from '../platform/sd-notify.ts'
@@ -37,20 +39,24 @@ export interface ServingNode {
  */
 export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
-  const config = await loadConfig({ flags, variables: environment.holdfast })
-  const logger = createLogger(
-    config.logFormat === 'auto'
-      ? { level: config.logLevel }
-      : { level: config.logLevel, readable: config.logFormat === 'text' },
-  )
+  const readConfig = () => loadConfig({ flags, variables: environment.holdfast })
+  const config = await readConfig()
+  const logFiles = new LogFiles()
+  process.on('uncaughtExceptionMonitor', (error) => logFiles.writeFatal('the node crashed', error))
+  process.on('exit', () => logFiles.flushAtExit())
+  const logger = loggerFor(config, logFiles)
   const manager = new ServiceManager({
     socket: environment.notifySocket,
     watchdogMs: environment.watchdogMs,
     logger,
   })
-  const serving = new Serving(config, environment, logger)
-  const { port, caFingerprint, setupCode } = await serving.start()
+  const serving = new Serving(config, { flags, environment, logger, logFiles, readConfig })
+  const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
+    logFiles.writeFatal('the node could not start', error)
+    throw error
+  })
   const url = urlOf(config.host, port)
+  if (logger.isLevelEnabled('info')) logFiles.writeStarted({ version, url })
   process.on('SIGUSR2', () => void serving.setBack())
   await manager.ready(`serving ${url}`)
   return {
@@ -65,16 +71,31 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
       await serving.stop()
       await manager[Symbol.asyncDispose]()
       logger.info('stopped')
+      await logFiles.flush()
     },
   }
 }
 
+const loggerFor = ({ logLevel: level, logFormat }: Config, copy: LogFiles): Logger =>
+  createLogger(logFormat === 'auto' ? { level, copy } : { level, copy, readable: logFormat === 'text' })
+
 type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
+
+interface ServingOptions {
+  flags: ConfigInput
+  environment: Environment
+  logger: Logger
+  logFiles: LogFiles
+  readConfig: () => Promise<Config>
+}
 
 class Serving {
   private readonly environment: Environment
-  private readonly logger: Logger
+  private readonly readConfig: () => Promise<Config>
+  private readonly logFiles: LogFiles
+  private logger: Logger
   private config: Config
+  private readonly flags: ConfigInput
   private node: NodeRole | null = null
   private starting: Promise<unknown> | null = null
   private readonly stopping = new AbortController()
@@ -83,10 +104,13 @@ class Serving {
     start: () => this.startAgain(),
   })
 
-  constructor(config: Config, environment: Environment, logger: Logger) {
+  constructor(config: Config, { flags, environment, logger, logFiles, readConfig }: ServingOptions) {
+    this.readConfig = readConfig
+    this.flags = flags
     this.config = config
     this.environment = environment
     this.logger = logger
+    this.logFiles = logFiles
   }
 
   start(): Promise<Started> {
@@ -127,6 +151,7 @@ class Serving {
         clock: systemClock,
       })
     let folder = await openFolder()
+    await this.logFiles.open(folder.path)
     if (await finishNewIdentity(folder, logger)) folder = await openFolder()
     if (config.gatewayCodeFile !== null && folder.identity.facility === '') {
       folder.close()
@@ -136,7 +161,15 @@ class Serving {
     }
     try {
       const host = makeHost(folder, logger)
-      return await nodeRole({ host, config, listeningSockets: environment.listeningSockets, restart })
+      const { listeningSockets } = environment
+      return await nodeRole({
+        host,
+        config,
+        flags: this.flags,
+        listeningSockets,
+        restart,
+        checkSettings: this.readConfig,
+      })
     } catch (error) {
       folder.close()
       throw error
@@ -194,11 +227,37 @@ class Serving {
 
   private async startAgain(): Promise<void> {
     try {
-      await this.start()
+      await this.startWithNewSettings()
     } catch (error) {
       // It waited for another process when it was told to stop.
       if (!this.stopping.signal.aborted) this.fail(error)
     }
+  }
+
+  /** Reads the settings again. If the node cannot start with them, it starts with the previous ones. */
+  private async startWithNewSettings(): Promise<void> {
+    const previous = this.config
+    try {
+      const config = await this.readConfig()
+      this.use({ ...config, port: config.port === 0 ? previous.port : config.port })
+      await this.start()
+    } catch (error) {
+      const isSame = this.config !== previous && isDeepStrictEqual(this.config, previous)
+      if (isSame || this.stopping.signal.aborted) throw error
+      this.use(previous)
+      this.logger.error(
+        { err: error },
+        'the node cannot start with its new settings and uses the previous ones',
+      )
+      await this.start()
+    }
+  }
+
+  private use(config: Config): void {
+    const { logLevel, logFormat } = this.config
+    if (config.logLevel !== logLevel || config.logFormat !== logFormat)
+      this.logger = loggerFor(config, this.logFiles)
+    this.config = config
   }
 
   private fail(error: unknown): never {

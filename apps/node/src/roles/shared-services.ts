@@ -1,9 +1,13 @@
 import { reachedAt } from '../cluster/client-addresses.ts'
-import type { Config } from '../config/config.ts'
+import type { Config, ConfigInput } from '../config/config.ts'
+import { readEnvironment } from '../config/env.ts'
+import { SettingsFile } from '../config/settings-file.ts'
 import type { Authority } from '../data/authority.ts'
 import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
+import { appliancePaths } from '../machine/paths.ts'
+import { readRelease } from '../machine/release.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import { SetupService } from '../services/auth/setup.ts'
@@ -12,16 +16,20 @@ import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
 import { LineShares } from '../services/budgets/line-shares.ts'
 import { TypingPeers } from '../services/edges/typing-peers.ts'
 import { messageServices } from '../services/messages/message-services.ts'
+import { EdgeCalls } from '../services/nodes/edge-calls.ts'
+import { NodeCalls } from '../services/nodes/node-calls.ts'
 import { Overview } from '../services/overview/overview.ts'
+import { defaultSite, lastSiteReader } from '../services/presence/last-sites.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
 import { SnmpUsers } from '../services/tokens/snmp-users.ts'
 import { Trial } from '../services/updates/trial.ts'
 
-const siteName = 'main'
+const siteName = defaultSite
 
 interface SharedOptions {
   config: Config
+  flags?: ConfigInput | undefined
   standing: Standing
   /** Of the part `web`, which is made later. */
   httpsPort: () => number
@@ -35,10 +43,11 @@ interface SharedOptions {
  */
 export function sharedServices(
   core: Authority,
-  { config, standing, httpsPort, spread = async () => {} }: SharedOptions,
+  { config, flags = {}, standing, httpsPort, spread = async () => {} }: SharedOptions,
 ) {
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
+  const environment = readEnvironment()
   const parts = new Parts()
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
   const lineShares = new LineShares({
@@ -48,7 +57,7 @@ export function sharedServices(
   })
   const signIn = signInServices(core, { home, lineShares, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
-  const presence = new Presence({ directory, log, clock, site: siteName })
+  const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
   const messaging = messageServices(core, {
     budgets,
@@ -56,7 +65,7 @@ export function sharedServices(
     spread,
     audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,
   })
-  const overview = new Overview({ ...core, config, standing, parts, httpsPort })
+  const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
   const closed = () => standing.unfit() ?? trial.closed
@@ -83,6 +92,8 @@ export function sharedServices(
     ...messaging,
     core,
     config,
+    settingsFile: new SettingsFile(config.dataDir, flags, environment.holdfast),
+    platform: readRelease(appliancePaths(environment.machineRoot)).kind,
     version,
     siteName,
     standing,
@@ -99,6 +110,8 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    nodeCalls: new NodeCalls(core),
+    edgeCalls: new EdgeCalls(),
     snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),
     nodeSettings: new NodeSettingsFile(core.values, () => void parts.tell('nodeSettings')),

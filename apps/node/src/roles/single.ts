@@ -9,6 +9,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -19,7 +20,9 @@ import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { SingleCluster } from '../services/cluster/single-cluster.ts'
 import { copiesPart } from '../services/copies/copies-part.ts'
+import { ConnectionRecorder } from '../services/devices/connection-recorder.ts'
 import { devicesPart } from '../services/devices/devices.ts'
+import { OfflineAlerts } from '../services/devices/offline-alerts.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { edgesParts } from '../services/edges/edges-parts.ts'
 import { homeCourier } from '../services/edges/home-courier.ts'
@@ -27,9 +30,14 @@ import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
 import { Intake } from '../services/intake/intake.ts'
+import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { Retention } from '../services/messages/retention.ts'
+import { nodeConfigPart } from '../services/node-config/node-config.ts'
+import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
+import { CoreTransport } from '../services/nodes/core-transport.ts'
+import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -49,13 +57,20 @@ import { sharedServices } from './shared-services.ts'
 export function single({
   host,
   config,
+  flags,
   listeningSockets,
   restart,
+  checkSettings = async () => {},
 }: NodeRoleOptions): NodeRole & { role: Role } {
   const { folder, logger, clock, holds } = host
   const log = localLog(host)
   const core = makeAuthority(host, log)
-  const shared = sharedServices(core, { config, standing: singleStanding(holds), httpsPort: () => web.port })
+  const shared = sharedServices(core, {
+    config,
+    flags,
+    standing: singleStanding(holds),
+    httpsPort: () => web.port,
+  })
   const { parts, setup } = shared
   const snapshots = new SnapshotMaker({
     dataFolder: folder.path,
@@ -66,6 +81,7 @@ export function single({
   })
   const lost = new LostEntries(core)
   const files = new Files(shared)
+  const intake = new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null })
   const backups = new Backups({ ...shared, snapshots })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
@@ -88,6 +104,7 @@ export function single({
   const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
   const list = [
     new Timekeeper(core),
+    machinePart(shared),
     indexPart(core),
     new AuditLog(core, shared.standing),
     core.disk,
@@ -102,15 +119,21 @@ export function single({
     new Outgoing(shared),
     new GrantsService(shared),
     new NoticesService(core),
+    new NodeRestart(shared, { restart, checkSettings }),
+    new AlertsService({ ...shared, edges, isReachable: () => true }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),
     lost,
     files,
-    new Intake({ ...shared, uploads: config.services.includes('files') ? files.uploads : null }),
+    intake,
+    nodeConfigPart(shared, intake),
     devicesPart(shared),
+    new ConnectionRecorder(shared),
+    new OfflineAlerts(shared),
     new SettingsService(shared),
     overviewPart(shared),
+    ...diagnosticsParts(shared),
     new Retention(shared),
     backupsPart(backups),
     new SetupRestore({
@@ -127,6 +150,7 @@ export function single({
       name: 'cluster',
       api: { cluster, others: () => clientAddresses(core.directory, folder.identity.nodeId) },
     },
+    new CoreTransport(shared, null),
     web,
     shared.gateway,
     edges,

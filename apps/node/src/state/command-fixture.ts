@@ -1,6 +1,7 @@
 /** Commands for property tests: mostly sensible ones over few names, so that they meet, and some that make no sense. */
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
+import { alertPayloads } from './alert-command-fixture.ts'
 import { auditPayloads } from './audit/command-fixture.ts'
 import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
@@ -94,6 +95,12 @@ const backupPayloads = {
     to: fc.constantFrom('download', 'stick'),
     place: line,
   }),
+  'backup.target': fc.record({
+    version: fc.integer({ min: 0, max: 3 }),
+    target: fc.option(fc.record({ kind: fc.constant('node'), node: line })),
+    sealed: fc.option(line),
+  }),
+  'backup.sshKey': fc.record({ publicKey: line, sealed: line }),
   'backup.deleted': fc.record({ node: nodeId, file: line, sha256: hash }),
   'backup.restored': fc.record({
     node: fc.record({ id: nodeId, name: line, fingerprint: line, certificate: line }),
@@ -243,6 +250,19 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   }),
   'device.approve': fc.record({ id: deviceId, certificate }),
   'device.revoke': fc.record({ id: deviceId, reason: line }),
+  'device.setOfflineAlert': fc.record({ id: deviceId, minutes: fc.constantFrom(null, 5) }),
+  'device.recordConnections': fc.record({
+    connections: fc.array(
+      fc.record({
+        deviceId,
+        startedAt: fc.nat(3),
+        endedAt: fc.option(fc.nat()),
+        ...{ address: line, node: line, site: line, client: line },
+      }),
+      { maxLength: 2 },
+    ),
+    sites: fc.array(fc.record({ personId, site: line }), { maxLength: 2 }),
+  }),
   'device.update': fc.record(
     { id: deviceId, name: line, site: line, tags: fc.array(line, { maxLength: 2 }) },
     { requiredKeys: ['id'] },
@@ -271,6 +291,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'session.prove': byId(sessionId),
   'session.shown': fc.record({ id: sessionId, device: deviceId }),
   'session.used': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
+  ...alertPayloads,
   'notice.seen': fc.record({ upTo: fc.nat({ max: 50 }) }),
   'session.sweep': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
   'login.failed': fc.record({
@@ -335,6 +356,12 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     lifeMs: fc.constantFrom(-1, 0, retentionMs),
   }),
   'ca.end': fc.record({ lifeMs: fc.constantFrom(-1, 0, retentionMs) }),
+  'node.power': fc.record({
+    node: line,
+    name: line,
+    action: fc.constantFrom('reboot' as const, 'shutdown' as const),
+  }),
+  'node.restart': fc.record({ node: line, name: line, force: fc.boolean() }),
   'ca.trusted': fc.record({ session: sessionId, ca: authority }),
   'settings.node': fc.record({ node: line, settings: fc.constant({}) }),
   'time.confirm': fc.record({ at: fc.integer({ min: 0, max: retentionMs }) }),

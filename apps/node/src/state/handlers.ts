@@ -1,6 +1,8 @@
+import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
 import { authHandlers } from './apply/auth.ts'
 import { backupHandlers } from './apply/backup.ts'
+import { backupTargetHandlers } from './apply/backup-target.ts'
 import { caHandlers } from './apply/ca.ts'
 import { channelHandlers } from './apply/channels.ts'
 import { clusterHandlers } from './apply/cluster.ts'
@@ -16,6 +18,7 @@ import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
+import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
@@ -35,6 +38,7 @@ const table = {
   ...tokenHandlers,
   ...authHandlers,
   ...noticeHandlers,
+  ...alertHandlers,
   ...channelHandlers,
   ...messageHandlers,
   ...fileHandlers,
@@ -47,9 +51,11 @@ const table = {
   ...copyHandlers,
   ...edgeHandlers,
   ...topologyHandlers,
+  ...restartHandlers,
   ...rotationHandlers,
   ...auditHandlers,
   ...backupHandlers,
+  ...backupTargetHandlers,
   ...rolloutHandlers,
   ...timeHandlers,
   ...wentBackHandlers,

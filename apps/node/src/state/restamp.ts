@@ -17,6 +17,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
     columns: ['createdAt', 'updatedAt', 'lastSeenAt', 'factorAskedAt', 'pastClosedAt', 'heldSince'],
   },
   { table: 'device', kind: 'device', columns: ['enrolledAt', 'decidedAt', 'lastSeenAt'] },
+  { table: 'device_connection', columns: ['startedAt', 'endedAt'] },
   { table: 'session', kind: 'session', columns: ['createdAt', 'provenAt', 'usedAt'] },
   { table: 'group', kind: 'group', columns: ['createdAt'] },
   { table: 'channel', kind: 'channel', columns: ['lastAt', 'archivedAt', 'createdAt'] },
@@ -44,6 +45,8 @@ export const spans = ['session', 'invitation', 'grant', 'edge'] as const
 export function restamp(applying: Applying, at: number): number {
   for (const table of spans)
     applying.run(`UPDATE "${table}" SET expiresAt = ? + expiresAt - createdAt WHERE createdAt > ?`, at, at)
+  // The start is part of the key, so these rows cannot all get the same time.
+  applying.run('DELETE FROM device_connection WHERE startedAt > ?', at)
   const changed = new Map<string, [RecordKind, string]>()
   const note = (kind: RecordKind, rows: readonly { id: string }[]) => {
     for (const { id } of rows) changed.set(`${kind} ${id}`, [kind, id])

@@ -28,7 +28,7 @@ export class CertificateRenewal {
     // It may be a relay, whose names belong into the certificate.
     edge: () => void this.look(),
   }
-  readonly hears = { setUp: () => this.look() }
+  readonly hears = { setUp: () => this.look(), addresses: () => this.look() }
   private timer: NodeJS.Timeout | null = null
   private isUnused = false
   private problem: string | null = null

@@ -1,11 +1,10 @@
 /** The messages of a channel as a file for other programs. */
-import Papa from 'papaparse'
 import type { Entry } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
 import type { MessagesExport } from '../contract/messages.ts'
 import { printable, printableJson } from '../contract/printable.ts'
 import type { Api } from './api.ts'
-import { formulaSigns } from './formula.ts'
+import { csvLines } from './csv-lines.ts'
 
 export const exportFormats = ['csv', 'jsonl'] as const
 export type ExportFormat = (typeof exportFormats)[number]
@@ -79,19 +78,13 @@ const rowOf = (
   lostNode: lostNode ?? null,
 })
 
-/** Papa Parse's own pattern passes over a text of several lines. Spreadsheets may drop the space before a formula. */
-const formula = new RegExp(`^(?:[\\t\\r]|\\s*${formulaSigns})`)
-
 const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>
-  rows.length === 0
-    ? ''
-    : `${Papa.unparse(
-        rows
-          .map((row) => ({
-            ...row,
-            files: row.files.join('; '),
-            text: printable(row.text.replaceAll('\r\n', '\n')),
-          }))
-          .map((row) => columns.map((column) => row[column])),
-        { escapeFormulae: formula },
-      )}\r\n`
+  csvLines(
+    rows
+      .map((row) => ({
+        ...row,
+        files: row.files.join('; '),
+        text: printable(row.text.replaceAll('\r\n', '\n')),
+      }))
+      .map((row) => columns.map((column) => row[column])),
+  )

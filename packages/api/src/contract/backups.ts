@@ -121,9 +121,9 @@ export interface BackupCopy {
   createdAt: number
   index: number
   sha256: string
-  /** `download`: somebody saved it by a browser or the command · `stick`: it is on a USB stick. */
-  to: 'download' | 'stick'
-  /** Label of the stick; empty otherwise. */
+  /** `download`: somebody saved it by a browser or the command · `stick`: it is on a USB stick · others: the kind of backup target. */
+  to: 'download' | 'stick' | 'smb' | 'sftp' | 'node'
+  /** Label of the stick, or location of the target; empty for a download. */
   place: string
   /** Who did it. */
   by: string
@@ -151,6 +151,8 @@ export interface BackupStatus {
   stickLabel: string | null
   /** Null: none is known to be. */
   outside: BackupCopy | null
+  /** The newest off-node copy: the creation time of its backup, and its location for display. */
+  lastCopy: { at: number; location: string } | null
   /** When this node makes the next one; null: it makes none by itself. */
   nextAt: number | null
   /** When a backup was last proven, and the moment that it holds. */

@@ -18,6 +18,8 @@ export const devicesQuery = z
     ...listQuery.unwrap().shape,
     status: z.enum(['pending', 'approved', 'revoked']).optional(),
     person: idSchema.optional(),
+    /** Only approved devices that are not connected, the most recently seen first. */
+    offline: z.boolean().optional(),
   })
   .prefault({})
 export type DevicesQuery = z.infer<typeof devicesQuery>
@@ -38,6 +40,36 @@ export const deviceUpdate = z.object({
 })
 export type DeviceUpdate = z.infer<typeof deviceUpdate>
 
+/** 7 days. */
+export const maxOfflineAlertMinutes = 10_080
+const offlineAlertMinutes = z.int().min(1).max(maxOfflineAlertMinutes).nullable()
+
+export const deviceOfflineAlert = z.object({
+  id: idSchema,
+  /** Null turns the alert off. */
+  minutes: offlineAlertMinutes,
+  /** The value that the caller saw. If it has changed since, the call fails with `conflict`. */
+  previous: offlineAlertMinutes.optional(),
+})
+export type DeviceOfflineAlert = z.infer<typeof deviceOfflineAlert>
+
+/** Connections that are kept for each device. */
+export const connectionsKept = 20
+
+/** A period in which a device was connected. */
+export interface DeviceConnection {
+  startedAt: number
+  /** Null: still connected. */
+  endedAt: number | null
+  /** IP address; empty if the node that had the connection runs a version before 0.3. */
+  address: string
+  /** Name of the core or edge node. */
+  node: string
+  site: string
+  /** Name and version of the client, as it reports them. */
+  client: string
+}
+
 export interface DeviceView {
   id: string
   personId: string
@@ -57,7 +89,18 @@ export interface DeviceView {
   decidedBy: string | null
   lastSeenAt: number | null
   presence: 'online' | 'away' | 'offline'
+  /** Absent before version 0.3, as are the following fields. */
+  personDisplayName?: string
+  approvalCode?: string
+  /** The current or most recent connection; null: none was recorded. */
+  lastConnection?: DeviceConnection | null
+  /** An alert is raised after this many minutes offline; null: never. */
+  offlineAlertMinutes?: number | null
 }
+
+/** The site assigned to a device; if it has only the default, the site from which it last connected. */
+export const deviceSite = ({ site, lastConnection }: DeviceView): string =>
+  site === 'main' || site === '' ? (lastConnection?.site ?? site) : site
 
 export interface DeviceDetail extends DeviceView {
   certificate: string | null
@@ -72,4 +115,7 @@ export interface DevicesApi {
   approve(value: { id: string }, caller: Caller): Promise<DeviceView>
   revoke(value: DeviceRevoke, caller: Caller): Promise<DeviceView>
   update(value: DeviceUpdate, caller: Caller): Promise<DeviceView>
+  /** Newest first. */
+  connections(value: { id: string }, caller: Caller): Promise<DeviceConnection[]>
+  setOfflineAlert(value: DeviceOfflineAlert, caller: Caller): Promise<DeviceView>
 }

@@ -177,6 +177,8 @@ export interface PresenceState {
   state: 'online' | 'away' | 'offline'
   /** Milliseconds since 1970 of the last sign of life; null: never seen. */
   lastSeenAt: number | null
+  /** Site from which an offline person last connected. Absent otherwise, and before version 0.3. */
+  lastSite?: string
   devices: {
     id: string | null
     name: string

@@ -49,8 +49,16 @@ export interface StatusView {
   caFingerprint: string
   startedAt: number
   now: number
+  /** Programs are not counted. */
   people: number
-  devices: { approved: number; pending: number }
+  devices: {
+    approved: number
+    pending: number
+    /** Approved devices that are not connected. Absent before version 0.3. */
+    offline?: number
+    /** Offline devices that have an offline alert set. Absent before version 0.3. */
+    offlineWatched?: number
+  }
   channels: number
   messages: number
   /** Those of messages, and the bytes of their content. Absent before version 0.2. */

@@ -20,6 +20,8 @@ export const peopleQuery = z
     ...listQuery.unwrap().shape,
     role: roleSchema.optional(),
     status: z.enum(['active', 'suspended', 'erased']).optional(),
+    /** True lists only programs, false everyone else. */
+    isProgram: z.boolean().optional(),
   })
   .prefault({})
 export type PeopleQuery = z.infer<typeof peopleQuery>

@@ -1,4 +1,6 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
+import { systemPolicy } from './system-policy.ts'
+
 export const roles = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk', 'member'] as const
 export type Role = (typeof roles)[number]
 
@@ -208,6 +210,8 @@ export const policy = {
   'devices.mine': { who: 'session', result: 'own' },
   'devices.list': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
   'devices.get': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.connections': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
+  'devices.setOfflineAlert': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'devices.approve': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'devices.revoke': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'devices.update': { who: ['owner', 'security', 'operator'], result: 'runs' },
@@ -300,6 +304,7 @@ export const policy = {
   'restore.look': { who: 'public', result: 'enters' },
   'restore.begin': { who: 'public', result: 'enters' },
   'restore.progress': { who: 'public', result: 'enters' },
+  ...systemPolicy,
   'frame.auth': { who: 'public', result: 'enters' },
   'frame.sync': { who: talkers, result: 'talks' },
   'frame.send': { who: talkers, result: 'talks' },
@@ -366,6 +371,9 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'messages.setAside',
   'devices.mine',
   'overview.status',
+  'nodeStatus.get',
+  'nodeStatus.charts',
+  'nodeLogs.read',
 ] satisfies Action[])
 
 /** Whether `role` (null: nobody is signed in) may do `action`; an action outside the table is refused. */

@@ -1,6 +1,8 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
+import type { BackupTargetApi } from './backup-target.ts'
 import type { BackupsApi } from './backups.ts'
 import type { CaApi } from './ca.ts'
 import type { Caller } from './calls.ts'
@@ -15,7 +17,12 @@ import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
 import type { LocalApi } from './local.ts'
+import type { MachineApi } from './machine.ts'
 import type { MessagesApi } from './messages.ts'
+import type { NodeConfigApi } from './node-config.ts'
+import type { NodeLogsApi } from './node-logs.ts'
+import type { NodeStatusApi } from './node-status.ts'
+import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
@@ -49,8 +56,12 @@ export interface Services {
   factors: FactorsApi
   terminals: TerminalsApi
   local: LocalApi
+  nodes: NodesApi
   notices: NoticesApi
+  alerts: AlertsApi
   overview: OverviewApi
+  nodeStatus: NodeStatusApi
+  nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
   tokens: TokensApi
@@ -62,6 +73,7 @@ export interface Services {
   devices: DevicesApi
   audit: AuditApi
   settings: SettingsApi
+  nodeConfig: NodeConfigApi
   ca: CaApi
   discovery: DiscoveryApi
   cluster: ClusterApi
@@ -70,7 +82,9 @@ export interface Services {
   copies: CopiesApi
   grants: GrantsApi
   backups: BackupsApi
+  backupTarget: BackupTargetApi
   restore: RestoreApi
+  machine: MachineApi
   updates: UpdatesApi
   time: TimeApi
 }

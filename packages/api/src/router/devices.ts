@@ -1,5 +1,11 @@
 import { idInput } from '../contract/calls.ts'
-import { deviceEnrol, deviceRevoke, devicesQuery, deviceUpdate } from '../contract/devices.ts'
+import {
+  deviceEnrol,
+  deviceOfflineAlert,
+  deviceRevoke,
+  devicesQuery,
+  deviceUpdate,
+} from '../contract/devices.ts'
 import { procedure, router } from './trpc.ts'
 
 export const devices = router({
@@ -19,4 +25,10 @@ export const devices = router({
   update: procedure
     .input(deviceUpdate)
     .mutation(({ ctx, input }) => ctx.services.devices.update(input, ctx.caller)),
+  connections: procedure
+    .input(idInput)
+    .query(({ ctx, input }) => ctx.services.devices.connections(input, ctx.caller)),
+  setOfflineAlert: procedure
+    .input(deviceOfflineAlert)
+    .mutation(({ ctx, input }) => ctx.services.devices.setOfflineAlert(input, ctx.caller)),
 })

@@ -1,5 +1,7 @@
+import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
+import { backupTarget } from './backup-target.ts'
 import { backups } from './backups.ts'
 import { ca } from './ca.ts'
 import { channels } from './channels.ts'
@@ -13,7 +15,12 @@ import { files } from './files.ts'
 import { grants } from './grants.ts'
 import { groups } from './groups.ts'
 import { local } from './local.ts'
+import { machine } from './machine.ts'
 import { messages } from './messages.ts'
+import { nodeConfig } from './node-config.ts'
+import { nodeLogs } from './node-logs.ts'
+import { nodeStatus } from './node-status.ts'
+import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
@@ -33,8 +40,12 @@ export const appRouter = router({
   setup,
   auth,
   local,
+  nodes,
   notices,
+  alerts,
   overview,
+  nodeStatus,
+  nodeLogs,
   presence,
   factors,
   terminals,
@@ -48,6 +59,7 @@ export const appRouter = router({
   devices,
   audit,
   settings,
+  nodeConfig,
   ca,
   discovery,
   cluster,
@@ -56,7 +68,9 @@ export const appRouter = router({
   copies,
   grants,
   backups,
+  backupTarget,
   restore,
+  machine,
   updates,
   time,
 })

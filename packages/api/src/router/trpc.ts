@@ -20,6 +20,8 @@ export interface Context {
   origin: Origin
   /** Resolves when it is this caller's turn to have a call carried out. */
   turn(): Promise<void>
+  /** Adds defaults that depend on the connection to a raw input. */
+  completeInput?(path: string, input: unknown): unknown
   /** Makes another call as `caller`, with the same checks. */
   callAs(caller: Caller, call: { action: Action; input: unknown }): Promise<unknown>
   /** Sets the session cookie on the answer, and the one by which the browser is known, or clears the session's. */
@@ -97,7 +99,8 @@ const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
     if (lapse !== null && !goesOnDespite(path, lapse)) throw toTrpcError(lapse)
   }
   demandCaller()
-  const result = await next({ getRawInput: () => getRawInput().finally(demandCaller) })
+  const complete = (raw: unknown) => (ctx.completeInput ? ctx.completeInput(path, raw) : raw)
+  const result = await next({ getRawInput: () => getRawInput().finally(demandCaller).then(complete) })
   if (!result.ok && result.error.cause instanceof HoldfastError) throw toTrpcError(result.error.cause)
   return result
 })

@@ -13,6 +13,7 @@ import { age, bytes, count, dateTime, facts, note, print, printJson, printRows, 
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { backupKeyCommand } from './key.ts'
 import { restoreCommand, verifyCommand } from './restore.ts'
+import { backupTargetCommand } from './target.ts'
 import { outsideText, scheduleText } from './text.ts'
 
 const pollMs = 500
@@ -57,6 +58,7 @@ export function backupCommand(): Command {
         )
         .action(configure),
     )
+    .addCommand(backupTargetCommand())
     .addCommand(verifyCommand())
     .addCommand(restoreCommand())
 }

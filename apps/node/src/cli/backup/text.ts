@@ -15,7 +15,8 @@ export function scheduleText(value: BackupSchedule): string {
 
 /** The newest backup that would survive the loss of its node. */
 export function outsideText(outside: BackupStatus['outside']): string {
-  if (outside === null) return 'none known; download a backup in the browser'
-  const where = outside.to === 'stick' ? `on USB stick ${outside.place}` : `downloaded by ${outside.by}`
+  if (outside === null) return 'none known; download a backup, or run holdfast backup target set'
+  const { to, place, by } = outside
+  const where = to === 'download' ? `downloaded by ${by}` : `on ${to === 'stick' ? 'USB stick ' : ''}${place}`
   return `${age(outside.createdAt)} old, ${where}`
 }

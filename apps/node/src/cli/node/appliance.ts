@@ -30,6 +30,19 @@ export function applianceCommand(): Command {
     .description('set the clock to the time requested in the browser; run by a systemd unit')
     .action(setClock)
   command
+    .command('request')
+    .description('handle a network, time server or power request from the node')
+    .action(serveRequest)
+  command.command('load-network').description('load the saved network settings at boot').action(loadNetwork)
+  command
+    .command('revert-network')
+    .description('revert an unconfirmed network change')
+    .action(revertPendingNetwork)
+  command
+    .command('open-inputs')
+    .description('open the firewall for the inputs that the settings file enables')
+    .action(openInputs)
+  command
     .command('stick')
     .description(
       'copy the latest backup to the backup USB stick, or handle a USB stick request from the node',
@@ -43,6 +56,40 @@ async function setClock(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
   const { runTool } = await import('../../machine/tools.ts')
   await serveClockRequest(appliancePaths(), runTool)
+}
+
+/** The options of the programs that change the machine; null on other platforms, whose network and firewall are not ours. */
+async function onAppliance() {
+  const { appliancePaths } = await import('../../machine/paths.ts')
+  const { runningSlot } = await import('../../machine/release.ts')
+  const { runTool } = await import('../../machine/tools.ts')
+  const paths = appliancePaths()
+  return runningSlot(paths) === null ? null : { paths, run: runTool, say }
+}
+
+async function serveRequest(): Promise<void> {
+  const { serveMachineRequest } = await import('../../machine/serve-machine-request.ts')
+  const options = await onAppliance()
+  if (options) await serveMachineRequest(options)
+}
+
+async function loadNetwork(): Promise<void> {
+  const { writeNetworkd } = await import('../../machine/network/networkd.ts')
+  const { savedCards } = await import('../../machine/network/saved-network.ts')
+  const options = await onAppliance()
+  if (options) await writeNetworkd(options.paths, savedCards(options.paths))
+}
+
+async function revertPendingNetwork(): Promise<void> {
+  const { revertNetwork } = await import('../../machine/serve-machine-request.ts')
+  const options = await onAppliance()
+  if (options) await revertNetwork(options, 'The change was interrupted.')
+}
+
+async function openInputs(): Promise<void> {
+  const { openInputPorts } = await import('../../machine/input-ports.ts')
+  const options = await onAppliance()
+  if (options) await openInputPorts(options.paths, options.run)
 }
 
 async function prepare(): Promise<void> {
@@ -82,7 +129,10 @@ async function health(): Promise<void> {
     slots: new Slots(),
     journal: new UpdateJournal(paths.update),
     slot: runningSlot(paths),
-    open: () => openPort(runTool, appliancePort),
+    open: async () => {
+      await openPort(runTool, appliancePort)
+      await openInputs().catch((error: Error) => say(`The input ports could not be opened: ${error.message}`))
+    },
     reboot,
     say,
   })

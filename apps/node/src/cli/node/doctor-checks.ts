@@ -97,8 +97,17 @@ async function* checkTimeServer(): AsyncGenerator<Finding> {
   const state = await timeServerState(runTool, Date.now())
   if (state === 'reached') yield ok('time server', "This machine's clock is synchronised with a time server.")
   // A program that follows time servers runs on most machines, and has none to follow in a place without internet.
-  if (state === 'not-reached')
-    yield ok('time server', 'No time server responds, so the clock may drift. Check it regularly.')
+  if (state !== 'not-reached') return
+  const { savedTimeServers } = await import('../../machine/network/saved-network.ts')
+  const { appliancePaths } = await import('../../machine/paths.ts')
+  const servers = savedTimeServers(appliancePaths())
+  yield servers.length === 0
+    ? ok('time server', 'No time server responds, so the clock may drift. Check it regularly.')
+    : warning(
+        'time server',
+        `None of the configured time servers responds: ${servers.join(', ')}.`,
+        'Check their addresses, and that the network allows 123/udp to them.',
+      )
 }
 
 /** Every client needs a descriptor; the kernel's default of 1024 is reached long before the processor is busy. */

@@ -1,4 +1,6 @@
+import { resolve } from 'node:path'
 import { Command } from 'commander'
+import { appliancePaths } from '../../machine/paths.ts'
 import { facts, print, printJson } from '../output.ts'
 import { readNewPassword } from '../secrets.ts'
 
@@ -73,4 +75,6 @@ async function init(flags: InitFlags): Promise<void> {
   print("\nThe owner's recovery codes. Each works once. Print them and store them securely:")
   for (const code of made.recoveryCodes) print(`  ${code}`)
   print(`\nStart the node:  holdfast serve --data ${flags.data}`)
+  if (resolve(flags.data) === appliancePaths().node)
+    print('With the Debian package, run this instead:  sudo systemctl start holdfast')
 }

@@ -1,6 +1,13 @@
-import type { DeviceDetail, DeviceView } from '@holdfast/api/contract/devices'
+import { approvalCode } from '@holdfast/api/contract/approval-code'
+import {
+  type DeviceConnection,
+  type DeviceDetail,
+  type DeviceView,
+  deviceSite,
+  maxOfflineAlertMinutes,
+} from '@holdfast/api/contract/devices'
 import { limits } from '@holdfast/api/contract/limits'
-import { Command } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { oneOf } from '../arguments.ts'
 import { age, type Column, dateTime, facts, print, printJson, printRows } from '../output.ts'
 import { loadProfile, profilePaths, saveProfile } from '../profile.ts'
@@ -17,11 +24,21 @@ export function deviceCommand(): Command {
       remoteCommand('list')
         .description('List devices.')
         .option('--status <status>', statuses.join(', '), oneOf(statuses))
+        .option('--offline', 'only approved devices that are not connected')
         .option('--person <name>', "only this person's devices")
-        .option('--text <text>', 'only devices whose name, platform or site contains this text')
+        .option(
+          '--text <text>',
+          'only devices whose name, person, platform, site, address or client contains this text',
+        )
         .action(list),
     )
     .addCommand(named('show', 'Show a device and its certificate.').action(show))
+    .addCommand(named('connections', "List a device's recent connections.").action(connections))
+    .addCommand(
+      named('alert', 'Raise an alert when a device has been offline for some minutes.')
+        .argument('<minutes>', `1 to ${maxOfflineAlertMinutes}, or off`, minutesOrOff)
+        .action(alert),
+    )
     .addCommand(named('approve', 'Approve a pending device.').action(approve))
     .addCommand(
       named(
@@ -41,29 +58,82 @@ export function deviceCommand(): Command {
     .addCommand(remoteCommand('mine').description('List your own devices.').action(mine))
 }
 
+function minutesOrOff(text: string): number | 'off' {
+  if (text === 'off') return text
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= maxOfflineAlertMinutes) return Number(text)
+  throw new InvalidArgumentError(`Expected a whole number from 1 to ${maxOfflineAlertMinutes}, or off.`)
+}
+
 const columns: Column<DeviceView>[] = [
   { title: 'id', value: (row) => row.id },
   { title: 'name', value: (row) => row.name },
   { title: 'person', value: (row) => row.personName },
   { title: 'status', value: (row) => row.status },
   { title: 'platform', value: (row) => row.platform },
-  { title: 'site', value: (row) => row.site },
+  { title: 'site', value: (row) => deviceSite(row) },
+  { title: 'address', value: (row) => row.lastConnection?.address ?? '' },
+  { title: 'node', value: (row) => row.lastConnection?.node ?? '' },
   { title: 'presence', value: (row) => row.presence },
   { title: 'last seen', value: (row) => age(row.lastSeenAt), right: true },
 ]
 
 async function list(
-  flags: RemoteFlags & { status?: (typeof statuses)[number]; person?: string; text?: string },
+  flags: RemoteFlags & {
+    status?: (typeof statuses)[number]
+    person?: string
+    text?: string
+    offline?: boolean
+  },
 ): Promise<void> {
   await using remote = await openRemote(flags)
   const { api } = remote
   const filter = {
     ...(flags.status === undefined ? {} : { status: flags.status }),
+    ...(flags.offline && { offline: true }),
     ...(flags.text === undefined ? {} : { text: flags.text }),
     ...(flags.person === undefined ? {} : { person: (await findPerson(api, flags.person)).id }),
   }
   const rows = await allRows((page) => api.devices.list.query({ ...filter, ...page }))
-  printRows(rows, { json: flags.json, empty: 'No devices match.', columns })
+  // A node before version 0.3 ignores the filter.
+  const listed = flags.offline
+    ? rows.filter((row) => row.status === 'approved' && row.presence === 'offline')
+    : rows
+  const code: Column<DeviceView> = { title: 'approval code', value: (row) => approvalCode(row.thumbprint) }
+  printRows(listed, {
+    json: flags.json,
+    empty: 'No devices match.',
+    columns: flags.status === 'pending' ? [...columns, code] : columns,
+  })
+}
+
+async function connections(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { id } = await findDevice(remote.api, reference)
+  const rows: DeviceConnection[] = await remote.api.devices.connections.query({ id })
+  printRows(rows, {
+    json: flags.json,
+    empty: 'No connections were recorded.',
+    columns: [
+      { title: 'from', value: (row) => dateTime(row.startedAt) },
+      { title: 'until', value: (row) => (row.endedAt === null ? 'now' : dateTime(row.endedAt)) },
+      { title: 'address', value: (row) => row.address },
+      { title: 'node', value: (row) => row.node },
+      { title: 'site', value: (row) => row.site },
+      { title: 'client', value: (row) => row.client },
+    ],
+  })
+}
+
+async function alert(reference: string, limit: number | 'off', flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { id } = await findDevice(remote.api, reference)
+  const view = await remote.api.devices.setOfflineAlert.mutate({
+    id,
+    minutes: limit === 'off' ? null : limit,
+  })
+  if (flags.json) printJson(view)
+  else if (limit === 'off') print(`The offline alert of ${view.name} is off.`)
+  else print(`An alert is raised when ${view.name} has been offline for ${limit} min.`)
 }
 
 async function mine(flags: RemoteFlags): Promise<void> {
@@ -89,10 +159,15 @@ function showDetail(view: DeviceDetail): void {
     ['Status', view.status],
     ['Decided', decided],
     ['Platform', view.platform],
-    ['Site', view.site],
+    ['Site', deviceSite(view)],
     ['Tags', view.tags.join(', ')],
     ['Enrolled', dateTime(view.enrolledAt)],
     ['Last seen', view.lastSeenAt === null ? 'never' : `${age(view.lastSeenAt)} ago`],
+    ['Address', view.lastConnection?.address ?? null],
+    ['Node', view.lastConnection?.node ?? null],
+    ['Client', view.lastConnection?.client ?? null],
+    ['Offline alert', view.offlineAlertMinutes ? `after ${view.offlineAlertMinutes} min` : null],
+    ['Approval code', view.status === 'pending' ? approvalCode(view.thumbprint) : null],
     ['Key', view.thumbprint],
     ['Certificate', view.serial === null ? null : `${view.serial} until ${dateTime(view.expiresAt ?? 0)}`],
   ])
@@ -142,5 +217,8 @@ async function enrol(flags: RemoteFlags & { name?: string }): Promise<void> {
   if (flags.json) printJson(view)
   else if (view.status === 'approved')
     print(`${view.name} (${view.id}) is approved. Sign in again to bind the session to it.`)
-  else print(`${view.name} (${view.id}) is awaiting approval. Sign in again once it is approved.`)
+  else {
+    print(`${view.name} (${view.id}) is awaiting approval. Sign in again once it is approved.`)
+    print(`Approval code: ${approvalCode(deviceKey.thumbprint)}`)
+  }
 }

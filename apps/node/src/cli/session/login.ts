@@ -5,6 +5,7 @@ import type { Api, ApiOptions } from '@holdfast/api/client/api'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import type { Login } from '@holdfast/api/client/login'
 import type { NodeList } from '@holdfast/api/client/node-list'
+import { approvalCode } from '@holdfast/api/contract/approval-code'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { exactName, plainName } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
@@ -416,4 +417,5 @@ function tell(done: Login, origin: string, flags: LoginFlags): void {
     print(
       `This device is awaiting approval (${device?.id ?? 'device'}). Once it is approved, sign in again to bind the session to it.`,
     )
+  if (binding === 'pending' && device) print(`Approval code: ${approvalCode(device.thumbprint)}`)
 }

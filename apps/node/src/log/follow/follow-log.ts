@@ -274,6 +274,14 @@ export class FollowLog implements Log {
     return answer === null || isRefusal(answer) ? null : (answer[1] as EdgeCertificate)
   }
 
+  /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
+  replier(): (kind: string, payload: unknown) => void {
+    const line = this.#lineNo
+    return (kind, payload) => {
+      if (line === this.#lineNo) this.#line.said.tell({ t: 'tell', kind, payload })
+    }
+  }
+
   /** Tells when nothing comes from home, until what is returned is called. */
   whenSilent(onSilence: () => void): () => void {
     return this.#line.silence.wait(onSilence)

@@ -156,7 +156,7 @@ export interface StateFrame {
   marks?: MarkRow[]
   answers?: Answer[]
 }
-/** Who is there and who types: nothing that is stored, or missed when it is lost. Both sides say it. */
+/** An ephemeral message in either direction, such as presence, typing or a node call. It is never stored or resent. */
 export interface TellFrame {
   t: 'tell'
   kind: string

@@ -1,5 +1,5 @@
 /** Makes this node's backups: when asked, and by the facility's schedule. */
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import {
   type BackupCopy,
   type BackupFileInput,
@@ -38,13 +38,18 @@ import {
 import { type Actor, callerActor, systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 import { issuerOf, trustPaths } from '../../trust/files.ts'
+import type { NodeCalls } from '../nodes/node-calls.ts'
 import { BackupDisk } from './backup-disk.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
 import { type CreatedBackup, createBackup } from './create-backup.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
+import { updateProtectionAlerts } from './protection-alerts.ts'
 import { type FileKey, RekeyedFiles } from './rekeyed-files.ts'
-import { dueAt } from './schedule.ts'
+import { defaultDueAt, defaultSchedule, dueAt } from './schedule.ts'
 import { StickCopies } from './stick-copies.ts'
+import { backupFolderOf } from './targets/node-folder.ts'
+import { TargetCopies } from './targets/target-copies.ts'
+import { TargetSettings } from './targets/target-settings.ts'
 
 /** How often the schedule is looked at. */
 const tickMs = 30_000
@@ -60,6 +65,7 @@ export interface BackupsOptions {
   directory: Directory
   proposer: Proposer
   log: Log
+  nodeCalls: NodeCalls
   snapshots: Pick<SnapshotSource, 'take'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
@@ -71,7 +77,10 @@ export interface BackupsOptions {
 type Stored = Partial<BackupSettings> & { scheduledAt?: number }
 
 export class Backups implements BackupsApi {
+  readonly copies: TargetCopies
   private readonly o: BackupsOptions
+  private readonly target: TargetSettings
+  private readonly startedAt: number
   private readonly folder: string
   private readonly kept: KeptBackups
   private readonly rekeyed = new RekeyedFiles(
@@ -87,10 +96,12 @@ export class Backups implements BackupsApi {
 
   constructor(options: BackupsOptions) {
     this.o = options
-    this.folder = resolve(options.config.backupDir ?? join(options.folder.path, 'backups'))
+    this.folder = backupFolderOf(options)
     const { folder, proposer, clock, logger } = options
     const folders = { backups: this.folder, data: folder.path }
-    this.disk = new BackupDisk(new NodeValues(folder.nodeDb, clock), folders)
+    const values = new NodeValues(folder.nodeDb, clock)
+    this.startedAt = clock.now()
+    this.disk = new BackupDisk(values, folders)
     this.kept = new KeptBackups({ folder: this.folder, nodeId: folder.identity.nodeId, proposer, logger })
     this.sticks = new StickCopies({
       paths: appliancePaths(readEnvironment().machineRoot),
@@ -98,6 +109,17 @@ export class Backups implements BackupsApi {
       alerts: options.alerts,
       logger,
       copied: (copy) => void this.kept.noteCopy(copy, systemActor),
+    })
+    this.target = new TargetSettings(options)
+    this.copies = new TargetCopies({
+      settings: this.target,
+      kept: this.kept,
+      values,
+      newest: () => this.backupToCopy(),
+      keep: () => this.settings().keep,
+      onChange: () => this.updateAlerts(),
+      clock,
+      logger,
     })
   }
 
@@ -113,15 +135,16 @@ export class Backups implements BackupsApi {
   async stop(): Promise<void> {
     if (this.timer) clearInterval(this.timer)
     this.abort.abort()
-    await this.work
+    await Promise.all([this.work, this.copies.stop()])
   }
 
   settings(): BackupSettings {
     const { schedule, nodes, keep, stick, files } = this.stored()
+    const recipient = recoveryRecipient(this.o.directory)
     return {
-      recipient: recoveryRecipient(this.o.directory),
+      recipient,
       signed: this.signingKey() !== null,
-      schedule: schedule ?? { kind: 'off' },
+      schedule: schedule ?? (recipient === null ? { kind: 'off' } : defaultSchedule),
       nodes: nodes ?? 'leader',
       keep: keep ?? backupKeep.usual,
       stick: stick ?? false,
@@ -133,6 +156,7 @@ export class Backups implements BackupsApi {
   status(): BackupStatus {
     const { directory } = this.o
     const proofs = Object.values(directory.setting<Proofs>(backupSettingKeys.proofs, {}))
+    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
     return {
       settings: this.settings(),
       folder: this.folder,
@@ -140,7 +164,8 @@ export class Backups implements BackupsApi {
       failure: this.failure,
       last: Object.values(this.made()).toSorted((a, b) => b.at - a.at),
       stickLabel: this.sticks.label,
-      outside: directory.setting<BackupCopy | null>(backupSettingKeys.outside, null),
+      outside,
+      lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
       nextAt: this.nextAt(),
       proven: proofs.toSorted((a, b) => b.at - a.at)[0] ?? null,
     }
@@ -262,6 +287,8 @@ export class Backups implements BackupsApi {
       if (missing !== null) alerts.raise('alert', alertCode, missing)
       logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'backup created')
       await this.note(created, by)
+      this.copies.poll()
+      this.updateAlerts()
       await this.sticks.ask(created.file)
     } catch (error) {
       if (!this.abort.signal.aborted) await this.failed(error as Error, by)
@@ -297,6 +324,8 @@ export class Backups implements BackupsApi {
 
   private tick(): void {
     this.sticks.look()
+    this.copies.poll()
+    this.updateAlerts()
     const nextAt = this.nextAt()
     if (nextAt === null || nextAt > this.o.clock.now() || this.running !== null) return
     try {
@@ -317,9 +346,46 @@ export class Backups implements BackupsApi {
     const now = this.o.clock.now()
     const times = [this.stored().scheduledAt ?? 0, ...counted.map((each) => each.at)]
     const doneAt = Math.max(0, ...times.filter((at) => at <= now))
-    const due = dueAt(schedule, doneAt)
+    const due = this.stored().schedule ? dueAt(schedule, doneAt) : defaultDueAt(doneAt, this.readyAt(now))
     if (due === null || this.failure === null) return due
     return Math.max(due, this.failure.at + retryMs)
+  }
+
+  /** The later of this node's start and the last change of the key or the settings. */
+  private readyAt(now: number): number {
+    const changedAt = this.o.db
+      .prepare('SELECT updatedAt FROM setting WHERE key = ?')
+      .pluck()
+      .get(backupSettingKeys.settings) as number
+    return Math.max(0, ...[this.startedAt, changedAt].filter((at) => at <= now))
+  }
+
+  /** This node's newest backup, unless only the leader creates backups and another node has a newer one. */
+  private backupToCopy(): string | null {
+    const made = this.made()
+    const own = made[this.o.folder.identity.nodeId]
+    if (own === undefined) return null
+    const isSuperseded =
+      this.settings().nodes === 'leader' && Object.values(made).some(({ at }) => at > own.at)
+    return isSuperseded ? null : own.file
+  }
+
+  private updateAlerts(): void {
+    const { alerts, clock, directory, leads } = this.o
+    const { recipient, schedule } = this.settings()
+    const { target, setAt } = this.target.stored()
+    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+    updateProtectionAlerts(alerts, {
+      now: clock.now(),
+      leads: leads(),
+      setUpAt: Math.min(...[...directory.nodes.values()].map(({ addedAt }) => addedAt)),
+      hasKey: recipient !== null,
+      hasBackup: Object.keys(this.made()).length > 0,
+      schedule,
+      target,
+      copiedAt: Math.max(setAt, outside?.createdAt ?? 0),
+      copyProblem: this.copies.problem,
+    })
   }
 
   private stored(): Stored {
@@ -337,6 +403,11 @@ export class Backups implements BackupsApi {
   }
 }
 
+function locationOf({ to, place, by }: BackupCopy): string {
+  if (to === 'download') return `download by ${by}`
+  return to === 'stick' ? `USB stick ${place}` : place
+}
+
 const noKey = () =>
   new HoldfastError(
     'conflict',
@@ -345,7 +416,7 @@ const noKey = () =>
 
 export const backupsPart = (backups: Backups): Part => ({
   name: 'backups',
-  api: { backups },
+  api: { backups, backupTarget: backups.copies },
   start: () => backups.start(),
   stop: () => backups.stop(),
 })

@@ -91,7 +91,7 @@ export class MachineSticks {
     const own = (await wholeBackups(this.#backups)).toSorted((a, b) => laterFirst(a.about, b.about))
     const newest = own.find(({ file }) => file === made) ?? own[0]
     if (newest === undefined)
-      throw new StickError('This node has no backup yet. Create one in the browser under Settings > Backups.')
+      throw new StickError('This node has no backup yet. Create one in the browser under System > Backups.')
     const from = this.#backups
     const withoutFiles = await onStick({ run: this.#run, device, access: 'rw' }, (to) =>
       copyToStick(newest, { from, to }),

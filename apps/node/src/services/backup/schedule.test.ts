@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { dueAt } from './schedule.ts'
+import { defaultDueAt, dueAt } from './schedule.ts'
 
 const time = fc.integer({ min: Date.UTC(2024, 0), max: Date.UTC(2035, 0) })
 const dayMs = 86_400_000
@@ -44,4 +44,11 @@ test('regression: the day after clocks were put forward the daily backup is due 
     if (TZ === undefined) delete process.env.TZ
     else process.env.TZ = TZ
   }
+})
+
+test('the default schedule starts 30 minutes after the key is set, then runs daily', () => {
+  const noon = new Date(2026, 5, 1, 12).getTime()
+  const first = defaultDueAt(0, noon)
+  expect(new Date(first)).toEqual(new Date(2026, 5, 1, 12, 30))
+  expect(new Date(defaultDueAt(first, noon))).toEqual(new Date(2026, 5, 2, 2, 30))
 })

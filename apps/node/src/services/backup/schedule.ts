@@ -2,6 +2,16 @@ import type { BackupSchedule } from '@holdfast/api/contract/backups'
 
 const hourMs = 3600_000
 
+/** Applies once a backup key exists, until a user chooses a schedule. */
+export const defaultSchedule = { kind: 'daily', at: '02:30' } as const satisfies BackupSchedule
+/** Leaves time to finish a set-up, a restore or an update, or to choose another schedule. */
+const defaultDelayMs = 30 * 60_000
+
+/** As `dueAt`, for the default schedule. @param readyAt when the key was set or the node started */
+export function defaultDueAt(doneAt: number, readyAt: number): number {
+  return Math.max(dueAt(defaultSchedule, doneAt) ?? 0, readyAt + defaultDelayMs)
+}
+
 /**
  * When the next scheduled backup is due, in milliseconds since 1970; a time that has passed was missed and is made up at
  * once. Null: never.

@@ -1,7 +1,9 @@
 import type { Caller, Page } from '@holdfast/api/contract/calls'
 import type {
+  DeviceConnection,
   DeviceDetail,
   DeviceEnrol,
+  DeviceOfflineAlert,
   DeviceRevoke,
   DevicesQuery,
   DeviceUpdate,
@@ -123,6 +125,20 @@ export class DevicesService {
       ...(name !== undefined && { name }),
       ...(site !== undefined && { site }),
       ...(tags && { tags }),
+    })
+    return this.detail(id)
+  }
+
+  async connections({ id }: { id: string }, _caller: Caller): Promise<DeviceConnection[]> {
+    if (!this.o.directory.devices.has(id)) throw new HoldfastError('not-found', 'There is no such device.')
+    return this.o.queries.connections(id)
+  }
+
+  async setOfflineAlert({ id, minutes, previous }: DeviceOfflineAlert, caller: Caller): Promise<DeviceView> {
+    await this.o.proposer.propose('device.setOfflineAlert', callerActor(caller), {
+      id,
+      minutes,
+      ...(previous !== undefined && { previous }),
     })
     return this.detail(id)
   }

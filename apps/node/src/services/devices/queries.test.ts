@@ -4,7 +4,11 @@ import { idOf, TestMachine } from '../../state/machine-fixture.ts'
 import { DeviceQueries } from './queries.ts'
 
 const [anna, ben] = [idOf('p', 2), idOf('p', 3)]
-const offline = { ofDevice: () => 'offline' as const, deviceSeenAt: () => 7 }
+const offline = {
+  ofDevice: () => 'offline' as const,
+  deviceSeenAt: () => 7,
+  connectedDevices: () => new Set<string>(),
+}
 
 /** Beside the fixture's pending phone of Anna: two devices of Ben, of which one is revoked. */
 function registry(): TestMachine {
@@ -66,6 +70,10 @@ test('gives the list no more than it shows, and one device with its certificate'
     decidedBy: expect.any(String),
     lastSeenAt: 7,
     presence: 'offline',
+    personDisplayName: expect.any(String),
+    approvalCode: expect.stringMatching(/^[\d ]{24}$/),
+    lastConnection: null,
+    offlineAlertMinutes: null,
   })
   expect(queries.get(idOf('d', 2))).toEqual({ ...row, certificate: 'pem', publicKey: '{"kty":"EC"}' })
   expect(queries.ofPerson(ben)).toContainEqual({ ...row, certificate: 'pem' })

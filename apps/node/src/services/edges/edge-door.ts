@@ -47,6 +47,9 @@ export const placeSchema = z.object({
 
 export const notKnown = () => new HoldfastError('forbidden', 'this edge node is not registered')
 
+export const notOurs = () =>
+  new HoldfastError('forbidden', 'This edge node is not registered. It may have been removed long ago.')
+
 /** The connection below a WebSocket, which counts its bytes. */
 export type Wire = { readonly bytesWritten: number }
 

@@ -45,6 +45,7 @@ import type { Budgets } from '../budgets/budgets.ts'
 import { deliveryShares, holderAt, lineMeter } from '../budgets/line-shares.ts'
 import type { Conversations } from '../messages/conversations.ts'
 import type { LostEntries } from '../messages/lost-entries.ts'
+import type { EdgeCalls } from '../nodes/edge-calls.ts'
 import type { Loads } from '../overview/loads.ts'
 import type { Presence } from '../presence/presence.ts'
 import { presenceKind, typingSchema } from '../presence/presence-peers.ts'
@@ -53,7 +54,7 @@ import type { Topology } from '../topology/topology.ts'
 import { CarriedSocket, carry } from './carried-line.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { edgeCertificates } from './edge-certificate.ts'
-import { EdgeDoor, type KnownLine, notKnown, placeSchema, type Wire } from './edge-door.ts'
+import { EdgeDoor, type KnownLine, notKnown, notOurs, placeSchema, type Wire } from './edge-door.ts'
 import { EdgeLine, type EdgeSocket } from './edge-line.ts'
 import { edgeView } from './edge-view.ts'
 import { Feed } from './feed.ts'
@@ -89,6 +90,7 @@ export interface EdgesOptions {
   presence: Presence
   typing: TypingPeers
   loads: Loads
+  edgeCalls: EdgeCalls
   config: Pick<Config, 'publicNames' | 'clusterAddress'>
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   clock: Clock
@@ -383,6 +385,7 @@ export class Edges implements Part, EdgesApi {
     })
     logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
     line.begin(place)
+    this.#o.edgeCalls.attach(edge.id, { version, line, socket })
     presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
     typing.edges.set(edge.id, (kind, payload) => {
       const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
@@ -493,6 +496,3 @@ export class Edges implements Part, EdgesApi {
     return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
   }
 }
-
-const notOurs = () =>
-  new HoldfastError('forbidden', 'This edge node is not registered. It may have been removed long ago.')

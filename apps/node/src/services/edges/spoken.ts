@@ -3,6 +3,7 @@ import { edgeCertify } from '@holdfast/api/contract/edges'
 import * as z from 'zod'
 import type { EdgeFrame } from '../../log/follow/protocol.ts'
 import { parseJson } from '../../platform/parse-json.ts'
+import { callKind } from '../nodes/call-protocol.ts'
 import { loadKind } from '../overview/loads.ts'
 import { presenceKind, typingKind } from '../presence/presence-peers.ts'
 import { topologyKind } from '../topology/reports.ts'
@@ -44,7 +45,7 @@ export const spoken = z.discriminatedUnion('t', [
   z.object({ t: z.literal('ask'), n: z.int().min(0) }),
   z.object({
     t: z.literal('tell'),
-    kind: z.enum([presenceKind, typingKind, topologyKind, loadKind]),
+    kind: z.enum([presenceKind, typingKind, topologyKind, loadKind, callKind]),
     payload: z.unknown(),
   }),
   edgeCertify.extend({ t: z.literal('certify'), n: z.int().min(0) }),

@@ -120,7 +120,7 @@ export class Scrub {
     if (await this.#o.isSound(file)) return
     if (await this.#o.repair(file)) report.repaired += 1
     else {
-      this.#o.logger.error({ file: file.id, name: file.name }, 'a file is damaged, and no other node has it')
+      this.#o.logger.error({ file: file.id }, 'a file is damaged, and no other node has it')
       report.lost.push(file.id)
       this.#tell(report)
     }

@@ -1,5 +1,7 @@
+import type { DropReason } from '@holdfast/api/contract/node-config'
 import type { Logger } from '../../platform/logger.ts'
 import type { Metrics } from '../../platform/metrics.ts'
+import type { Activity } from './activity.ts'
 import type { ProtocolName, Sender } from './alarm.ts'
 
 /** Why input, or a part of it, did not reach a channel, with the level at which it is logged. */
@@ -17,8 +19,9 @@ const levels = {
   'not-stored': 'warn',
   truncated: 'warn',
   attachment: 'warn',
-} as const
-export type DropReason = keyof typeof levels
+} as const satisfies Record<DropReason, 'info' | 'warn'>
+
+export type { DropReason }
 
 const logLimits = {
   intervalMs: 60_000,
@@ -38,10 +41,15 @@ interface Line extends Sender {
 export class Drops {
   readonly #metrics: Pick<Metrics, 'alarmsDropped'>
   readonly #logger: Logger
+  readonly #activity: Pick<Activity, 'refused'>
   readonly #lines = new Map<string, Line>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor({ metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger }) {
+  constructor(
+    { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
+    activity: Pick<Activity, 'refused'>,
+  ) {
+    this.#activity = activity
     this.#metrics = metrics
     this.#logger = logger
   }
@@ -54,6 +62,7 @@ export class Drops {
   /** `detail` is logged and must not contain a secret. */
   add({ address: sender, protocol }: Sender, reason: DropReason, wholeDetail: string): void {
     this.#metrics.alarmsDropped(protocol, reason, 1)
+    this.#activity.refused({ address: sender, protocol }, reason)
     const keyOf = (address: string) => `${address} ${protocol} ${reason}`
     const address = this.#lines.size < logLimits.lines || this.#lines.has(keyOf(sender)) ? sender : 'others'
     const detail = wholeDetail.slice(0, logLimits.detailLength)

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
+import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
 import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import type Database from 'better-sqlite3'
-import type { Config } from '../../config/config.ts'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
 import type { Clock } from '../../platform/clock.ts'
@@ -17,10 +17,12 @@ import type { Budgets } from '../budgets/budgets.ts'
 import type { FileUploads } from '../files/file-uploads.ts'
 import { newestToken } from '../tokens/newest-token.ts'
 import type { SnmpUsers } from '../tokens/snmp-users.ts'
+import { Activity } from './activity.ts'
 import { type Alarm, type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster } from './alarm-poster.ts'
 import { AlarmQueue, type AlarmQueueOptions } from './alarm-queue.ts'
 import { type DropReason, Drops } from './drops.ts'
+import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 
 export type { Alarm, DropReason }
 
@@ -57,17 +59,9 @@ const protocols = {
   snmpPort: async () => (await import('./snmp.ts')).takeSnmp,
   smtpPort: async () => (await import('./mail.ts')).takeMail,
   mqttPort: async () => (await import('./mqtt.ts')).takeMqtt,
-} satisfies Record<string, () => Promise<Protocol>>
-type PortName = keyof typeof protocols
-const protocolOf = {
-  syslogPort: 'syslog',
-  snmpPort: 'snmp',
-  smtpPort: 'smtp',
-  mqttPort: 'mqtt',
-} as const satisfies Record<PortName, ProtocolName>
+} satisfies Record<InputKey, () => Promise<Protocol>>
 
-export interface IntakeOptions {
-  config: Pick<Config, 'host' | PortName>
+export interface IntakeOptions extends InputPortsOptions {
   folder: { readonly trust: Trust }
   directory: Directory
   db: Database.Database
@@ -92,8 +86,9 @@ export class Intake implements Part {
     person: () => this.#forget(),
     session: () => this.#forget(),
   }
+  readonly ports: InputPorts
+  readonly activity: Activity
   readonly #o: IntakeOptions
-  readonly #ends: (() => void)[] = []
   #programs: { program: PersonRecord; networks: Networks; token: SessionRecord }[] | null = null
   readonly #drops: Drops
   readonly #queueOptions: AlarmQueueOptions
@@ -102,30 +97,23 @@ export class Intake implements Part {
 
   constructor(options: IntakeOptions) {
     this.#o = options
-    this.#drops = new Drops(options)
+    this.activity = new Activity(options.clock)
+    this.#drops = new Drops(options, this.activity)
+    this.ports = new InputPorts(options, async (key, host, port) => {
+      const listen = await protocols[key]()
+      const intake = this.forProtocol(inputKinds[key].protocol)
+      return await listen({ port, host, intake, logger: options.logger, trust: () => this.#trust() })
+    })
     const shared = { sleep: (ms: number) => sleep(ms), ...options, drops: this.#drops }
     this.#queueOptions = { ...shared, poster: new AlarmPoster(shared) }
   }
 
-  async start(): Promise<void> {
-    const { config, logger } = this.#o
-    for (const name of Object.keys(protocols) as PortName[]) {
-      const port = config[name]
-      if (port === 0) continue
-      const protocol = await protocols[name]()
-      const intake = this.forProtocol(protocolOf[name])
-      const listen = (host: string) => protocol({ port, host, logger, intake, trust: () => this.#trust() })
-      // A machine whose kernel has no IPv6 has every IPv4 address.
-      this.#ends.push(
-        await listen(config.host).catch((error) =>
-          config.host === '::' ? listen('0.0.0.0') : Promise.reject(error),
-        ),
-      )
-    }
+  start(): Promise<void> {
+    return this.ports.start()
   }
 
   async stop(): Promise<void> {
-    for (const end of this.#ends) end()
+    this.ports.stop()
     const queues = [...this.#queues.values()]
     await Promise.race([
       Promise.all(queues.map((queue) => queue.close())),
@@ -151,6 +139,7 @@ export class Intake implements Part {
       this.#o.use.used(token)
       const receivedAt = this.#o.clock.monotonic()
       const received = receive(alarm, { address: plain(address), protocol, program, receivedAt })
+      this.activity.received(received, program.name)
       if (received.text !== '') return await this.#queueOf(program).add(received)
       drop(address, 'empty', 'the alarm has no text')
       return false

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { createSocket, type RemoteInfo } from 'node:dgram'
-import { once } from 'node:events'
+import { bindUdp } from './bind-udp.ts'
 import type { Protocol, ProtocolOptions } from './intake.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
 import { openMessage } from './snmp-message.ts'
@@ -26,8 +26,7 @@ export const takeSnmp: Protocol = async ({ port, host, intake, logger }) => {
       .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
       .catch(warn)
   })
-  socket.bind(port, host)
-  await once(socket, 'listening')
+  await bindUdp(socket, port, host)
   socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
   return () => {
     isOpen = false

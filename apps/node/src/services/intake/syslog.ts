@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram'
-import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
+import { bindUdp } from './bind-udp.ts'
 import { hearDevices } from './device-server.ts'
 import type { Protocol, ProtocolOptions } from './intake.ts'
 import { decodeLegacyText } from './legacy-text.ts'
@@ -20,12 +20,14 @@ export const takeSyslog: Protocol = async (options) => {
   udp.on('message', (bytes, { address }) => {
     if (intake.knows(address)) frameReceiver(intake, address)({ bytes, isTruncated: false })
   })
-  udp.bind(port, host)
-  await once(udp, 'listening')
+  await bindUdp(udp, port, host)
   udp.on('error', (error) => logger.error({ err: error }, 'the syslog UDP socket failed'))
   const end = await hearDevices(options, (socket, address) =>
     readFrames(socket, frameReceiver(intake, address)),
-  )
+  ).catch((error) => {
+    udp.close()
+    throw error
+  })
   return () => {
     udp.close()
     end()

@@ -21,6 +21,8 @@ import type { Directory } from '../../state/directory.ts'
 import { validity } from '../../trust/certificates.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
 import { auditHead } from '../audit/audit-head.ts'
+import { deviceCounts } from '../devices/device-counts.ts'
+import type { Presence } from '../presence/presence.ts'
 import { Loads } from './loads.ts'
 import { PaceMeter } from './pace.ts'
 
@@ -36,6 +38,8 @@ export interface OverviewOptions {
   standing: Pick<Standing, 'mode' | 'home' | 'confirmations'>
   log: Log
   directory: Directory
+  db: Authority['db']
+  presence: Pick<Presence, 'connectedDevices'>
   reader: Reader
   metrics: Metrics
   alerts: Alerts
@@ -97,7 +101,6 @@ export class Overview {
     const { mode, home } = standing
     const stats = await reader.ask('stats', null)
     const { disk, audit } = this.o.parts.status()
-    const devices = [...directory.devices.values()]
     const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
     return {
       facility: directory.setting('facility', ''),
@@ -108,11 +111,9 @@ export class Overview {
       caFingerprint: folder.caFingerprint.colons,
       startedAt: this.startedAt,
       now: clock.now(),
-      people: [...directory.people.values()].filter((p) => p.status !== 'erased').length,
-      devices: {
-        approved: devices.filter((d) => d.status === 'approved').length,
-        pending: devices.filter((d) => d.status === 'pending').length,
-      },
+      people: [...directory.people.values()].filter((p) => p.status !== 'erased' && p.kind === 'person')
+        .length,
+      devices: deviceCounts(this.o),
       channels: [...directory.channels.values()].filter((c) => c.kind !== 'direct' && c.archivedAt === null)
         .length,
       messages: stats.messages,

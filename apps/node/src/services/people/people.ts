@@ -57,7 +57,10 @@ export class PeopleService {
     const found = [...this.o.directory.people.values()]
       .filter((p) => (query.status ? p.status === query.status : p.status !== 'erased'))
       .filter((p) => query.role === undefined || p.role === query.role)
-      .filter((p) => searchText(p.name).includes(text) || searchText(p.displayName).includes(text))
+      .filter((p) => query.isProgram === undefined || (p.can !== null) === query.isProgram)
+      .filter(
+        (p) => text === '' || searchText(p.name).includes(text) || searchText(p.displayName).includes(text),
+      )
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
       rows: found.slice(query.offset, query.offset + query.limit).map((p) => this.view(p, caller)),

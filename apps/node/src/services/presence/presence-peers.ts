@@ -20,6 +20,8 @@ export const typingSchema = z.object({ channel: z.string().max(64), person: z.st
 /** Bytes of people in one message; the links take frames of 256 KB. */
 const messageBytes = 64 * 1024
 
+export const addressLength = 64
+
 const deviceSchema = z.object({
   /** Null: a connection of no enrolled device. */
   id: z.string().max(64).nullable(),
@@ -27,6 +29,10 @@ const deviceSchema = z.object({
   away: z.boolean(),
   /** Milliseconds since 1970. */
   since: z.number(),
+  /** IP address of an enrolled device. Never sent to edge nodes. */
+  address: z.string().max(addressLength).optional(),
+  /** Id of the edge node that has the connection, if the sender reports on its behalf. */
+  edge: z.string().max(64).optional(),
 })
 const personSchema = z.object({
   id: z.string().max(64),

@@ -108,6 +108,7 @@ class SimulatedNode {
     const directory = {
       people: new Map(people.map((person) => [person.id, person])),
       devices: new Map(),
+      edges: new Map(),
       nodes: new Map(Array.from({ length: nodeCount }, (_, i) => [`n_${i}`, { name: `node${i}` }])),
     } as unknown as Directory
     const log = { propose: () => {} } as unknown as Log

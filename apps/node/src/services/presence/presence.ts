@@ -3,8 +3,10 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import type { PresenceState } from '@holdfast/api/contract/frames'
 import type { Log } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
+import { version } from '../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../state/commands.ts'
-import type { Directory, PersonRecord } from '../../state/directory.ts'
+import type { Directory, EdgeRecord, PersonRecord } from '../../state/directory.ts'
+import { type Attendance, type ConnectionObserver, type ObservedConnection, originOf } from './attendance.ts'
 import {
   inParts,
   type PeerDevice,
@@ -14,7 +16,7 @@ import {
   presenceKind,
   wholeOf,
 } from './presence-peers.ts'
-import { RemotePresence } from './remote-presence.ts'
+import { type RemoteDevice, RemotePresence } from './remote-presence.ts'
 
 /** Changes gather for so long before they are told. */
 const tellMs = 1000
@@ -26,18 +28,17 @@ const maxSeen = 1000
 /** Name of a browser that is not enrolled as a device. */
 const pageClient = 'holdfast-browser'
 
-/** What makes somebody present: a connection of the client protocol, or an open page. */
-interface Attendance {
-  readonly personId: string
-  readonly deviceId: string | null
-  readonly client: string
-  readonly away: boolean
-  /** By the monotonic clock, ms. */
-  readonly openedAt: number
-}
-
 /** A client's own name as other nodes get it. */
 const clientLength = 200
+
+interface PresenceOptions {
+  directory: Directory
+  log: Log
+  clock: Clock
+  site: string
+  /** Reads the site from which a person last connected. */
+  lastSite?: (personId: string) => string
+}
 
 /**
  * Who is here, from this node's own connections and, in a cluster, from what the other nodes tell of theirs; honest about
@@ -48,6 +49,10 @@ export class Presence {
   private readonly log: Log
   private readonly clock: Clock
   private readonly site: string
+  private readonly storedSite: PresenceOptions['lastSite']
+  /** Each person's last site: read once from the database, then updated as connections end. */
+  private readonly lastSites = new Map<string, string>()
+  private observer: ConnectionObserver | null = null
   private readonly here = new Map<string, Set<Attendance>>()
   private readonly lastSeen = new Map<string, number>()
   private readonly deviceSeen = new Map<string, number>()
@@ -69,11 +74,12 @@ export class Presence {
   private teller: NodeJS.Timeout | null = null
   private storer: NodeJS.Timeout | null = null
 
-  constructor(options: { directory: Directory; log: Log; clock: Clock; site: string }) {
+  constructor(options: PresenceOptions) {
     this.directory = options.directory
     this.log = options.log
     this.clock = options.clock
     this.site = options.site
+    this.storedSite = options.lastSite
     this.remote = new RemotePresence({
       clock: this.clock,
       onChanged: (personId) => {
@@ -83,7 +89,12 @@ export class Presence {
       onSeen: (personId, at) => {
         if (at > (this.lastSeen.get(personId) ?? 0)) this.lastSeen.set(personId, at)
       },
+      onEnded: (personId, device, at) => this.ended(personId, this.observed(device), at),
     })
+  }
+
+  observe(observer: ConnectionObserver): void {
+    this.observer = observer
   }
 
   /** Shares with the other nodes of a cluster from now on; once, before `start`. */
@@ -135,7 +146,8 @@ export class Presence {
   disconnected(connection: Attendance): void {
     const here = this.here.get(connection.personId)
     if (here === undefined) return
-    here.delete(connection)
+    if (here.delete(connection))
+      this.ended(connection.personId, this.observed(this.reported(connection)), this.clock.now())
     if (here.size === 0) this.here.delete(connection.personId)
     this.changed(connection)
   }
@@ -200,12 +212,38 @@ export class Presence {
 
   deviceSeenAt(device: { id: string; personId: string; lastSeenAt: number | null }): number | null {
     if (this.ofDevice(device) !== 'offline') return this.clock.now()
-    return this.deviceSeen.get(device.id) ?? device.lastSeenAt
+    return Math.max(this.deviceSeen.get(device.id) ?? 0, device.lastSeenAt ?? 0) || null
   }
 
+  /** Ids of everybody who is connected to any node. */
+  *connectedPeople(): Iterable<string> {
+    yield* this.here.keys()
+    for (const personId of this.remote.people()) if (!this.here.has(personId)) yield personId
+  }
+
+  /** Ids of the enrolled devices that are connected to any node. */
+  connectedDevices(): Set<string> {
+    const ids = new Set<string>()
+    for (const connections of this.here.values())
+      for (const { deviceId } of connections) if (deviceId !== null) ids.add(deviceId)
+    for (const personId of this.remote.people())
+      for (const { id } of this.remote.devicesOf(personId))
+        if (id !== null && this.directory.devices.get(id)?.personId === personId) ids.add(id)
+    return ids
+  }
+
+  /** A person's connections to all nodes, the oldest first. */
+  connectionsOf(personId: string): ObservedConnection[] {
+    const here = [...(this.here.get(personId) ?? [])].map((connection) => this.reported(connection))
+    return [...here, ...this.remote.devicesOf(personId)]
+      .map((device) => this.observed(device))
+      .sort((a, b) => a.since - b.since)
+  }
+
+  /** Programs are not counted. */
   get onlineCount(): number {
-    let count = this.here.size
-    for (const personId of this.remote.people()) if (!this.here.has(personId)) count += 1
+    let count = 0
+    for (const id of this.connectedPeople()) if (this.directory.people.get(id)?.kind !== 'service') count += 1
     return count
   }
 
@@ -246,13 +284,15 @@ export class Presence {
 
   /** An open page of the browser: its person is present until the signal aborts. Yields once that is counted. */
   async *attend(
-    caller: Pick<Caller, 'personId' | 'deviceId'>,
+    caller: Pick<Caller, 'personId' | 'deviceId'> & Partial<Pick<Caller, 'remote'>>,
     { away }: { away: boolean },
     signal: AbortSignal,
   ): AsyncGenerator<'here'> {
     if (signal.aborted) return
-    const { personId, deviceId } = caller
-    const page = { personId, deviceId, client: pageClient, away, openedAt: this.clock.monotonic() }
+    const { personId, deviceId, remote = '' } = caller
+    const openedAt = this.clock.monotonic()
+    const client = deviceId === null ? pageClient : `${pageClient}/${version}`
+    const page = { personId, deviceId, client, away, openedAt, meta: { remote } }
     this.connected(page)
     try {
       yield 'here'
@@ -264,18 +304,66 @@ export class Presence {
 
   private due(personId: string): void {
     this.changedPeople.add(personId)
+    this.observer?.changed(personId)
     this.teller ??= setTimeout(() => this.tell(), tellMs)
   }
 
   private stateOf(person: PersonRecord): PresenceState {
     const devices = [...(this.here.get(person.id) ?? [])].map((connection) => {
-      const { deviceId: id, client, away } = connection
-      const shown = this.shown({ id, client, away, since: this.sinceOf(connection) })
+      const shown = this.shown(this.reported(connection))
       return this.others === null ? shown : { ...shown, node: this.others.nodeName }
     })
-    for (const { nodeId, ...device } of this.remote.devicesOf(person.id))
-      devices.push({ ...this.shown(device), node: this.nameOf(nodeId) })
-    return { person: person.id, state: this.of(person.id), lastSeenAt: this.personSeenAt(person), devices }
+    for (const device of this.remote.devicesOf(person.id))
+      devices.push({ ...this.shown(device), node: this.nameOf(device.nodeId) })
+    const lastSeenAt = this.personSeenAt(person)
+    const hasLeft = devices.length === 0 && lastSeenAt !== null && person.status !== 'erased'
+    const state: PresenceState = { person: person.id, state: this.of(person.id), lastSeenAt, devices }
+    if (!hasLeft || this.storedSite === undefined) return state
+    state.lastSite = this.lastSites.get(person.id) ?? this.storedSite(person.id)
+    this.lastSites.set(person.id, state.lastSite)
+    return state
+  }
+
+  private ended(personId: string, connection: ObservedConnection, at: number): void {
+    const { deviceId, site } = connection
+    // An edge node may report only the devices of the person that it names.
+    if (deviceId !== null && this.directory.devices.get(deviceId)?.personId !== personId) return
+    if (deviceId !== null && at > (this.deviceSeen.get(deviceId) ?? 0)) this.deviceSeen.set(deviceId, at)
+    this.lastSites.set(personId, site)
+    this.observer?.ended(personId, connection, at)
+  }
+
+  /** A connection to this node as it is reported to the others. */
+  private reported(connection: Attendance): PeerDevice {
+    return {
+      id: connection.deviceId,
+      client: connection.client.slice(0, clientLength),
+      away: connection.away,
+      since: this.sinceOf(connection),
+      ...originOf(connection, this.directory),
+    }
+  }
+
+  private observed(connection: PeerDevice | RemoteDevice): ObservedConnection {
+    const { id, since, address = '', client } = connection
+    const node =
+      this.edgeOf(connection) ?? ('nodeId' in connection ? this.directory.nodes.get(connection.nodeId) : null)
+    return { deviceId: id, since, address, client, node: node?.name ?? null, site: this.siteOf(connection) }
+  }
+
+  /** The link identifies an edge node, so it cannot report a connection in another's name. */
+  private edgeOf(connection: PeerDevice | RemoteDevice): EdgeRecord | undefined {
+    const { edges } = this.directory
+    const sender = 'nodeId' in connection ? edges.get(connection.nodeId) : undefined
+    return sender ?? (connection.edge === undefined ? undefined : edges.get(connection.edge))
+  }
+
+  /** The site assigned to the device; without one, the site of the node that it is connected to. */
+  private siteOf(connection: PeerDevice | RemoteDevice): string {
+    const assigned = connection.id === null ? undefined : this.directory.devices.get(connection.id)?.site
+    if (assigned && assigned !== this.site) return assigned
+    const edge = this.edgeOf(connection)
+    return edge === undefined || edge.isGateway ? this.site : edge.name
   }
 
   private nameOf(nodeId: string): string {
@@ -284,14 +372,15 @@ export class Presence {
   }
 
   /** A connection as it is shown; the device's own record says more than the client. */
-  private shown({ id, client, away, since }: PeerDevice): PresenceState['devices'][number] {
+  private shown(connection: PeerDevice | RemoteDevice): PresenceState['devices'][number] {
+    const { id, client, away, since } = connection
     const device = id === null ? undefined : this.directory.devices.get(id)
     return {
       id,
       name: device?.name ?? client,
       platform: device?.platform ?? '',
       state: away ? 'away' : 'online',
-      site: device?.site ?? this.site,
+      site: this.siteOf(connection),
       since,
     }
   }
@@ -307,20 +396,23 @@ export class Presence {
 
   /** What an edge node is told of a person. */
   private elsewhere(personId: string, edgeId: string): PeerPerson {
-    return this.told(personId, (nodeId) => nodeId !== edgeId)
+    const person = this.told(personId, (nodeId) => nodeId !== edgeId)
+    const isWorker = !this.directory.edges.has(edgeId)
+    const devices = person.devices.map(({ address: _, edge, ...device }) => ({
+      ...device,
+      ...(isWorker && edge !== undefined && { edge }),
+    }))
+    return { ...person, devices }
   }
 
   private told(personId: string, isTold: (nodeId: string) => boolean): PeerPerson {
-    const here = [...(this.here.get(personId) ?? [])].map((connection) => ({
-      id: connection.deviceId,
-      client: connection.client.slice(0, clientLength),
-      away: connection.away,
-      since: this.sinceOf(connection),
-    }))
+    const here = [...(this.here.get(personId) ?? [])].map((connection) => this.reported(connection))
     const there = this.remote
       .devicesOf(personId)
       .filter(({ nodeId }) => isTold(nodeId))
-      .map(({ nodeId: _, ...device }) => device)
+      .map(({ nodeId, ...device }) =>
+        this.directory.edges.has(nodeId) ? { ...device, edge: nodeId } : device,
+      )
     return { id: personId, seen: this.lastSeen.get(personId) ?? null, devices: [...here, ...there] }
   }
 

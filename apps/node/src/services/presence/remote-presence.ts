@@ -12,7 +12,7 @@ export const remoteGraceMs = 5000
 /** People of one node; a whole state that names more is ignored. */
 const maxPeople = 200_000
 /** The time of connecting is computed from an age in each report; smaller differences are no change. */
-const sinceSlackMs = 2000
+export const sinceSlackMs = 2000
 
 interface RemoteNode {
   people: Map<string, PeerDevice[]>
@@ -36,6 +36,7 @@ export class RemotePresence {
   private readonly clock: Clock
   private readonly onChanged: (personId: string) => void
   private readonly onSeen: (personId: string, at: number) => void
+  private readonly onEnded: (personId: string, device: RemoteDevice, at: number) => void
   private readonly nodes = new Map<string, RemoteNode>()
   /** By person: the nodes that they are connected to. */
   private readonly where = new Map<string, Set<string>>()
@@ -46,10 +47,13 @@ export class RemotePresence {
     onChanged: (personId: string) => void
     /** Another node had a sign of life of a person. */
     onSeen: (personId: string, at: number) => void
+    /** A connection has ended, or was lost with its node. */
+    onEnded: (personId: string, device: RemoteDevice, at: number) => void
   }) {
     this.clock = options.clock
     this.onChanged = options.onChanged
     this.onSeen = options.onSeen
+    this.onEnded = options.onEnded
   }
 
   stop(): void {
@@ -139,9 +143,12 @@ export class RemotePresence {
   }
 
   private set(nodeId: string, personId: string, devices: PeerDevice[]): void {
-    const { people } = this.nodeOf(nodeId)
+    const { people, goneAt } = this.nodeOf(nodeId)
     const known = people.get(personId)
     if (sameDevices(known ?? [], devices)) return
+    for (const device of known ?? [])
+      if (!devices.some((other) => sameConnection(device, other)))
+        this.onEnded(personId, { ...device, nodeId }, goneAt ?? this.clock.now())
     const nodes = this.where.get(personId) ?? new Set()
     if (devices.length > 0) {
       people.set(personId, devices)
@@ -176,17 +183,15 @@ export class RemotePresence {
   }
 }
 
+const sameConnection = (a: PeerDevice, b: PeerDevice): boolean =>
+  a.id === b.id && a.client === b.client && Math.abs(a.since - b.since) <= sinceSlackMs
+
 function sameDevices(known: readonly PeerDevice[], told: readonly PeerDevice[]): boolean {
   return (
     known.length === told.length &&
     known.every((device, i) => {
       const other = told[i] as PeerDevice
-      return (
-        device.id === other.id &&
-        device.client === other.client &&
-        device.away === other.away &&
-        Math.abs(device.since - other.since) <= sinceSlackMs
-      )
+      return sameConnection(device, other) && device.away === other.away
     })
   )
 }

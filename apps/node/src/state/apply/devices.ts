@@ -5,6 +5,7 @@ import type { Actor } from '../commands.ts'
 import type { DeviceRecord, PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
+import { recordConnections } from './device-connections.ts'
 import { countDevicesFromNow } from './past.ts'
 import { personOf } from './people.ts'
 import { demandSession, noteShown, revokeDevice } from './places.ts'
@@ -158,9 +159,40 @@ const update: Handler<{ id: string; name?: string; site?: string; tags?: string[
   })
 }
 
+const setOfflineAlert: Handler<{ id: string; minutes: number | null; previous?: number | null }> = (
+  applying,
+  { id, minutes, previous },
+  actor,
+) => {
+  const device = deviceOf(applying, id)
+  demandRank(applying, device, actor)
+  if (minutes !== null && device.status !== 'approved')
+    refuse(
+      'conflict',
+      `The device ${device.name} is ${device.status}; only an approved one can have an offline alert.`,
+    )
+  const before =
+    applying.get<{ minutes: number }>('SELECT minutes FROM offline_alert WHERE deviceId = ?', id)?.minutes ??
+    null
+  if (previous !== undefined && previous !== before)
+    refuse(
+      'conflict',
+      `Someone else has changed the offline alert of ${device.name}. Check it and try again.`,
+    )
+  if (minutes === null) applying.run('DELETE FROM offline_alert WHERE deviceId = ?', id)
+  else applying.run('INSERT OR REPLACE INTO offline_alert (deviceId, minutes) VALUES (?, ?)', id, minutes)
+  applying.audit(actor, {
+    action: 'device.offline-alert-set',
+    target: id,
+    detail: { name: device.name, before: { minutes: before }, after: { minutes } },
+  })
+}
+
 export const deviceHandlers = {
   'device.enrol': { apply: enrol, by: 'person' },
   'device.approve': { apply: approve, by: 'person' },
   'device.revoke': { apply: revoke, by: 'person' },
   'device.update': { apply: update, by: 'person' },
+  'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person', since: '0.3.0' },
+  'device.recordConnections': { apply: recordConnections, by: 'node', since: '0.3.0' },
 } satisfies Handlers

@@ -14,6 +14,7 @@ import { scrubSince } from '../erased.ts'
 import { tell } from '../notices.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { dropSnmpUser } from '../snmp-user.ts'
+import { dropConnectionRecords } from './device-connections.ts'
 import { scrubNames } from './erased-names.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
@@ -210,6 +211,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   mayChange(applying, actor, person)
   keepAnOwner(applying, person)
   endSessions(applying, id)
+  dropConnectionRecords(applying, id)
   for (const device of [...applying.directory.devices.values()]) {
     if (device.personId !== id) continue
     applying.run('DELETE FROM device WHERE id = ?', device.id)

@@ -56,6 +56,17 @@ test('a person who confirms the time moves no entry when the state is right', ()
   )
 })
 
+test('correcting the time deletes device connections that began later, and moves later ends back', () => {
+  using machine = new TestMachine().setUp()
+  const insert = machine.db.prepare("INSERT INTO device_connection VALUES ('d', ?, ?, '', '', '', '')")
+  for (const startedAt of [now, later - 2, later - 1]) insert.run(startedAt, later)
+  machine.apply([control('time.confirm', { at: later })], later)
+  machine.apply([control('time.confirm', { at: now + dayMs })], later + 1000)
+  expect(machine.db.prepare('SELECT startedAt, endedAt FROM device_connection').all()).toEqual([
+    { startedAt: now, endedAt: now + dayMs },
+  ])
+})
+
 test('every column of the state that holds a time is known to the way back, or stays on purpose', () => {
   using machine = new TestMachine()
   const stay = [

@@ -1,0 +1,42 @@
+import { signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
+
+test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', async ({
+  page,
+  context,
+  request,
+}) => {
+  await using node = await startNode()
+  // A scrape without a token raises an alert.
+  await request.get(`${node.url}/metrics`, { ignoreHTTPSErrors: true })
+  await signIn(context, node)
+  await page.goto(`${node.url}/settings`)
+  await page.getByRole('button', { name: /^Notifications, \d+ new/ }).click()
+  await expect(page.getByRole('list', { name: 'Alerts and approvals' })).toContainText('metrics')
+  await expectAccessible(page)
+  await page.getByRole('button', { name: 'All alerts' }).click()
+  const alert = page.getByRole('row', { name: /metrics/ })
+  await expect(alert.getByRole('link', { name: 'Open node' })).toBeVisible()
+  await alert.getByRole('button').click()
+  await page.getByRole('menuitem', { name: 'Mute for 1 hour' }).click()
+  await expect(alert).toContainText('Muted until')
+  await expectAccessible(page)
+
+  await page.getByRole('tab', { name: 'Notifications' }).click()
+  await page.getByRole('button', { name: 'Set up mail relay' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('SMTP server').fill('127.0.0.1')
+  // No mail is due within the rule's delay, so any port of the test's own will do.
+  await dialog.getByRole('spinbutton', { name: 'Port' }).fill(new URL(node.url).port)
+  await dialog.getByLabel('Sender address').fill('holdfast@site')
+  await dialog.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByText('Mail is sent through 127.0.0.1')).toBeVisible()
+  await page.getByRole('button', { name: 'Add rule' }).click()
+  await dialog.getByRole('textbox', { name: 'Name' }).fill('On call')
+  await dialog.getByRole('radio', { name: 'Send mail' }).check()
+  await dialog.getByLabel('Recipients').fill('ops@site')
+  await dialog.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByRole('row', { name: /On call/ })).toContainText('ops@site')
+  await expectAccessible(page)
+})

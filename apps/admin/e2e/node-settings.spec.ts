@@ -1,0 +1,56 @@
+import { createSocket } from 'node:dgram'
+import { freePort } from '../../node/test/free-ports.ts'
+import { asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { startNode } from './node.ts'
+
+test('an owner turns on syslog from the token dialog, changes a setting and generates a metrics token', async ({
+  page: tokens,
+  context,
+}) => {
+  await using node = await startNode()
+  await asOwner(node, (call) => call('channels.create', { name: 'ups-alarms', kind: 'group' }))
+  await signIn(context, node)
+  await tokens.goto(`${node.url}/settings?tab=tokens`)
+  await tokens.getByRole('button', { name: 'Add a program' }).click()
+  await tokens.getByLabel('Post as a device').check()
+  await expect(tokens.getByText(/All inputs of .* are off/)).toBeVisible()
+  const opened = context.waitForEvent('page')
+  await tokens.getByRole('link', { name: 'Open the inputs in a new tab' }).click()
+  const page = await opened
+  const dialog = page.getByRole('dialog')
+
+  const port = await freePort()
+  const syslog = page.getByRole('region', { name: 'Syslog' })
+  await syslog.getByRole('button', { name: 'Turn on…' }).click()
+  await dialog.getByRole('textbox', { name: 'Port' }).fill(String(node.port))
+  await dialog.getByRole('button', { name: 'Turn on' }).click()
+  await expect(dialog.getByText(/already in use/)).toBeVisible()
+  await dialog.getByRole('textbox', { name: 'Port' }).fill(String(port))
+  await dialog.getByRole('button', { name: 'Turn on' }).click()
+  await expect(syslog).toContainText(`Listening on port ${port}`)
+  await expect(tokens.getByRole('dialog')).toContainText(`:${port}`)
+  const socket = createSocket('udp4')
+  socket.send('<11>On battery', port, '127.0.0.1', () => socket.close())
+  await expect(page.getByRole('row', { name: /127\.0\.0\.1/ })).toContainText('No program has this address')
+  await expectAccessible(page)
+
+  await page.getByRole('tab', { name: 'Settings' }).click()
+  await expect(page.getByRole('row', { name: /^etcdPath/ })).toContainText('Locked')
+  await page.getByRole('button', { name: 'Edit maxConnectionsPerAddress' }).click()
+  await dialog.getByLabel('Value').fill('200')
+  await dialog.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByText('After restart: 200')).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Restart service…' })).toBeVisible()
+  await expectAccessible(page)
+  await page.getByRole('button', { name: 'Reset maxConnectionsPerAddress' }).click()
+  await dialog.getByRole('button', { name: 'Reset' }).click()
+  await expect(page.getByText('Restart required')).toBeHidden()
+
+  await page.getByRole('button', { name: 'Generate token…' }).click()
+  await dialog.getByRole('button', { name: 'Generate' }).click()
+  await dialog.getByRole('button', { name: 'I have copied the token' }).click()
+  await page.getByRole('button', { name: 'Revoke token…' }).click()
+  await dialog.getByRole('button', { name: 'Revoke' }).click()
+  await expect(page.getByText('No token has been generated')).toBeVisible()
+})

@@ -1,0 +1,85 @@
+/** The page and the section of the manual that deal with an alert or an approval. */
+import { baseCode, type NodeAlert, type PendingApproval } from '@holdfast/api/contract/alerts'
+import { allowed, type Role } from '@holdfast/api/contract/policy'
+import { plural, t } from '@lingui/core/macro'
+import { alertHelp, alertTable } from '../../lib/help.ts'
+import { paths } from '../../lib/paths.ts'
+import { actionOfPage } from '../session/navigation.ts'
+
+export interface PageLink {
+  label: string
+  path: string
+}
+
+type Subject = Pick<NodeAlert, 'code' | 'node'>
+
+const clusterCodes =
+  /^(address|chain|etcd|former-keys|generation|node-unreachable|peer-key|quorum|raft-log|unfit)$/
+
+function remedyPage({ code, node }: Subject): PageLink {
+  const base = baseCode(code)
+  if (base.startsWith('backup')) return { label: t`Open backups`, path: paths.backups() }
+  if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
+  if (base.startsWith('webhook-')) return { label: t`Open programs`, path: paths.settings('tokens') }
+  if (clusterCodes.test(base)) return { label: t`Open cluster`, path: paths.cluster() }
+  switch (base) {
+    case 'alert-delivery':
+      return { label: t`Open rules`, path: paths.alerts('notifications') }
+    case 'clock':
+      return { label: t`Open clock`, path: paths.settings('clock') }
+    case 'certificate':
+    case 'foreign-names':
+      return { label: t`Open certificates`, path: paths.settings('certificates') }
+    case 'copy':
+      return { label: t`Open overview`, path: paths.overview() }
+    case 'device-offline':
+      return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
+    case 'devices-offline':
+      return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
+    case 'input-port':
+      return { label: t`Open node`, path: paths.nodes(node, 'inputs') }
+    case 'edge-copy':
+    case 'site-disconnected':
+      return { label: t`Open topology`, path: paths.topology() }
+    case 'file-key':
+    case 'files':
+    case 'scanner':
+      return { label: t`Open files`, path: paths.storedFiles() }
+    default:
+      return { label: t`Open node`, path: paths.nodes(node) }
+  }
+}
+
+/** Null if the role may not open the page. */
+export function remedyOf(alert: Subject, role: Role): PageLink | null {
+  const page = remedyPage(alert)
+  const action = actionOfPage(page.path.split('?', 1)[0] ?? '')
+  return action === null || allowed(action, role) ? page : null
+}
+
+export const manualSectionOf = ({ code }: Pick<NodeAlert, 'code'>): string =>
+  alertHelp[baseCode(code)] ?? alertTable
+
+export function approvalLink(approval: PendingApproval): PageLink {
+  if ('count' in approval) {
+    const { count } = approval
+    return approval.kind === 'devices'
+      ? {
+          label: plural(count, { one: '# device needs approval', other: '# devices need approval' }),
+          path: paths.devices(),
+        }
+      : {
+          label: plural(count, {
+            one: '# quarantined file needs a decision',
+            other: '# quarantined files need a decision',
+          }),
+          path: paths.storedFiles(),
+        }
+  }
+  const { displayName, personId } = approval
+  const label =
+    approval.kind === 'factor-reset'
+      ? t`The second-factor reset for ${displayName} needs approval`
+      : t`The account of ${displayName} needs confirmation after a password reset`
+  return { label, path: paths.people(personId) }
+}

@@ -1,0 +1,4 @@
+export interface ActionWords {
+  title: string
+  meaning: string
+}

@@ -1,0 +1,178 @@
+'use client'
+
+import { type CardSettings, confirmWithinMs, type NetworkView } from '@holdfast/api/contract/machine'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  Alert,
+  Button,
+  Card,
+  CardBody,
+  CardHeader,
+  CardTitle,
+  Gallery,
+  Skeleton,
+  Stack,
+} from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
+import { type ReactNode, useState } from 'react'
+import { Facts } from '../../../components/facts.tsx'
+import { FailureAlert } from '../../../components/failure-alert.tsx'
+import { StatusLabel } from '../../../components/status-label.tsx'
+import { useNow } from '../../../components/use-now.ts'
+import { api, trpc } from '../../../lib/api.ts'
+import { useAllowed } from '../../session/use-session.ts'
+import { CardDialog, routeText } from './card-dialog.tsx'
+import { type OwnChange, PendingChange } from './pending-change.tsx'
+import { PlatformNotice } from './platform-notice.tsx'
+
+type CardView = NetworkView['cards'][number]
+
+const refetchMs = 2000
+const modes: Record<CardSettings['mode'], string> = { dhcp: 'DHCP', static: t`Static`, off: t`Disabled` }
+
+/** The network cards of a node's machine. */
+export function NetworkTab({ node }: { node: string }) {
+  const may = useAllowed()
+  const network = useQuery(trpc.machine.network.queryOptions({ node }, { refetchInterval: refetchMs }))
+  /** The view is kept from when the dialog opened, so that the node detects a concurrent edit. */
+  const [editing, setEditing] = useState<{ card: CardView; from: NetworkView } | null>(null)
+  const [own, setOwn] = useState<OwnChange | null>(null)
+  const view = network.data
+  if (view === undefined)
+    return network.error ? (
+      <FailureAlert error={network.error} onRetry={() => void network.refetch()} />
+    ) : (
+      <Skeleton height="16rem" screenreaderText={t`Loading the network cards`} />
+    )
+
+  const apply = async (from: NetworkView, settings: CardSettings) => {
+    const cards = from.cards.flatMap((card) => (card.mac === settings.mac ? settings : (card.settings ?? [])))
+    const change = await api.machine.changeNetwork.mutate({ node, version: from.version, cards })
+    setOwn({ ...change, previousId: view.change?.id, settings, endsAt: Date.now() + confirmWithinMs })
+  }
+  const mayEdit = view.platform === 'appliance' && may('machine.changeNetwork')
+  return (
+    <Stack hasGutter>
+      <PlatformNotice platform={view.platform} subject="network" />
+      <ChangeState node={node} change={view.change} loadedAt={network.dataUpdatedAt} own={own} />
+      {view.hasSharedAddress && view.cards.length > 1 && (
+        <Alert variant="warning" isInline component="h2" title={t`All cards share one static address`}>
+          <Trans>Edit a card and apply the settings shown here to give each card its own.</Trans>
+        </Alert>
+      )}
+      {view.cards.length === 0 && <p>{t`No Ethernet card was found.`}</p>}
+      <Gallery hasGutter minWidths={{ default: '100%', md: '24rem' }}>
+        {view.cards.map((card) => (
+          <CardFacts
+            key={card.name}
+            card={card}
+            action={
+              mayEdit && (
+                <Button
+                  variant="secondary"
+                  size="sm"
+                  aria-label={t`Edit ${{ name: card.name }}`}
+                  isDisabled={view.change?.state === 'pending'}
+                  onClick={() => setEditing({ card, from: view })}
+                >
+                  <Trans>Edit</Trans>
+                </Button>
+              )
+            }
+          />
+        ))}
+      </Gallery>
+      {editing?.card.settings && (
+        <CardDialog
+          card={editing.card}
+          settings={editing.card.settings}
+          apply={(settings) => apply(editing.from, settings)}
+          onClose={() => setEditing(null)}
+        />
+      )}
+    </Stack>
+  )
+}
+
+interface ChangeStateProps {
+  node: string
+  change: NetworkView['change']
+  loadedAt: number
+  own: OwnChange | null
+}
+
+/** The pending change, or the reason why the latest one is not in effect. */
+function ChangeState({ node, change, loadedAt, own }: ChangeStateProps) {
+  useNow()
+  const secondsUntil = (at: number) => Math.min(confirmWithinMs / 1000, Math.ceil((at - Date.now()) / 1000))
+  // Either root has not started yet, or the node has left this address.
+  const isUnreported = own !== null && own.previousId === change?.id && loadedAt < own.endsAt
+  const pending = isUnreported
+    ? own
+    : change?.state === 'pending' && { id: change.id, endsAt: loadedAt + change.remainingMs }
+  if (pending && secondsUntil(pending.endsAt) > 0)
+    return (
+      <PendingChange
+        key={pending.id}
+        node={node}
+        id={pending.id}
+        seconds={secondsUntil(pending.endsAt)}
+        own={own?.id === pending.id ? own : null}
+        isApplied={!isUnreported && change?.isApplied === true}
+      />
+    )
+  if (pending)
+    return (
+      <Alert variant="info" isInline component="h2" title={t`The time for confirmation has ended`}>
+        <Trans>
+          If you confirmed at the new address, continue there. Otherwise this page reconnects shortly.
+        </Trans>
+      </Alert>
+    )
+  if (change === null || change.state === 'confirmed') return null
+  return (
+    <Alert
+      variant={change.state === 'failed' ? 'danger' : 'info'}
+      isInline
+      component="h2"
+      title={
+        change.state === 'failed'
+          ? t`The last network change failed`
+          : t`The last network change was reverted`
+      }
+    >
+      {change.problem} <Trans>The previous settings are in effect.</Trans>
+    </Alert>
+  )
+}
+
+function CardFacts({ card, action }: { card: CardView; action: ReactNode }) {
+  const { name, mac, hasLink, speed, addresses, settings } = card
+  const lines = (values: readonly string[] = []) =>
+    values.length > 0 && values.map((each) => <div key={each}>{each}</div>)
+  const noLink =
+    settings?.mode === 'static' ? <StatusLabel status="warning">{t`No link`}</StatusLabel> : t`No link`
+  return (
+    <Card component="section" aria-label={name}>
+      <CardHeader actions={{ actions: action, hasNoOffset: true }}>
+        <CardTitle component="h2">{name}</CardTitle>
+      </CardHeader>
+      <CardBody>
+        <Facts
+          label={name}
+          facts={[
+            { term: t`Link`, value: hasLink ? (speed === null ? t`Up` : t`Up, ${speed} Mbit/s`) : noLink },
+            { term: t`MAC address`, value: mac },
+            { term: t`Mode`, value: settings && modes[settings.mode] },
+            { term: t`IP addresses`, value: lines(addresses) || lines(settings?.addresses) || t`None` },
+            { term: t`Gateway`, value: settings?.gateway },
+            { term: t`DNS servers`, value: lines(settings?.dns) },
+            { term: t`VLAN ID`, value: settings?.vlan },
+            { term: t`Static routes`, value: lines(settings?.routes.map(routeText)) },
+          ]}
+        />
+      </CardBody>
+    </Card>
+  )
+}

@@ -1,0 +1,10 @@
+import { t } from '@lingui/core/macro'
+import type { NodeRow } from './use-nodes.ts'
+
+export const nodeKinds: Record<NodeRow['kind'], string> = {
+  single: t`Single node`,
+  member: t`Cluster member`,
+  edge: t`Edge node`,
+  relay: t`Relay`,
+  gateway: t`Gateway`,
+}

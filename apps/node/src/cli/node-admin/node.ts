@@ -1,0 +1,16 @@
+import { Command } from 'commander'
+import { nodeLogsCommand, nodeSupportBundleCommand } from './logs.ts'
+import { nodeRestartCommand } from './restart.ts'
+import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
+import { nodeStatusCommand } from './status.ts'
+
+export function nodeCommand(): Command {
+  return new Command('node')
+    .addCommand(nodeStatusCommand())
+    .addCommand(nodeSettingsCommand())
+    .addCommand(nodeSetCommand())
+    .addCommand(nodeUnsetCommand())
+    .addCommand(nodeLogsCommand())
+    .addCommand(nodeSupportBundleCommand())
+    .addCommand(nodeRestartCommand())
+}

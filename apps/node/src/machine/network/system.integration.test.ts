@@ -1,0 +1,116 @@
+/** The appliance's firewall, units and network files against the real programs, in namespaces of the test's own. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { openPort } from '../health.ts'
+import { openInputPorts } from '../input-ports.ts'
+import { type RunTool, runTool } from '../tools.ts'
+import { macs, NetworkMachine, staticCard } from './network-fixture.ts'
+import { writeNetworkd } from './networkd.ts'
+
+const overlay = join(import.meta.dirname, '../../../../../appliance/image/overlay')
+const hangGuard = { timeout: 60_000 }
+
+let machine: NetworkMachine
+beforeEach(() => {
+  machine = new NetworkMachine()
+})
+afterEach(() => machine[Symbol.dispose]())
+
+/** New network and mount namespaces, in which `script` runs and then `daemon`. */
+async function namespace(script: string, daemon = 'sleep infinity') {
+  const command = `set -e; ${script}; echo ready; exec ${daemon}`
+  const child = spawn('unshare', ['--net', '--mount', 'sh', '-c', command], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  let log = ''
+  child.stderr.on('data', (chunk) => {
+    log += chunk
+  })
+  const exited = once(child, 'exit')
+  await Promise.race([once(child.stdout, 'data'), exited])
+  if (child.exitCode !== null) throw new Error(`The namespace could not be created: ${log}`)
+  const run: RunTool = (program, args) =>
+    runTool('nsenter', ['--net', `--target=${child.pid}`, program, ...args])
+  return {
+    run,
+    log: () => log,
+    async [Symbol.asyncDispose]() {
+      child.kill('SIGKILL')
+      await exited
+    },
+  }
+}
+
+test('the firewall opens exactly the enabled inputs, and none during an update trial', async () => {
+  await using space = await namespace(`nft -f ${overlay}/etc/nftables.conf`)
+  const file = join(machine.paths.node, 'holdfast.json')
+  const opened = async () => {
+    await openInputPorts(machine.paths, space.run)
+    const text = await space.run('nft', ['--numeric', 'list', 'set', 'inet', 'filter', 'input_ports'])
+    const elements = [...text.matchAll(/(6|17) \. (\d+)/g)]
+    return elements.map(([, protocol, port]) => `${port}/${protocol === '6' ? 'tcp' : 'udp'}`).sort()
+  }
+  writeFileSync(
+    file,
+    JSON.stringify({ syslogPort: 514, snmpPort: 162, smtpPort: 25, mqttPort: 1883, port: 22 }),
+  )
+  expect(await opened()).toEqual([])
+  await openPort(space.run, 443)
+  expect(await opened()).toEqual(['162/udp', '1883/tcp', '25/tcp', '514/tcp', '514/udp'])
+  writeFileSync(file, JSON.stringify({ syslogPort: 0, snmpPort: 'all', smtpPort: 2525 }))
+  expect(await opened()).toEqual(['2525/tcp'])
+
+  rmSync(file)
+  writeFileSync(join(machine.root, 'elsewhere.json'), JSON.stringify({ smtpPort: 25 }))
+  symlinkSync(join(machine.root, 'elsewhere.json'), file)
+  expect(await opened()).toEqual([])
+})
+
+test('systemd-networkd gives each card its own address, gateway and routes', async () => {
+  const routes = [{ destination: '10.8.0.0/16', gateway: '10.0.1.254' }]
+  await writeNetworkd(machine.paths, [
+    staticCard('eno1', '10.0.0.5/24', { gateway: '10.0.0.1', dns: ['10.0.0.53'] }),
+    staticCard('eno2', '10.0.1.5/24', { routes }),
+    staticCard('eno3', '10.0.2.5/24', { vlan: 20 }),
+  ])
+  const script = [
+    // With a read-only /sys, networkd does not wait for udev.
+    'mount -t sysfs -o ro sysfs /sys',
+    'mount -t tmpfs tmpfs /run',
+    'mkdir -p /run/systemd',
+    `cp -r ${machine.paths.networkd} /run/systemd/network`,
+    ...Object.entries(macs).map(
+      ([name, mac]) =>
+        `ip link add ${name} address ${mac} type veth peer name peer-${name}; ip link set peer-${name} up`,
+    ),
+  ]
+  await using space = await namespace(
+    script.join('; '),
+    'env SYSTEMD_LOG_TARGET=console /lib/systemd/systemd-networkd',
+  )
+  const table = () => space.run('ip', ['-4', 'route'])
+  await expect.poll(table, hangGuard).toMatch(/default via 10.0.0.1 dev eno1 .*metric 100/)
+  await expect.poll(table, hangGuard).toContain('10.8.0.0/16 via 10.0.1.254 dev eno2')
+  expect(await space.run('ip', ['-4', '-brief', 'address', 'show', 'eno1'])).toMatch(/UP\s+10.0.0.5\/24\s*$/)
+  expect(await space.run('ip', ['-4', '-brief', 'address', 'show', 'eno3'])).toBe('')
+  // networkd reports a line that it rejects by file and number.
+  expect(space.log()).not.toMatch(/05-holdfast-\S+:\d+:/)
+})
+
+test('systemd accepts the units', async () => {
+  const source = join(overlay, 'usr/lib/systemd/system')
+  const folder = join(machine.root, 'units')
+  mkdirSync(folder)
+  const names = readdirSync(source).filter((name) => /^holdfast-(network|request|inputs)\./.test(name))
+  for (const name of names)
+    writeFileSync(
+      join(folder, name),
+      readFileSync(join(source, name), 'utf8').replaceAll('/usr/bin/holdfast', '/bin/true'),
+    )
+  const verify = 'systemd-analyze verify --recursive-errors=no "$@" 2>&1'
+  expect(names).toHaveLength(5)
+  expect(await runTool('sh', ['-c', verify, 'sh', ...names.map((name) => join(folder, name))])).toBe('')
+})

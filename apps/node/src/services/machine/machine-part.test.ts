@@ -1,0 +1,28 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { MachineApi } from '@holdfast/api/contract/machine'
+import { expect, test, vi } from 'vitest'
+import { machinePart } from './machine-part.ts'
+
+test('without a quorum, a shutdown is logged and proceeds, and a network change is refused', async () => {
+  const submit = vi.fn()
+  const warn = vi.fn()
+  const part = machinePart({
+    folder: { identity: { nodeId: 'n_1' } },
+    config: { trustedProxies: [] },
+    logger: { warn },
+    proposer: { propose: () => Promise.reject(new HoldfastError('no-quorum', 'There is no quorum.')) },
+    nodeCalls: {
+      find: () => ({ id: 'n_1', name: 'node1' }),
+      define: (operation: string) => (operation === 'machine.submit' ? submit : vi.fn()),
+    },
+  } as unknown as Parameters<typeof machinePart>[0])
+  const machine = part.api?.machine as MachineApi
+  const caller = { personId: 'p_1', remote: '10.0.0.9' } as Caller
+
+  await expect(machine.changeNetwork({ version: '', cards: [] }, caller)).rejects.toThrow('no quorum')
+  expect(submit).not.toHaveBeenCalled()
+  await machine.power({ action: 'shutdown' }, caller)
+  expect(submit).toHaveBeenCalledOnce()
+  expect(warn).toHaveBeenCalledOnce()
+})

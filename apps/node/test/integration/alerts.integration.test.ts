@@ -1,0 +1,215 @@
+/** Notifications of a real node reach a channel, and an SMTP server on loopback. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import type { AlertRuleSave, MailRelay } from '@holdfast/api/contract/alerts'
+import PostalMime from 'postal-mime'
+import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
+import { expect, onTestFinished, test } from 'vitest'
+import { createAuthority, createKeyPair, issueNodeCertificate } from '../../src/trust/ca.ts'
+import { startCluster } from '../cluster-harness.ts'
+import { runCommand } from '../command.ts'
+import { eventually, type Person, sharedNode, startNode, type TestNode, testPassword } from '../harness.ts'
+
+const shared = sharedNode()
+const siteCa = await createAuthority({ facility: 'Site', permitted: null, nowMs: Date.now() })
+const password = 'relay-secret-1234'
+
+async function smtpServer(options: SMTPServerOptions = {}) {
+  const { publicKey, privateKey: key } = createKeyPair()
+  const names = { nodeName: 'mail', hostnames: [], ipAddresses: ['127.0.0.1'] }
+  const { certificate: cert } = await issueNodeCertificate(siteCa, { ...names, publicKey, nowMs: Date.now() })
+  const mails: string[] = []
+  const server = new SMTPServer({
+    key,
+    cert,
+    closeTimeout: 100,
+    disableReverseLookup: true,
+    onAuth: (auth, _session, done) =>
+      auth.password === password ? done(null, { user: 'holdfast' }) : done(new Error('Wrong password')),
+    onData: async (stream, _session, done) => {
+      const { subject, text: body } = await PostalMime.parse(await text(stream))
+      mails.push(`${subject}\n${body}`)
+      done()
+    },
+    ...options,
+  })
+  // Clients that distrust the certificate hang up.
+  server.on('error', () => {})
+  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
+  onTestFinished(() => new Promise<void>((done) => server.close(done)))
+  const { port } = server.server.address() as AddressInfo
+  const relay: MailRelay = {
+    host: '127.0.0.1',
+    port,
+    security: 'starttls',
+    ca: siteCa.certificate,
+    from: 'holdfast@site',
+    user: 'holdfast',
+  }
+  return { relay, mails }
+}
+
+const versionOf = async ({ api }: Person) => (await api.alerts.config.query()).version
+
+async function addRule(person: Person, target: AlertRuleSave['rule']['target']): Promise<string> {
+  const rule = { name: 'Ops', minLevel: 'info', delaySeconds: 0, target } as const
+  const { rules } = await person.api.alerts.saveRule.mutate({ version: await versionOf(person), rule })
+  return rules.at(-1)?.id ?? ''
+}
+
+const setRelay = async (person: Person, relay: MailRelay, secret?: string) =>
+  person.api.alerts.setRelay.mutate({ version: await versionOf(person), relay, password: secret })
+
+const openAlert = (node: TestNode, code: string) =>
+  eventually(code, async () =>
+    (await node.owner.api.alerts.list.query()).alerts.find((each) => each.code === code),
+  )
+
+test('a failing rule is an alert that other rules deliver, with an all-clear, and once across a restart', async () => {
+  await using node = await startNode()
+  const { relay, mails } = await smtpServer()
+  const channel = await node.newChannel([], 'announcement')
+  const posts = async (word: string) =>
+    (await node.owner.api.messages.page.query({ channel })).entries.filter(({ body }) => body.includes(word))
+  await setRelay(node.owner, relay, 'wrong')
+  await addRule(node.owner, { kind: 'channel', channel })
+  const mailRule = await addRule(node.owner, { kind: 'mail', to: ['ops@site'] })
+  // A scrape without a token raises an alert.
+  await node.http().call('/metrics', {})
+  const failure = await openAlert(node, `alert-delivery:${mailRule}`)
+  expect(failure.message).toContain('Wrong password')
+  await eventually('the post', async () => (await posts('Warning: alert-delivery')).length > 0)
+
+  await setRelay(node.owner, relay, password)
+  await eventually('the all-clear', async () => (await posts('Resolved: alert-delivery')).length > 0)
+  const mailed = () => mails.filter((mail) => mail.includes('metrics-refused on node1'))
+  expect(mailed()).toEqual([expect.stringMatching(/^\[Testbed\] /)])
+
+  await node.restart()
+  await node.http().call('/metrics', {})
+  await openAlert(node, 'metrics-refused')
+  // All rules are evaluated in the same step, so a new rule's delivery shows that the others had their turn.
+  const witness = await node.newChannel([])
+  await addRule(node.owner, { kind: 'channel', channel: witness })
+  await eventually('the new rule', async () =>
+    (await node.owner.api.messages.page.query({ channel: witness })).entries.some(({ body }) =>
+      body.includes('metrics-refused'),
+    ),
+  )
+  await node.owner.api.alerts.test.mutate({ id: mailRule })
+  expect(mailed()).toHaveLength(1)
+  expect(await posts('metrics-refused on node1')).toHaveLength(1)
+  expect(await node.owner.api.alerts.resolved.query()).toContainEqual(
+    expect.objectContaining({ code: failure.code }),
+  )
+  const audit = await node.owner.api.audit.search.query({})
+  expect(JSON.stringify([audit, await node.owner.api.alerts.config.query(), node.log])).not.toContain(
+    password,
+  )
+})
+
+test('mail needs a trusted certificate, and the password goes only to its own server', async () => {
+  const { owner } = shared.node
+  const tls = await smtpServer({ secure: true })
+  const plain = await smtpServer({
+    disabledCommands: ['STARTTLS'],
+    allowInsecureAuth: true,
+    authOptional: true,
+  })
+  await expect(addRule(owner, { kind: 'mail', to: ['ops@site'] })).rejects.toThrow('Set up the mail relay')
+  await setRelay(owner, { ...tls.relay, security: 'tls', ca: null }, password)
+  const id = await addRule(owner, { kind: 'mail', to: ['ops@site'] })
+  const sendTest = () => owner.api.alerts.test.mutate({ id })
+  await expect(sendTest()).rejects.toThrow(/certificate/)
+  await setRelay(owner, { ...tls.relay, security: 'tls' }, password)
+  await setRelay(owner, { ...tls.relay, security: 'tls', from: 'alerts@site' })
+  await sendTest()
+  expect(tls.mails).toContainEqual(expect.stringContaining('[Testbed] Test'))
+
+  await expect(setRelay(owner, plain.relay)).rejects.toThrow('enter the password')
+  await expect(setRelay(owner, { ...plain.relay, security: 'none' }, password)).rejects.toThrow(
+    'STARTTLS or TLS',
+  )
+  await setRelay(owner, plain.relay, password)
+  await expect(sendTest()).rejects.toThrow(/STARTTLS/)
+  expect(plain.mails).toEqual([])
+  await setRelay(owner, { ...plain.relay, security: 'none', user: null })
+  await sendTest()
+  expect(plain.mails).toContainEqual(expect.stringContaining('[Testbed] Test'))
+
+  await expect(addRule(owner, { kind: 'mail', to: ['ops@site\r\nBcc: x@site'] })).rejects.toThrow(
+    'mail address',
+  )
+  const version = await versionOf(owner)
+  await expect(owner.api.alerts.removeRule.mutate({ version: version - 1, id })).rejects.toThrow(
+    'Someone else',
+  )
+  await owner.api.alerts.removeRule.mutate({ version, id })
+})
+
+test('a rule neither posts to nor names a channel that the caller is not in', async () => {
+  const { node } = shared
+  const operator = await node.newPerson({ role: 'operator' })
+  const channel = await node.newChannel([])
+  const id = await addRule(node.owner, { kind: 'channel', channel })
+  const announcements = await node.newChannel([operator], 'announcement')
+  await expect(addRule(operator, { kind: 'channel', channel })).rejects.toThrow('not a member')
+  await expect(addRule(operator, { kind: 'channel', channel: announcements })).rejects.toThrow('Only posters')
+  await expect(operator.api.alerts.test.mutate({ id })).rejects.toThrow('not a member')
+  expect(JSON.stringify(await operator.api.alerts.config.query())).not.toContain(channel)
+})
+
+test('a mute is audited, and the command line shows it', async () => {
+  const { node } = shared
+  const home = mkdtempSync(join(tmpdir(), 'holdfast-alerts-'))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  writeFileSync(join(home, 'pw'), testPassword, { mode: 0o600 })
+  writeFileSync(join(home, 'ca.pem'), node.ca)
+  const holdfast = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: home } })
+  const who = ['--url', node.url, '--user', node.owner.name, '--password-file', join(home, 'pw')]
+  await holdfast('login', ...who, '--ca', join(home, 'ca.pem'), '--no-device')
+  await node.http().call('/metrics', {})
+  const alert = { node: 'node1', code: 'metrics-refused' }
+  await node.owner.api.alerts.mute.mutate({ ...alert, minutes: 60 })
+  const { code, out } = await holdfast('alerts', '--json')
+  expect(code).toBe(0)
+  expect(
+    out
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  ).toContainEqual(expect.objectContaining({ ...alert, mutedUntil: expect.any(Number) }))
+  await node.owner.api.alerts.mute.mutate({ ...alert, minutes: 0 })
+  expect((await openAlert(node, alert.code)).mutedUntil).toBeNull()
+  expect(JSON.stringify(await node.owner.api.audit.search.query({}))).toMatch(/alert\.unmuted.*alert\.muted/)
+})
+
+test("a cluster mails each node's alert once, also after a failover", async () => {
+  await using cluster = await startCluster(3)
+  const { relay, mails } = await smtpServer()
+  const { owner } = cluster.first
+  await setRelay(owner, relay, password)
+  await addRule(owner, { kind: 'mail', to: ['ops@site'] })
+  const { members } = await cluster.view(cluster.first)
+  const [leader, early, late] = members
+    .toSorted((a, b) => Number(b.leader) - Number(a.leader))
+    .map(({ name, url }) => ({ name, node: cluster.nodes.find(({ port }) => url?.endsWith(`:${port}`))! }))
+  const mailed = ({ name }: { name: string }) =>
+    mails.filter((mail) => mail.includes(`metrics-refused on ${name}`))
+  await early!.node.http().call('/metrics', {})
+  await eventually("a follower's alert", async () => mailed(early!).length > 0)
+  // A second mail follows the record of the first.
+  await leader!.node.http().call('/metrics', {})
+  await eventually("the leader's alert", async () => mailed(leader!).length > 0)
+
+  await leader!.node.stop()
+  await cluster.writesWithout(leader!.node)
+  await late!.node.http().call('/metrics', {})
+  await eventually('an alert after the failover', async () => mailed(late!).length > 0)
+  const { alerts } = await cluster.api(late!.node).alerts.list.query()
+  expect(alerts).toContainEqual(expect.objectContaining({ code: 'metrics-refused', node: early!.name }))
+  expect([leader!, early!, late!].map((each) => mailed(each).length)).toEqual([1, 1, 1])
+})

@@ -1,0 +1,154 @@
+/** The alerts of all nodes, pending approvals, and the rules that send notifications. */
+import * as z from 'zod'
+import type { Caller } from './calls.ts'
+import { idSchema, lineSchema } from './names.ts'
+import type { Alert } from './overview.ts'
+import { pushCaSchema } from './tokens.ts'
+
+export const alertLimits = {
+  rules: 20,
+  recipients: 20,
+  mutes: 500,
+  muteMinutes: 30 * 24 * 60,
+  delaySeconds: 3600,
+  /** Resolved alerts that a node lists, and for how long. */
+  resolved: 100,
+  resolvedMs: 7 * 24 * 3_600_000,
+  /** Pending approvals of one kind that are listed by name. */
+  namedApprovals: 20,
+} as const
+
+export const alertLevels = ['info', 'warning', 'alert'] as const satisfies Alert['level'][]
+export const severity = (level: Alert['level']): number => alertLevels.indexOf(level)
+
+/** A code without its suffix: `device-offline` of `device-offline:d_0m…`. */
+export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
+
+const facilityCodes: ReadonlySet<string> = new Set(['backup-missing', 'device-offline', 'devices-offline'])
+
+/** Whether the alert is about the whole facility. The leader raises it, so its node changes with the leader. */
+export const isFacilityAlert = (code: string): boolean => facilityCodes.has(baseCode(code))
+
+/** Identifies an alert within the facility, also across a change of leader. */
+export const alertKey = ({ node, code }: { node: string; code: string }): string =>
+  isFacilityAlert(code) ? code : `${node} ${code}`
+
+export const alertCodeSchema = z.string().regex(/^[^\s\p{C}]{1,120}$/u, 'is not an alert code')
+
+export interface NodeAlert extends Alert {
+  /** Name of the node that the alert is about. */
+  node: string
+  mutedUntil: number | null
+}
+
+export interface ResolvedAlert extends Alert {
+  node: string
+  /** When the answering node last saw it open. */
+  resolvedAt: number
+}
+
+/** Something that the caller's role can decide. */
+export type PendingApproval =
+  | { kind: 'devices' | 'quarantined-files'; count: number }
+  | { kind: 'factor-reset' | 'account-confirmation'; personId: string; displayName: string }
+
+export interface AlertList {
+  /** Open alerts, the most severe first. */
+  alerts: NodeAlert[]
+  /** Connected nodes whose alerts are unknown, because they did not answer or run a version before 0.3.0. */
+  unknownNodes: string[]
+  approvals: PendingApproval[]
+}
+
+export const alertMute = z.object({
+  node: lineSchema(120).min(1),
+  code: alertCodeSchema,
+  /** 0 unmutes. */
+  minutes: z.int().min(0).max(alertLimits.muteMinutes),
+})
+export type AlertMute = z.infer<typeof alertMute>
+
+/** Unlike `z.email()`, it accepts a domain without a dot, which isolated sites use. */
+export const mailAddressSchema = z
+  .string()
+  .trim()
+  .max(254)
+  .regex(/^[\w.%+=-]+@[a-z\d]([a-z\d.-]*[a-z\d])?$/i, 'must be a mail address such as ops@example.internal')
+
+export const recipientsSchema = z.array(mailAddressSchema).min(1).max(alertLimits.recipients)
+
+export const alertRule = z.object({
+  name: lineSchema(60).min(1),
+  minLevel: z.enum(alertLevels),
+  /** An alert is sent once it has lasted this long, and its all-clear once it has been gone this long. */
+  delaySeconds: z.int().min(0).max(alertLimits.delaySeconds),
+  target: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('channel'), channel: idSchema }),
+    z.object({ kind: z.literal('mail'), to: recipientsSchema }),
+  ]),
+})
+export type AlertRule = z.infer<typeof alertRule> & { id: string }
+
+/** The `version` of the `AlertConfig` that the change is based on. */
+const versioned = z.object({ version: z.int().min(0) })
+
+/** Without `id`, it adds a rule. */
+export const alertRuleSave = versioned.extend({ id: idSchema.optional(), rule: alertRule })
+export type AlertRuleSave = z.infer<typeof alertRuleSave>
+
+export const alertRuleRemove = versioned.extend({ id: idSchema })
+export type AlertRuleRemove = z.infer<typeof alertRuleRemove>
+
+export const mailRelay = z.object({
+  host: z
+    .string()
+    .trim()
+    .max(253)
+    .regex(/^[a-z\d:][a-z\d.:-]*$/i, 'must be a host name or an IP address'),
+  port: z.int().min(1).max(65_535),
+  security: z.enum(['starttls', 'tls', 'none']),
+  /** PEM certificates to trust in addition to the default CAs. */
+  ca: pushCaSchema.nullable(),
+  from: mailAddressSchema,
+  user: lineSchema(200).min(1).nullable(),
+})
+export type MailRelay = z.infer<typeof mailRelay>
+
+export const mailRelaySet = versioned.extend({
+  /** Null removes the relay. */
+  relay: mailRelay.nullable(),
+  /** Absent: the stored password stays, provided that only `from` changes. */
+  password: z.string().min(1).max(500).optional(),
+})
+export type MailRelaySet = z.infer<typeof mailRelaySet>
+
+export interface AlertRuleView extends Omit<AlertRule, 'target'> {
+  target:
+    | { kind: 'mail'; to: string[] }
+    /** `channel` is null if the caller is not a member. */
+    | { kind: 'channel'; channel: { id: string; name: string } | null }
+}
+
+export interface AlertConfig {
+  version: number
+  rules: AlertRuleView[]
+  relay: MailRelay | null
+  /** Channels in which the caller may post. */
+  channels: { id: string; name: string }[]
+}
+
+/** The code of the alert that is open while a rule cannot deliver. */
+export const deliveryAlertCode = (ruleId: string): string => `alert-delivery:${ruleId}`
+
+export interface AlertsApi {
+  list(caller: Caller): Promise<AlertList>
+  /** The newest first. */
+  resolved(): ResolvedAlert[]
+  mute(value: AlertMute, caller: Caller): Promise<void>
+  config(caller: Caller): AlertConfig
+  saveRule(value: AlertRuleSave, caller: Caller): Promise<AlertConfig>
+  removeRule(value: AlertRuleRemove, caller: Caller): Promise<AlertConfig>
+  setRelay(value: MailRelaySet, caller: Caller): Promise<AlertConfig>
+  /** Sends a test notification from the node that receives the call. */
+  test(value: { id: string }, caller: Caller): Promise<void>
+}

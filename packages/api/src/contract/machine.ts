@@ -1,0 +1,108 @@
+/** The machine that a node runs on: network cards, time servers and power. Only the appliance can change them. */
+import * as z from 'zod'
+import type { Caller } from './calls.ts'
+import { type NodeTarget, nodeTarget } from './nodes.ts'
+import type { TimeView } from './time.ts'
+
+/** A network change is reverted unless it is confirmed within this time. */
+export const confirmWithinMs = 60_000
+
+export const machineLimits = { cards: 32, addresses: 4, dnsServers: 3, routes: 16, timeServers: 8 } as const
+
+// The patterns keep line breaks out of systemd's files. The node checks that the addresses are valid and fit together.
+const ipAddress = z.string().regex(/^[\da-f:.]{2,45}$/i, 'must be an IP address, such as 10.0.0.1')
+const withPrefix = (example: string) =>
+  z.string().regex(/^[\da-f:.]{2,45}\/\d{1,3}$/i, `must include a prefix length, such as ${example}`)
+const version = z.string().max(64)
+
+export const cardSettingsSchema = z.strictObject({
+  /** Identifies the card, because its name can change with a kernel update. */
+  mac: z.string().regex(/^([\da-f]{2}:){5}[\da-f]{2}$/, 'must be a MAC address in lower case'),
+  mode: z.enum(['dhcp', 'static', 'off']),
+  /** Static mode only. */
+  addresses: z.array(withPrefix('10.0.0.5/24')).max(machineLimits.addresses),
+  /** Static mode only. */
+  gateway: ipAddress.nullable(),
+  /** 802.1Q VLAN ID; null: untagged. */
+  vlan: z.int('must be a number').min(1, 'must be 1 to 4094').max(4094, 'must be 1 to 4094').nullable(),
+  /** With DHCP, these replace the servers of the lease. */
+  dns: z.array(ipAddress).max(machineLimits.dnsServers),
+  routes: z
+    .array(z.strictObject({ destination: withPrefix('10.8.0.0/16'), gateway: ipAddress }))
+    .max(machineLimits.routes),
+})
+export type CardSettings = z.infer<typeof cardSettingsSchema>
+
+/** A card that is not listed uses DHCP. */
+export const networkSettingsSchema = z.array(cardSettingsSchema).max(machineLimits.cards)
+
+export const timeServersSchema = z
+  .array(z.string().regex(/^[\da-z:][\da-z:.-]{0,252}$/i, 'must be an IP address or a host name'))
+  .max(machineLimits.timeServers)
+
+export const powerActionSchema = z.enum(['reboot', 'shutdown'])
+export type PowerAction = z.infer<typeof powerActionSchema>
+
+export const networkChange = nodeTarget.extend({ version, cards: networkSettingsSchema })
+export const networkDecision = nodeTarget.extend({ id: z.string().max(64) })
+export const networkToken = z.object({ token: z.string().max(64) })
+export const timeServersChange = nodeTarget.extend({ version, servers: timeServersSchema })
+export const powerInput = nodeTarget.extend({ action: powerActionSchema })
+
+export type MachinePlatform = 'appliance' | 'debian' | 'container' | 'kubernetes' | 'other'
+
+export interface NetworkCard {
+  name: string
+  mac: string
+  hasLink: boolean
+  /** In Mbit/s; null: unknown. */
+  speed: number | null
+  /** The addresses in use, with prefix length. */
+  addresses: string[]
+}
+
+export interface NetworkView {
+  platform: MachinePlatform
+  /** While a change is pending, `settings` are the pending ones. They are null except on the appliance. */
+  cards: (NetworkCard & { settings: CardSettings | null })[]
+  /** Detects concurrent edits. */
+  version: string
+  /** One static address applies to every card, as set by 0.1.0, 0.2.0 or a set-up file that names no card. */
+  hasSharedAddress: boolean
+  /** The latest change since the machine booted. */
+  change: {
+    id: string
+    state: 'pending' | 'confirmed' | 'reverted' | 'failed'
+    /** A pending change can be confirmed once it is in effect. */
+    isApplied: boolean
+    remainingMs: number
+    problem: string | null
+  } | null
+}
+
+export interface TimeServersView {
+  platform: MachinePlatform
+  /** The configured servers; empty except on the appliance. */
+  servers: string[]
+  /** Detects concurrent edits. */
+  version: string
+  /** The server that is being polled, which may come from DHCP; null: none or unknown. */
+  current: string | null
+  status: TimeView['timeServer']
+  /** The machine's clock. */
+  clock: number
+}
+
+export interface MachineApi {
+  network(target: NodeTarget): Promise<NetworkView>
+  /** Returns before the change takes effect, because it may end the caller's connection. */
+  changeNetwork(change: z.infer<typeof networkChange>, caller: Caller): Promise<{ id: string; token: string }>
+  confirmNetwork(decision: z.infer<typeof networkDecision>, caller: Caller): Promise<void>
+  /** Confirms with the token from `changeNetwork`, because the session cookie is not sent to a new address. */
+  confirmNetworkByToken(input: z.infer<typeof networkToken>): Promise<{ node: string }>
+  revertNetwork(decision: z.infer<typeof networkDecision>, caller: Caller): Promise<void>
+  timeServers(target: NodeTarget): Promise<TimeServersView>
+  setTimeServers(change: z.infer<typeof timeServersChange>, caller: Caller): Promise<TimeServersView>
+  platform(target: NodeTarget): Promise<MachinePlatform>
+  power(input: z.infer<typeof powerInput>, caller: Caller): Promise<void>
+}

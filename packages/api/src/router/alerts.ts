@@ -1,0 +1,20 @@
+import { alertMute, alertRuleRemove, alertRuleSave, mailRelaySet } from '../contract/alerts.ts'
+import { idInput } from '../contract/calls.ts'
+import { procedure, router } from './trpc.ts'
+
+export const alerts = router({
+  list: procedure.query(({ ctx }) => ctx.services.alerts.list(ctx.caller)),
+  resolved: procedure.query(({ ctx }) => ctx.services.alerts.resolved()),
+  mute: procedure.input(alertMute).mutation(({ ctx, input }) => ctx.services.alerts.mute(input, ctx.caller)),
+  config: procedure.query(({ ctx }) => ctx.services.alerts.config(ctx.caller)),
+  saveRule: procedure
+    .input(alertRuleSave)
+    .mutation(({ ctx, input }) => ctx.services.alerts.saveRule(input, ctx.caller)),
+  removeRule: procedure
+    .input(alertRuleRemove)
+    .mutation(({ ctx, input }) => ctx.services.alerts.removeRule(input, ctx.caller)),
+  setRelay: procedure
+    .input(mailRelaySet)
+    .mutation(({ ctx, input }) => ctx.services.alerts.setRelay(input, ctx.caller)),
+  test: procedure.input(idInput).mutation(({ ctx, input }) => ctx.services.alerts.test(input, ctx.caller)),
+})

@@ -1,0 +1,8 @@
+import { nodeChartsQuery } from '../contract/node-status.ts'
+import { nodeTarget } from '../contract/nodes.ts'
+import { procedure, router } from './trpc.ts'
+
+export const nodeStatus = router({
+  get: procedure.input(nodeTarget).query(({ ctx, input }) => ctx.services.nodeStatus.get(input)),
+  charts: procedure.input(nodeChartsQuery).query(({ ctx, input }) => ctx.services.nodeStatus.charts(input)),
+})
