@@ -37,6 +37,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'alert-delivery': 'operating/monitoring#notifications',
   backup: 'operating/backup',
   'backup-copy': 'operating/backup#copy-backups-to-a-server-or-another-node',
+  'backup-copy-overdue': 'operating/backup#copy-backups-to-a-server-or-another-node',
   'backup-missing': 'operating/backup#set-up-backups',
   'backup-stick': 'operating/backup',
   chain: 'operating/cluster#check-the-status',

@@ -24,7 +24,12 @@ export const severity = (level: Alert['level']): number => alertLevels.indexOf(l
 /** A code without its suffix: `device-offline` of `device-offline:d_0m…`. */
 export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 
-const facilityCodes: ReadonlySet<string> = new Set(['backup-missing', 'device-offline', 'devices-offline'])
+const facilityCodes: ReadonlySet<string> = new Set([
+  'backup-copy-overdue',
+  'backup-missing',
+  'device-offline',
+  'devices-offline',
+])
 
 /** Whether the alert is about the whole facility. The leader raises it, so its node changes with the leader. */
 export const isFacilityAlert = (code: string): boolean => facilityCodes.has(baseCode(code))

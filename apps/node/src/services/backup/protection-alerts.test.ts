@@ -1,3 +1,4 @@
+import { alertKey } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
 import { Alerts } from '../../platform/alerts.ts'
 import { systemClock } from '../../platform/clock.ts'
@@ -22,7 +23,7 @@ test.each<[string, Partial<Protection>, string[]]>([
   ['no backup after 1 hour', { now: hourMs }, ['backup-missing']],
   ['a follower', { now: hourMs, leads: false }, []],
   ['a recent copy', { ...copying, now: 47 * hourMs }, []],
-  ['an overdue copy', { ...copying, now: 49 * hourMs }, ['backup-copy']],
+  ['an overdue copy', { ...copying, now: 49 * hourMs }, ['backup-copy-overdue']],
   ['an old copy without a schedule', { ...copying, now: 49 * hourMs, schedule: { kind: 'off' } }, []],
   ['a failed copy on a follower', { ...copying, leads: false, copyProblem: 'Full.' }, ['backup-copy']],
 ])('%s', (_name, change, codes) => {
@@ -33,4 +34,15 @@ test.each<[string, Partial<Protection>, string[]]>([
   )
   updateProtectionAlerts(alerts, fresh)
   expect(alerts.list()).toEqual([])
+})
+
+test('an overdue copy stays the same alert after a leader change, and a failed copy belongs to its node', () => {
+  const keys = (node: string, change: Partial<Protection>) => {
+    const alerts = new Alerts(systemClock)
+    updateProtectionAlerts(alerts, { ...fresh, ...copying, now: 49 * hourMs, ...change })
+    return alerts.list().map(({ code }) => alertKey({ node, code }))
+  }
+  expect(keys('a', {})).toHaveLength(1)
+  expect(keys('c', {})).toEqual(keys('a', {}))
+  expect(keys('c', { copyProblem: 'Full.' }).toSorted()).toEqual([...keys('a', {}), 'c backup-copy'])
 })

@@ -23,7 +23,11 @@ export interface Protection {
 }
 
 export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, state: Protection): void {
-  const messages = { 'backup-missing': missing(state), 'backup-copy': notCopied(state) }
+  const messages = {
+    'backup-missing': missing(state),
+    'backup-copy': copyFailed(state),
+    'backup-copy-overdue': copyOverdue(state),
+  }
   for (const [code, message] of Object.entries(messages)) {
     if (message === null) alerts.clear(code)
     else alerts.raise('warning', code, message)
@@ -35,12 +39,15 @@ function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): string
   return `The facility has no backup. ${hasKey ? 'Create one now.' : 'Create a backup key to start daily backups.'}`
 }
 
-function notCopied({ now, leads, schedule, target, copiedAt, copyProblem }: Protection): string | null {
-  if (target === null) return null
-  const location = targetLocation(target)
-  if (copyProblem !== null) return `The latest backup was not copied to ${location}. ${copyProblem}`
-  if (!leads || schedule.kind === 'off') return null
+function copyFailed({ target, copyProblem }: Protection): string | null {
+  if (target === null || copyProblem === null) return null
+  return `The latest backup was not copied to ${targetLocation(target)}. ${copyProblem}`
+}
+
+/** Independent of this node's failures, so that every leader reaches the same result. */
+function copyOverdue({ now, leads, schedule, target, copiedAt }: Protection): string | null {
+  if (target === null || !leads || schedule.kind === 'off') return null
   const overdueHours = 2 * (schedule.kind === 'daily' ? 24 : schedule.every)
   if (now - copiedAt <= overdueHours * hourMs) return null
-  return `The backup copy on ${location} is overdue: none is newer than ${overdueHours} hours. Check the backups and the target.`
+  return `The backup copy on ${targetLocation(target)} is overdue: none is newer than ${overdueHours} hours. Check the backups and the target.`
 }
