@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto'
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
@@ -247,6 +255,21 @@ describe('the folder', () => {
     ])
     await retain(folder, { nodeId: facility.nodeId, facility: 'Mill', keep: 1 })
     expect(readdirSync(folder)).toHaveLength(3)
+  })
+
+  test.each(['Mill', 'Copy Shop'])('%s: copies in a shared folder do not count as backups', async (name) => {
+    const folder = facility.folder(`copies of ${name}`)
+    const node = { id: facility.nodeId, name: 'mill-1' }
+    const about = { facility: name, node, version: '0.0.1', recipient: facility.key.recipient }
+    const files: string[] = []
+    for (const day of [1, 2, 3]) {
+      const createdAt = Date.UTC(2026, 2, day)
+      const { file } = await facility.create({ folder, about: { ...about, createdAt }, keep: 2 })
+      copyFileSync(join(folder, file), join(folder, `copy-${file}`))
+      files.push(file)
+    }
+    const expected = [...files.slice(1), ...files.map((file) => `copy-${file}`)]
+    expect(readdirSync(folder).toSorted()).toEqual(expected.toSorted())
   })
 
   test('regression: backups from a clock that was ahead do not push out the one that was just made', async () => {

@@ -6,7 +6,7 @@ import { syncFolder } from '../../platform/files.ts'
 import { removeGently } from '../../platform/gentle-removal.ts'
 import type { Proofs } from '../../state/apply/backup.ts'
 import { contentOf, filesFolder } from './backup-files.ts'
-import { type About, backupBounds, backupSuffix, laterFirst } from './format.ts'
+import { type About, backupBounds, backupSuffix, isNodeCopy, laterFirst } from './format.ts'
 import { readHead } from './read-backup.ts'
 
 /** A backup that is being written, or deleted; its owner removes it at its next start, and the files beside it. */
@@ -79,7 +79,7 @@ interface Retention {
   isInUse?: ((name: string) => boolean) | undefined
 }
 
-/** Removes the oldest backups that this node made of this facility, but for the newest `keep`. */
+/** Removes the oldest backups that this node made of this facility, but for the newest `keep`. `copyBackup` prunes their copies. */
 export async function retain(
   folder: string,
   { nodeId, facility, keep, made, isInUse }: Retention,
@@ -88,7 +88,7 @@ export async function retain(
   for (const name of await namesIn(folder)) {
     if (!name.endsWith(backupSuffix) || name.startsWith('.')) continue
     const head = await readHead(join(folder, name)).catch(() => null)
-    if (head?.about.node.id === nodeId && head.about.facility === facility)
+    if (head?.about.node.id === nodeId && head.about.facility === facility && !isNodeCopy(name, head.about))
       own.push({ name, about: head.about })
   }
   const over = own

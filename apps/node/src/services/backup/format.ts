@@ -122,6 +122,13 @@ export function backupFileName({
   return `${plain(facility, 'facility')}-${plain(node.name, 'node')}-${time}${backupSuffix}`
 }
 
+/** Marks the copies that a node stores as a backup target, and keeps the sender away from that node's own backups. */
+export const copyPrefix = 'copy-'
+
+/** The prefix alone is not enough, because a facility's name may begin with "copy". */
+export const isNodeCopy = (name: string, about: About): boolean =>
+  name.startsWith(copyPrefix + backupFileName(about).slice(0, -backupSuffix.length))
+
 function plain(text: string, otherwise: string): string {
   const words = text
     .normalize('NFKD')

@@ -8,12 +8,11 @@ import { diskLevel, diskSpace } from '../../../platform/disk.ts'
 import { ensureDir, syncFolder } from '../../../platform/files.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
 import type { NodeCalls } from '../../nodes/node-calls.ts'
+import { copyPrefix } from '../format.ts'
 import { type RemoteFile, type RemoteFolder, targetFullText } from './remote-folder.ts'
 
 /** In Base64, a chunk stays below the 256 KB of a node call. */
 const chunkBytes = 128 * 1024
-/** Keeps the sender away from the receiver's own backups. */
-const copyPrefix = 'copy-'
 
 const name = z.string().regex(/^[a-z0-9][A-Za-z0-9.-]{0,199}$/)
 const requestSchema = z.discriminatedUnion('do', [
