@@ -20,6 +20,7 @@ import {
 import { ConfigError } from '../../config/errors.ts'
 import { fromText, mergeLayers, valueSchema, withClusterAddress } from '../../config/load-config.ts'
 import type { SettingsFile, StoredSettings } from '../../config/settings-file.ts'
+import type { UpdateJournal } from '../../machine/update-state.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { Turns } from '../../platform/turns.ts'
 import type { InputPorts } from '../intake/input-ports.ts'
@@ -31,6 +32,7 @@ const maxWaitingChanges = 16
 export interface LocalSettingsOptions {
   config: Config
   settingsFile: SettingsFile
+  updates: Pick<UpdateJournal, 'current'>
   logger: Logger
   /** Null on an edge node. */
   inputs: Pick<InputPorts, 'change'> | null
@@ -75,6 +77,11 @@ export class LocalSettings {
     const key = configKeys.find((each) => each === name)
     if (key === undefined)
       throw new HoldfastError('not-found', `There is no setting ${name}. Settings: ${configKeys.join(', ')}.`)
+    if (this.#o.updates.current()?.phase === 'trial')
+      throw new HoldfastError(
+        'busy',
+        'The node is running an update on trial. Change its settings after the update is confirmed.',
+      )
     using _turn = await this.#turns.take('file')
     const stored = await this.#o.settingsFile.read().catch(rejectInvalid)
     const before = this.#row(key, stored)

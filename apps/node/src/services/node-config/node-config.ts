@@ -16,11 +16,14 @@ import {
 } from '@holdfast/api/contract/node-config'
 import * as z from 'zod'
 import type { Config } from '../../config/config.ts'
+import { readEnvironment } from '../../config/env.ts'
 import type { SettingsFile } from '../../config/settings-file.ts'
 import type { DataFolder } from '../../data/data-folder.ts'
 import type { NodeValues } from '../../data/node-values.ts'
 import type { Part, Parts } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
+import { appliancePaths } from '../../machine/paths.ts'
+import { UpdateJournal } from '../../machine/update-state.ts'
 import { lanAddresses } from '../../platform/addresses.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -70,6 +73,7 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
   const { config, platform, folder, directory, values, nodeCalls, parts } = options
   const settings = new LocalSettings({
     ...options,
+    updates: new UpdateJournal(appliancePaths(readEnvironment().machineRoot).update),
     inputs: intake?.ports ?? null,
     connections: () => parts.status().connections,
     facts: () => ({
