@@ -84,6 +84,7 @@ export async function edge(
   const web: Web = new Web(shared, { listeningSockets, home: requests })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
+  const nodeConfig = nodeConfigPart(shared, null)
   const list = [
     edgeClock(host),
     edgeMachinePart(shared),
@@ -98,10 +99,10 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
-    nodeConfigPart(shared, null),
+    nodeConfig,
     devicesPart(shared),
     overviewPart(shared),
-    ...diagnosticsParts(shared),
+    ...diagnosticsParts({ ...shared, nodeConfig }),
     web,
     gateway,
     certificatesPart(shared, trust),

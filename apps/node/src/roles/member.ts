@@ -110,6 +110,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = () =>
     clientAddresses(core.directory, folder.identity.nodeId, (id) => cluster.log.reports.alive(id))
+  const nodeConfig = nodeConfigPart(shared, intake)
   parts.use([
     new Timekeeper(core),
     machinePart(shared),
@@ -136,13 +137,13 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     files,
     fileCopies,
     intake,
-    nodeConfigPart(shared, intake),
+    nodeConfig,
     devicesPart(shared),
     new ConnectionRecorder(shared),
     new OfflineAlerts(shared),
     new SettingsService(shared),
     overviewPart(shared),
-    ...diagnosticsParts(shared),
+    ...diagnosticsParts({ ...shared, nodeConfig }),
     new Retention(shared),
     backupsPart(backups),
     updates,

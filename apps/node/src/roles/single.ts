@@ -102,6 +102,7 @@ export function single({
   const processes = processesPart(shared, copies)
   const web: Web = new Web(shared, { listeningSockets, files, backups, edges, processes })
   const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
+  const nodeConfig = nodeConfigPart(shared, intake)
   const list = [
     new Timekeeper(core),
     machinePart(shared),
@@ -127,13 +128,13 @@ export function single({
     lost,
     files,
     intake,
-    nodeConfigPart(shared, intake),
+    nodeConfig,
     devicesPart(shared),
     new ConnectionRecorder(shared),
     new OfflineAlerts(shared),
     new SettingsService(shared),
     overviewPart(shared),
-    ...diagnosticsParts(shared),
+    ...diagnosticsParts({ ...shared, nodeConfig }),
     new Retention(shared),
     backupsPart(backups),
     new SetupRestore({

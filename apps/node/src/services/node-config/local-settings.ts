@@ -59,6 +59,10 @@ export class LocalSettings {
     this.#running = { ...options.config }
   }
 
+  effective(): Config {
+    return { ...this.#running }
+  }
+
   async list(): Promise<Pick<NodeConfigView, 'settings' | 'fileError'>> {
     const rows = (stored: StoredSettings | null) => configKeys.map((key) => this.#row(key, stored))
     try {

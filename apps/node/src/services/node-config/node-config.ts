@@ -59,11 +59,17 @@ const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().m
 
 type Inputs = Pick<Intake, 'ports' | 'activity'>
 
+export interface NodeConfigPart extends Part {
+  /** The settings that this node uses now. */
+  effective(): Config
+}
+
 /** @param intake null on an edge node, which only answers the core's calls */
-export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null): Part {
+export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null): NodeConfigPart {
   const operations = defineOperations(options, intake)
   return {
     name: 'node-config',
+    effective: operations.effective,
     api: intake === null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
   }
 }
@@ -111,6 +117,7 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
   const change = settingChange.extend({ client: z.string().max(64).nullable() })
   const token = z.object({ token: storedTokenSchema.nullable() })
   return {
+    effective: () => settings.effective(),
     get: nodeCalls.define('config.get', z.object({}), get),
     inputs: nodeCalls.define('config.inputs', z.object({}), inputs),
     set: nodeCalls.define('config.set', change, ({ client, ...wanted }) => settings.set(wanted, client)),

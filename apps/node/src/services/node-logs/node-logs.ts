@@ -3,18 +3,18 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { logQuery, type SupportReport } from '@holdfast/api/contract/node-logs'
 import * as z from 'zod'
-import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Part } from '../../data/part.ts'
 import { logsFolder } from '../../platform/log-files.ts'
 import { version } from '../../platform/version.ts'
 import { callerActor } from '../../state/commands.ts'
+import type { NodeConfigPart } from '../node-config/node-config.ts'
 import { NodeStatus, type NodeStatusOptions } from '../node-status/node-status.ts'
 import type { NodeCalls } from '../nodes/node-calls.ts'
 import { readLog } from './read-log.ts'
 
 interface NodeLogsOptions extends Pick<Authority, 'folder' | 'logger' | 'proposer'> {
-  config: Config
+  nodeConfig: Pick<NodeConfigPart, 'effective'>
   nodeCalls: NodeCalls
   nodeStatus: NodeStatus
 }
@@ -26,7 +26,7 @@ export function diagnosticsParts(options: NodeStatusOptions & Omit<NodeLogsOptio
 }
 
 /** Serves the log and the support report of any node. */
-function nodeLogsPart(options: NodeLogsOptions): Part {
+export function nodeLogsPart(options: NodeLogsOptions): Part {
   const { folder, logger, proposer, nodeCalls } = options
   const read = nodeCalls.define('logs.read', logQuery, (query) => readLog(logsFolder(folder.path), query))
   const report = nodeCalls.define('logs.supportReport', z.object({}), () => supportReport(options))
@@ -59,7 +59,7 @@ function nodeLogsPart(options: NodeLogsOptions): Part {
   }
 }
 
-async function supportReport({ config, nodeStatus }: NodeLogsOptions): Promise<SupportReport> {
+async function supportReport({ nodeConfig, nodeStatus }: NodeLogsOptions): Promise<SupportReport> {
   return {
     versions: {
       holdfast: version,
@@ -68,7 +68,7 @@ async function supportReport({ config, nodeStatus }: NodeLogsOptions): Promise<S
     },
     machine: { cpus: availableParallelism(), memoryBytes: totalmem(), loadAverage: loadavg() },
     // Settings hold no secrets, only the paths of secret files.
-    settings: { ...config },
+    settings: nodeConfig.effective(),
     ...(await nodeStatus.view()),
     charts: nodeStatus.charts('day'),
   }
