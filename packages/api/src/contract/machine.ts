@@ -91,6 +91,8 @@ export interface TimeServersView {
   status: TimeView['timeServer']
   /** The machine's clock. */
   clock: number
+  /** The latest change since the node started; null: none. */
+  change: { isPending: boolean; problem: string | null } | null
 }
 
 export interface MachineApi {
@@ -102,6 +104,7 @@ export interface MachineApi {
   confirmNetworkByToken(input: z.infer<typeof networkToken>): Promise<{ node: string }>
   revertNetwork(decision: z.infer<typeof networkDecision>, caller: Caller): Promise<void>
   timeServers(target: NodeTarget): Promise<TimeServersView>
+  /** On a slow machine, it returns while `change` is pending; `timeServers` then reports the result. */
   setTimeServers(change: z.infer<typeof timeServersChange>, caller: Caller): Promise<TimeServersView>
   platform(target: NodeTarget): Promise<MachinePlatform>
   power(input: z.infer<typeof powerInput>, caller: Caller): Promise<void>

@@ -1,5 +1,6 @@
 'use client'
 
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type TimeServersView, timeServersChange, timeServersSchema } from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -72,8 +73,15 @@ function ServersForm({ node, view }: { node: string; view: TimeServersView }) {
     isReadOnly: !may('machine.setTimeServers'),
     load: async () => valuesOf(await api.machine.timeServers.query({ node })),
     send: async (changed) => {
-      const saved = await api.machine.setTimeServers.mutate({ node, ...changed })
+      let saved = await api.machine.setTimeServers.mutate({ node, ...changed })
+      while (saved.change?.isPending) {
+        await new Promise((resolve) => setTimeout(resolve, refetchMs))
+        saved = await api.machine.timeServers.query({ node })
+      }
       queryClient.setQueryData(trpc.machine.timeServers.queryKey({ node }), saved)
+      if (saved.change?.problem) throw new HoldfastError('conflict', saved.change.problem)
+      if (saved.servers.join() !== [...new Set(changed.servers)].join())
+        throw new HoldfastError('busy', t`The machine has not saved the time servers. Try again.`)
       toasts.success(t`Time servers saved`)
       return valuesOf(saved)
     },

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type MachineRequest, reportStatus } from '../../machine/machine-request.ts'
 import { NetworkMachine, staticCard } from '../../machine/network/network-fixture.ts'
 import { setCards } from '../../machine/network/saved-network.ts'
+import { serveMachineRequest } from '../../machine/serve-machine-request.ts'
 import { LocalMachine } from './local-machine.ts'
 
 let machine: NetworkMachine
@@ -16,6 +17,7 @@ beforeEach(() => {
     clock: { now: () => 0 },
     interfaces: () => ({ eno1: [{ address: '10.0.0.5', cidr: '10.0.0.5/24', family: 'IPv4' } as never] }),
     isKubernetes: false,
+    answerTimeoutMs: 0,
     clusterAddress: () => clusterAddress,
     onNewAddresses: () => {},
   })
@@ -62,4 +64,16 @@ test('other platforms list their cards, and refuse changes', () => {
   writeFileSync(machine.paths.commandLine, 'ro\n')
   expect(local.network().cards[0]).toMatchObject({ name: 'eno1', addresses: ['10.0.0.5/24'], settings: null })
   expect(() => local.check({ do: 'power', id: 'a', action: 'reboot' }, null)).toThrow(/Only the appliance/)
+})
+
+test.each([
+  ['success', ['10.0.0.2'], null],
+  ['failure', [], 'systemctl failed'],
+])('time servers are pending until root reports its late %s', async (_name, servers, problem) => {
+  const { version } = await local.timeServers()
+  await local.submit({ do: 'time', id: 't', version, servers }, null)
+  expect((await local.timeServers()).change).toEqual({ isPending: true, problem: null })
+  const run = problem === null ? machine.run : () => Promise.reject(new Error(problem))
+  await serveMachineRequest({ ...machine, run })
+  expect(await local.timeServers()).toMatchObject({ servers, change: { isPending: false, problem } })
 })

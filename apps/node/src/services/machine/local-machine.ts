@@ -34,7 +34,10 @@ import { isBeingInstalled } from '../../machine/update-request.ts'
 import { lanAddresses } from '../../platform/addresses.ts'
 import type { Clock } from '../../platform/clock.ts'
 
-const answerTimeoutMs = 20_000
+/** Below the 30 s of a node call. */
+const defaultAnswerTimeoutMs = 20_000
+/** Exceeds TimeoutStartSec of holdfast-request.service, after which no answer can come. */
+const lastAnswerMs = 200_000
 const toolTimeoutMs = 3000
 const pollMs = 100
 const addressPollMs = 500
@@ -49,12 +52,15 @@ export interface LocalMachineOptions {
   /** The address at which the other members reach this node; null: it is not in a cluster. */
   clusterAddress: () => string | null
   onNewAddresses: () => void
+  /** For tests. */
+  answerTimeoutMs?: number
 }
 
 /** The daemon's view of its own machine. It changes nothing itself, but sends requests to root. */
 export class LocalMachine {
   readonly #o: LocalMachineOptions
   #isSubmitting = false
+  #timeRequest: { id: string; deadlineMs: number } | null = null
   #addressWatch: NodeJS.Timeout | undefined
 
   constructor(options: LocalMachineOptions) {
@@ -110,6 +116,8 @@ export class LocalMachine {
   async timeServers(): Promise<TimeServersView> {
     const { paths, run, clock } = this.#o
     const platform = this.platform()
+    // Read first, so that a finished change is never shown with the previous servers.
+    const change = this.#timeChange()
     const servers = platform === 'appliance' ? savedTimeServers(paths) : []
     const status = await timeServerState(run, clock.now())
     const query = ['show-timesync', '--property=ServerName', '--value']
@@ -122,7 +130,15 @@ export class LocalMachine {
       current: current.trim() || null,
       status,
       clock: clock.now(),
+      change,
     }
+  }
+
+  #timeChange(): TimeServersView['change'] {
+    if (this.#timeRequest === null) return null
+    const { answer } = machineStatus(this.#o.paths)
+    if (answer?.id === this.#timeRequest.id) return { isPending: false, problem: answer.problem }
+    return { isPending: monotonicMs() < this.#timeRequest.deadlineMs, problem: null }
   }
 
   /**
@@ -171,6 +187,8 @@ export class LocalMachine {
     this.#isSubmitting = true
     try {
       await requestMachine(this.#o.paths, request)
+      if (request.do === 'time')
+        this.#timeRequest = { id: request.id, deadlineMs: monotonicMs() + lastAnswerMs }
       if (request.do === 'network') this.#watchAddresses()
       else if (request.do !== 'revert') await this.#result(request)
     } finally {
@@ -179,6 +197,7 @@ export class LocalMachine {
   }
 
   async #result({ id, do: kind }: MachineRequest): Promise<void> {
+    const { answerTimeoutMs = defaultAnswerTimeoutMs } = this.#o
     for (
       const deadlineMs = monotonicMs() + answerTimeoutMs;
       monotonicMs() < deadlineMs;
@@ -194,6 +213,8 @@ export class LocalMachine {
       if (answer.problem === null) return
       throw new HoldfastError('conflict', answer.problem)
     }
+    // Root still applies the change, and `timeServers` reports it as pending.
+    if (kind === 'time') return
     throw new HoldfastError('busy', 'The machine has not answered yet. Reload the page to see the result.')
   }
 
