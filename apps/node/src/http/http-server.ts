@@ -89,10 +89,10 @@ export class HttpServer implements AsyncDisposable {
   /**
    * Listens.
    *
-   * @returns the TCP port, which differs from the setting when that is 0
+   * @returns the TCP port, which differs from the setting when that is 0, and the port from socket activation
    * @throws ListenError or CertificateError, each in one line that says how to fix it
    */
-  async start(): Promise<{ port: number }> {
+  async start(): Promise<{ port: number; managedPort: number | null }> {
     const { uiFolder, config } = this.#dependencies
     this.#ui = uiFolder === null ? null : await loadUiFiles(uiFolder)
     const server = this.#create()
@@ -104,7 +104,7 @@ export class HttpServer implements AsyncDisposable {
     server.on('error', (error) => this.#dependencies.logger.error({ err: error }, 'the HTTP server failed'))
     this.#upgrades.trpc.start()
     this.#admission.exchanges.start()
-    return { port: (server.address() as AddressInfo).port }
+    return { port: (server.address() as AddressInfo).port, managedPort: this.#managed.port }
   }
 
   /**

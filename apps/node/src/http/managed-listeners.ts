@@ -37,6 +37,12 @@ export class ManagedListeners {
     return listeners
   }
 
+  /** The TCP port of the first socket; null: there is none. */
+  get port(): number | null {
+    const address = this.#servers[0]?.address()
+    return typeof address === 'object' ? (address?.port ?? null) : null
+  }
+
   /** Takes no more connections; those that are open stay. */
   close(): void {
     for (const server of this.#servers) server.close()

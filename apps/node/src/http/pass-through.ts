@@ -28,6 +28,8 @@ export class PassThrough implements Part {
   readonly name = 'relay'
   /** The TCP port that it listens on; 0 before the start. */
   port = 0
+  /** The port from socket activation; null: none. */
+  managedPort: number | null = null
   readonly #o: PassThroughOptions
   readonly #sockets = new Set<Socket>()
   #server: Server | null = null
@@ -47,6 +49,7 @@ export class PassThrough implements Part {
     this.#server = server
     this.#managed = await ManagedListeners.start(listeningSockets, server, config)
     this.port = (server.address() as AddressInfo).port
+    this.managedPort = this.#managed.port
   }
 
   stop(): void {

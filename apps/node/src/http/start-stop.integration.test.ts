@@ -79,16 +79,16 @@ test('a node takes connections from the socket that the service manager opened, 
   expect(existsSync(activate), 'install it with: apt-get install systemd').toBe(true)
   const dataDir = await mkdtemp(join(tmpdir(), 'holdfast-socket-'))
   keepQuiet(dataDir)
-  const [managed = 0] = await freePorts(1)
+  const [managed = 0, own = 0] = await freePorts(2)
   const listen = [activate, '--listen', `127.0.0.1:${managed}`]
-  const daemon = new Daemon(dataDir, ['--port', '0', '--host', '127.0.0.1'], { within: listen })
+  const daemon = new Daemon(dataDir, ['--port', String(own), '--host', '127.0.0.1'], { within: listen })
   try {
     // The first connection starts the node, and waits for it.
     const ready = await answerOf(managed, '/readyz', daemon)
     expect(JSON.parse(ready)).toEqual({ ready: true, reason: null, cluster: null, joined: true })
     await daemon.started()
-    expect(daemon.port).not.toBe(managed)
-    expect(await answerOf(daemon.port, '/healthz', daemon)).toBe('ok\n')
+    expect(daemon.port, 'the port in the start-up message').toBe(managed)
+    expect(await answerOf(own, '/healthz', daemon)).toBe('ok\n')
     expect(await answerOf(managed, '/healthz', daemon)).toBe('ok\n')
     expect(await daemon.end('SIGTERM')).toBe(0)
     await expect(answerOf(managed, '/healthz', daemon)).rejects.toThrow()

@@ -61,6 +61,8 @@ export class Web implements Part {
   readonly committed: Listeners
   /** The TCP port that it listens on; 0 before the start. */
   port = 0
+  /** The port from socket activation; null: none. */
+  managedPort: number | null = null
   readonly hears = { certificates: () => this.#server?.reloadCertificate(this.#tls()) }
   readonly #o: WebOptions
   readonly #routes: WebRoutes
@@ -87,7 +89,8 @@ export class Web implements Part {
   async start(): Promise<void> {
     const { metricsTokenFile: file } = this.#o.config
     this.#server = this.#build(file === null ? null : await readSecretFile(file, 'the metrics token'))
-    const { port } = await this.#server.start()
+    const { port, managedPort } = await this.#server.start()
+    this.managedPort = managedPort
     this.port = port
   }
 

@@ -115,5 +115,10 @@ export async function edge(
     isGateway && loadTeller(log.peers, () => ({ ...gateway.status(), messages: 0 })),
   ]
   parts.use(list, config.services)
-  return { role: new Role(core, parts), port: shared.httpsPort, setupCode: async () => null }
+  return {
+    role: new Role(core, parts),
+    port: shared.httpsPort,
+    managedPort: () => web.managedPort,
+    setupCode: async () => null,
+  }
 }

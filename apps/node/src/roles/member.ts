@@ -174,5 +174,10 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     copies,
     new Announced(shared, copies),
   ])
-  return { role: new Role(core, parts), port: httpsPort, setupCode: async () => null }
+  return {
+    role: new Role(core, parts),
+    port: httpsPort,
+    managedPort: () => web.managedPort,
+    setupCode: async () => null,
+  }
 }

@@ -20,6 +20,8 @@ export interface NodeRole {
   role: Pick<Role, 'start' | 'stop'> & { core: Pick<Role['core'], 'folder'> }
   /** The HTTPS port, once it has started. */
   port(): number
+  /** The additional port from socket activation; null: none. */
+  managedPort?(): number | null
   /** The one-time code for the console; null once the node is set up. */
   setupCode(): Promise<string | null>
   /** Records that the machine was set back to a snapshot, where no other node would notice. */

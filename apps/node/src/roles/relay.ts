@@ -50,6 +50,7 @@ export async function relay(
       },
     },
     port: () => pass.port,
+    managedPort: () => pass.managedPort,
     setupCode: async () => null,
     caFingerprint: fingerprint(authorities()).colons,
   }

@@ -24,6 +24,7 @@ const startAgainStatus = 75
 
 export interface ServingNode {
   url: string
+  /** The port to open in a browser: the one from socket activation, if any. */
   port: number
   /** Address it listens on. */
   host: string
@@ -130,7 +131,7 @@ class Serving {
       // A port that was chosen stays the same over restarts.
       this.config = { ...config, port }
       const caFingerprint = node.caFingerprint ?? folder.caFingerprint.colons
-      return { port, caFingerprint, setupCode: await node.setupCode() }
+      return { port: node.managedPort?.() ?? port, caFingerprint, setupCode: await node.setupCode() }
     } catch (error) {
       await node.role.stop()
       throw error

@@ -167,6 +167,7 @@ export function single({
   return {
     role: new Role(core, parts),
     port: shared.httpsPort,
+    managedPort: () => web.managedPort,
     setBack: () => lost.setBack(),
     setupCode: async () => (setup.setUp ? null : await core.setupCode.open()),
   }
