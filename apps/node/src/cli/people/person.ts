@@ -290,7 +290,7 @@ async function confirm(name: string, flags: RemoteFlags & { yes?: boolean }): Pr
         `${changed} Use --yes if ${known} confirms that they chose the password at that time.`,
       )
     note(
-      `${changed} Check with the person now: whoever controls the account will be able to read all their older messages.`,
+      `${changed} Check with the person now: anyone with access to the account will be able to read all of their older messages.`,
     )
     const answer = await ask(`Did they choose the current password? Type the name ${known}: `)
     if (answer.trim() !== known)
