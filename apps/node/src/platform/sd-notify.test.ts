@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { createLogger } from './logger.ts'
 import { ServiceManager } from './sd-notify.ts'
 
@@ -62,4 +62,15 @@ test('without systemd, or with its tool missing, the service goes on', async () 
   })
   await broken.ready('Serving')
   await broken.stopping()
+})
+
+test('2 heartbeats are sent before the watchdog expires, so 1 may fail', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const watchdogMs = 30_000
+  await using service = new ServiceManager({ socket: '/nowhere', watchdogMs, logger, command: '/no/such' })
+  const alive = vi.fn(() => true)
+  await service.ready('Serving', alive)
+  vi.advanceTimersByTime(watchdogMs - 1)
+  expect(alive.mock.calls.length).toBeGreaterThanOrEqual(2)
 })
