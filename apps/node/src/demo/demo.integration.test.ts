@@ -51,9 +51,10 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
     await using demo = await visit(dataDir)
     const { api } = demo
     const status = await api.overview.status.query()
-    expect(status).toMatchObject({ facility: facilityName, people: people.length })
+    // One of the demo's accounts is a program.
+    expect(status).toMatchObject({ facility: facilityName, people: people.length - 1 })
     expect(status.messages).toBeGreaterThan(1500)
-    expect(status.devices).toEqual({ approved: 20, pending: 3 })
+    expect(status.devices).toMatchObject({ approved: 20, pending: 3, offlineWatched: 0 })
     expect((await api.devices.list.query({ status: 'revoked' })).total).toBe(3)
     expect((await api.groups.list.query({})).total).toBe(groups.length)
     expect((await api.channels.listAll.query({})).total).toBe(channels.length)
