@@ -85,7 +85,7 @@ export function AppShell(props: AppShellProps) {
       </MastheadMain>
       <MastheadContent>
         <div className="hf-masthead">
-          <div className="hf-place">{place}</div>
+          <div className={css.place}>{place}</div>
           <div className="hf-masthead-theme">
             <ThemeToggle />
           </div>

@@ -51,7 +51,7 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
     await using demo = await visit(dataDir)
     const { api } = demo
     const status = await api.overview.status.query()
-    // One of the demo's accounts is a program.
+    // One of the demo's accounts is a service account.
     expect(status).toMatchObject({ facility: facilityName, people: people.length - 1 })
     expect(status.messages).toBeGreaterThan(1500)
     expect(status.devices).toMatchObject({ approved: 20, pending: 3, offlineWatched: 0 })
