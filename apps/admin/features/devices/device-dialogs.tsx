@@ -42,7 +42,7 @@ interface DeviceDialogProps {
   onClose: () => void
 }
 
-/** Shows the approval code, because names are chosen by whoever enrols the device. */
+/** Shows the approval code, because the enrolling user can choose any device name. */
 export function ApproveDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
   const approve = async () => {
