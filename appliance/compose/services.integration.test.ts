@@ -14,7 +14,7 @@ import { createApi } from '@holdfast/api/client/api'
 import { connectNode } from '@holdfast/api/client/node'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { decodeGrantCode } from '../../apps/node/src/cluster/join-code.ts'
+import { decodeGrantCode } from '../../apps/node/src/cluster/join/join-code.ts'
 import { ask, upload } from '../../apps/node/test/file-client.ts'
 import { freePorts } from '../../apps/node/test/free-ports.ts'
 import {

@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { PackageService } from '../../apps/node/src/machine/package-node.ts'
+import { PackageService } from '../../apps/node/src/machine/debian/package-node.ts'
 import { type DebianMachine, until } from '../test/debian-machine.ts'
 import { flipBit } from '../test/flip-bit.ts'
 import { buildPackage, PackagedNode } from '../test/packaged-node.ts'

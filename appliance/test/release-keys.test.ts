@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { readBundle } from '../../apps/node/src/machine/bundle.ts'
-import { BundleWorkshop } from '../../apps/node/src/machine/bundle-fixture.ts'
+import { readBundle } from '../../apps/node/src/machine/bundle/bundle.ts'
+import { BundleWorkshop } from '../../apps/node/src/machine/bundle/bundle-fixture.ts'
 import { repoRoot } from './programs.ts'
 
 let workshop: BundleWorkshop

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
-import { SignatureError, verifiedContent } from '../../apps/node/src/machine/cms.ts'
+import { SignatureError, verifiedContent } from '../../apps/node/src/machine/bundle/cms.ts'
 import { repoRoot } from './programs.ts'
 
 /** Makes keys, then signs as `npm run appliance:stick` does, under the umask of most machines. */

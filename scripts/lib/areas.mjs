@@ -14,8 +14,8 @@ export const areas = [
   },
   {
     name: 'edge nodes',
-    sources: /\/(log\/follow|edges?|topology)[/.]|\b(edge|relay|courier|home)[\w-]*\.tsx?$/,
-    tests: /edge|relay|site|topology|detours|vlans|onward|home-requests/,
+    sources: /\/(edges?|enrolment|topology)[/.]|\b(edge|relay|courier|home)[\w-]*\.tsx?$/,
+    tests: /edge|relay|site|topology|detours|vlans|onward|core-requests/,
   },
   {
     name: 'cluster',

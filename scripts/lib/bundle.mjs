@@ -51,10 +51,10 @@ cpSync(join(root, 'apps/node/src/trust/common-passwords.bin'), join(bundle, 'com
 const threads = {
   'writer-thread': 'apps/node/src/log/writer-thread.ts',
   'reader-thread': 'apps/node/src/reader/reader-thread.ts',
-  'follow-thread': 'apps/node/src/log/follow/follow-thread.ts',
+  'edge-thread': 'apps/node/src/edge/edge-thread.ts',
   'hash-thread': 'apps/node/src/trust/hash-thread.ts',
   'audit-thread': 'apps/node/src/services/audit/audit-thread.ts',
-  'store-thread': 'apps/node/src/services/files/store-thread.ts',
+  'store-thread': 'apps/node/src/services/files/store/store-thread.ts',
   'snapshot-thread': 'apps/node/src/peer/snapshot-thread.ts',
   'backup-thread': 'apps/node/src/services/backup/backup-thread.ts',
   'restore-thread': 'apps/node/src/roles/restore/restore-thread.ts',

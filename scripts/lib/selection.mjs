@@ -33,8 +33,8 @@ export const runnerNames = [...checks, ...fullRunners, 'packages']
  */
 export const quickIntegration = [
   // One node.
-  'apps/node/src/http/cross-site.integration.test.ts',
-  'apps/node/src/http/endpoints.integration.test.ts',
+  'apps/node/src/http/server/cross-site.integration.test.ts',
+  'apps/node/src/http/server/endpoints.integration.test.ts',
   'apps/node/test/integration/api.integration.test.ts',
   'apps/node/test/integration/files.integration.test.ts',
   'apps/node/test/integration/hooks.integration.test.ts',

@@ -6,7 +6,7 @@
  */
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { BundleWorkshop } from '../src/machine/bundle-fixture.ts'
+import { BundleWorkshop } from '../src/machine/bundle/bundle-fixture.ts'
 import { furnishMachine, setInstalled } from '../src/machine/machine-fixture.ts'
 import { debianArchitecture } from '../src/machine/release.ts'
 

@@ -42,6 +42,7 @@ const layers = [
   ['data'],
   ['peer'],
   ['machine'],
+  ['edge'],
   ['log'],
   ['reader'],
   ['state'],

@@ -34,7 +34,7 @@ test('no file of the quick run uses a helper that needs root', () => {
 })
 
 test('a change selects the slow tests of its area and no others', () => {
-  const edge = slowTestsOf('apps/node/src/log/follow/follow-log.ts')
+  const edge = slowTestsOf('apps/node/src/edge/edge-log.ts')
   expect(edge).toContain('apps/node/test/integration/edge-faults.integration.test.ts')
   expect(edge).toContain('apps/admin/e2e/edges.spec.ts')
   expect(edge.filter((path) => /backup|audit|\.vm\./.test(path))).toEqual([])

@@ -22,8 +22,8 @@ export async function useGrant<Answer>(
 ): Promise<Answer> {
   const text = await readPassword({ file, flag: '--code-file', prompt: 'Grant code: ', what: 'code' })
   const [{ decodeGrantCode }, { askFacility }] = await Promise.all([
-    import('../cluster/join-code.ts'),
-    import('../cluster/ask-facility.ts'),
+    import('../cluster/join/join-code.ts'),
+    import('../cluster/join/ask-facility.ts'),
   ])
   const code = decodeGrantCode(text)
   const answer = await askFacility(code, ({ grants }) =>

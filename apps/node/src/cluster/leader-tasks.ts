@@ -3,7 +3,7 @@ import type { EtcdLog } from '../log/etcd/etcd-log.ts'
 import { raftUrl } from '../platform/addresses.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Directory } from '../state/directory.ts'
-import { SpaceRecovery } from './space-recovery.ts'
+import { SpaceRecovery } from './recovery/space-recovery.ts'
 
 const tickMs = 1000
 /** Ticks between compactions of the log. */

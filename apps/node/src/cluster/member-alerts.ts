@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
+import { unreturnedFile } from '../edge/link/protocol.ts'
 import { remedyOf } from '../log/etcd/etcd-remedy.ts'
-import { unreturnedFile } from '../log/follow/protocol.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
 const lookMs = 1000

@@ -3,7 +3,7 @@ import type { Authority } from '../data/authority.ts'
 import type { Part, Status } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import type { ClusterNode } from './cluster-node.ts'
-import { confirmationsOf } from './confirmations.ts'
+import { confirmationsOf } from './membership/confirmations.ts'
 
 /**
  * A node that started reads and shows what it has, also when too few of the others are there; but a program that restarts

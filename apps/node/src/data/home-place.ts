@@ -1,6 +1,6 @@
 /** Where an edge node belongs; kept in node.db, so that it is known before anything of the state is. */
 import * as z from 'zod'
-import { homeNodesSchema } from '../log/follow/relay-line.ts'
+import { homeNodesSchema } from '../edge/link/relay-link.ts'
 import type { NodeValues } from './node-values.ts'
 
 const homeSchema = z.object({

@@ -1,4 +1,4 @@
-import { clientAddresses } from '../cluster/client-addresses.ts'
+import { clientAddresses } from '../cluster/membership/client-addresses.ts'
 import type { Host } from '../data/host.ts'
 import type { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'

@@ -3,7 +3,7 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
 import { type Home, homeLine } from '../data/standing.ts'
-import type { LineState } from '../log/follow/follow-log.ts'
+import type { LineState } from '../edge/edge-log.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'

@@ -1,6 +1,6 @@
 import type { Part } from '../data/part.ts'
 import type { StateView } from '../data/state-view.ts'
-import type { TypingPeers } from '../services/edges/typing-peers.ts'
+import type { TypingPeers } from '../services/edges/link/typing-peers.ts'
 import type { MessagesService } from '../services/messages/messages.ts'
 import { ConversationFrames, type ConversationFramesOptions } from './conversation-frames.ts'
 import { Typing } from './typing.ts'

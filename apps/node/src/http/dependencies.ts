@@ -10,9 +10,9 @@ import type { TimeSlices } from '../platform/time-slices.ts'
 import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
-import type { HomeRequests } from './home-requests.ts'
-import type { ScrapeAlert } from './scrape-alert.ts'
-import type { ServiceRequests } from './service-requests.ts'
+import type { HomeRequests } from './proxy/core-requests.ts'
+import type { ServiceRequests } from './proxy/service-requests.ts'
+import type { ScrapeAlert } from './server/scrape-alert.ts'
 
 /** The settings that the HTTP server takes; see config.ts. */
 export type HttpConfig = Pick<

@@ -18,7 +18,7 @@ import { Budgets } from '../services/budgets/budgets.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../trust/ca.ts'
 import { permittedWith } from '../trust/name-constraints.ts'
 import type { ClientMeta, Credentials, HttpDependencies, TlsMaterial } from './dependencies.ts'
-import { HttpServer } from './http-server.ts'
+import { HttpServer } from './server/http-server.ts'
 
 export async function makeTls(facility = 'Test'): Promise<TlsMaterial> {
   const nowMs = Date.now()

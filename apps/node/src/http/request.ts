@@ -2,8 +2,8 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Origin } from '@holdfast/api/contract/calls'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
-import { httpBounds } from './bounds.ts'
-import { clientAddress } from './client-address.ts'
+import { httpBounds } from './limits/bounds.ts'
+import { clientAddress } from './server/client-address.ts'
 
 /** `__Host-` binds the cookie to this host, to HTTPS and to the whole site (RFC 6265bis, section 4.1.3.2). */
 const cookieName = '__Host-holdfast'

@@ -1,6 +1,6 @@
 /**
  * The authority between the nodes is replaced: a rotation. Its state is replicated, and every leader continues it
- * (cluster/rotation-steps.ts), so that it outlives any node. Per node:
+ * (cluster/key-rotation/rotation-steps.ts), so that it outlives any node. Per node:
  *
  *   waiting ──adopt──▶ adopted ──ask──▶ asked ──switch──▶ switched
  *      └─────────miss─────┴──▶ away ◀──miss──┘               ▲

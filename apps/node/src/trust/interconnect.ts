@@ -1,6 +1,6 @@
 /**
  * Keys between the nodes of a cluster. An authority of their own signs nothing else, so that no certificate of a device
- * or a browser ever opens etcd. It is replaced whenever a node is removed (cluster/rotation-steps.ts):
+ * or a browser ever opens etcd. It is replaced whenever a node is removed (cluster/key-rotation/rotation-steps.ts):
  *
  * - The one before vouches for the new one (`bridge`). A node shows that together with its certificate, so that the new
  *   certificate is accepted by members that accept only the old authority.

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createApi } from '@holdfast/api/client/api'
 import { expect, onTestFinished, test } from 'vitest'
-import { decodeGrantCode } from '../../src/cluster/join-code.ts'
+import { decodeGrantCode } from '../../src/cluster/join/join-code.ts'
 import { runCommand } from '../command.ts'
 import { sharedNode, testPassword } from '../harness.ts'
 

@@ -4,7 +4,7 @@ import { filesFolder, filesOf } from '../../services/backup/backup-files.ts'
 import type { About } from '../../services/backup/format.ts'
 import type { BackupHead } from '../../services/backup/read-backup.ts'
 import type { LostFiles } from '../../services/backup/restore-files.ts'
-import { contentSize } from '../../services/files/age-format.ts'
+import { contentSize } from '../../services/files/store/age-format.ts'
 import { count } from '../output.ts'
 
 type Made = Pick<About, 'files' | 'filesOmitted'>

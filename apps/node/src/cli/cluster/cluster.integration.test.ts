@@ -10,8 +10,8 @@ import { newPorts, portFlags, TestNodes } from '../../../test/cluster-harness.ts
 import { command } from '../../../test/command.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
 import { changeClusterDb, type Finished, holdfast } from '../../../test/node-process.ts'
+import { goOnAlone } from '../../machine/console/lost-majority.ts'
 import { LocalNode } from '../../machine/local-node.ts'
-import { goOnAlone } from '../../machine/lost-majority.ts'
 import { appliancePaths } from '../../machine/paths.ts'
 
 const address = '127.0.0.1'

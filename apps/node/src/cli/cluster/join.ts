@@ -46,7 +46,7 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
     throw new UsageError(
       `The join code is invalid: it must have 20 to ${joinCodeCharacters} characters. Create one on a cluster member: holdfast cluster invite`,
     )
-  const { joinCluster } = await import('../../cluster/join.ts')
+  const { joinCluster } = await import('../../cluster/join/join.ts')
   const joined = await joinCluster({
     dataDir: flags.data,
     code: code.data,

@@ -72,7 +72,7 @@ const ask = <Answer>(procedure: string, { data, port }: CourierFlags): Promise<A
 /** The node reads and writes the file in its own folder: it may not see the medium. */
 async function give({ data }: CourierFlags, file: string): Promise<void> {
   const { stat } = await import('node:fs/promises')
-  const { courierFile } = await import('../../log/follow/courier-file.ts')
+  const { courierFile } = await import('../../edge/courier/courier-file.ts')
   try {
     await copyIn(file, courierFile(data), process.getuid?.() === 0 ? await stat(data) : null)
   } catch (error) {
@@ -87,7 +87,7 @@ async function give({ data }: CourierFlags, file: string): Promise<void> {
 
 async function take({ data }: CourierFlags, file: string): Promise<void> {
   const { rm } = await import('node:fs/promises')
-  const { courierFile } = await import('../../log/follow/courier-file.ts')
+  const { courierFile } = await import('../../edge/courier/courier-file.ts')
   try {
     await copyOut(courierFile(data), file)
     await rm(courierFile(data))

@@ -94,14 +94,14 @@ async function openInputs(): Promise<void> {
 
 async function prepare(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { prepareMachine } = await import('../../machine/prepare.ts')
+  const { prepareMachine } = await import('../../machine/setup/prepare.ts')
   const { credentials } = readEnvironment()
   await prepareMachine({ paths: appliancePaths(), credentials, say })
 }
 
 async function join(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { joinUnattended } = await import('../../machine/join-unattended.ts')
+  const { joinUnattended } = await import('../../machine/setup/join-unattended.ts')
   const { LocalNode } = await import('../../machine/local-node.ts')
   const { isProvisional, lanAddresses } = await import('../../platform/addresses.ts')
   const paths = appliancePaths()
@@ -117,12 +117,12 @@ async function join(): Promise<void> {
 
 async function health(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { decideHealth, openPort } = await import('../../machine/health.ts')
+  const { decideHealth, openPort } = await import('../../machine/update/health.ts')
   const { appliancePort, LocalNode } = await import('../../machine/local-node.ts')
-  const { reboot, Slots } = await import('../../machine/rauc.ts')
+  const { reboot, Slots } = await import('../../machine/update/rauc.ts')
   const { runningSlot } = await import('../../machine/release.ts')
   const { runTool } = await import('../../machine/tools.ts')
-  const { UpdateJournal } = await import('../../machine/update-state.ts')
+  const { UpdateJournal } = await import('../../machine/update/update-state.ts')
   const paths = appliancePaths()
   const healthy = await decideHealth({
     node: new LocalNode(paths),
@@ -140,7 +140,7 @@ async function health(): Promise<void> {
 }
 
 async function showConsole(terminals: string[]): Promise<void> {
-  const { runConsole } = await import('../../machine/console.ts')
+  const { runConsole } = await import('../../machine/console/console.ts')
   const { appliancePaths } = await import('../../machine/paths.ts')
   const { backupMenu } = await import('../../services/backup/stick-menu.ts')
   await runConsole(terminals, [backupMenu(appliancePaths())])

@@ -35,7 +35,7 @@ async function take(source: string, flags: Clamav & { releaseRoot?: string }): P
 
 /** @returns a new folder with what the bundle brings */
 async function unpack(file: string, releaseRoot?: string): Promise<string> {
-  const { readBundle, extractSignatures } = await import('../../machine/bundle.ts')
+  const { readBundle, extractSignatures } = await import('../../machine/bundle/bundle.ts')
   const { appliancePaths } = await import('../../machine/paths.ts')
   const bundle = await readBundle(resolve(file), releaseRoot ?? appliancePaths().releaseRoot)
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-bundle-'))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BundleError } from '../../machine/bundle-errors.ts'
+import { BundleError } from '../../machine/bundle/bundle-errors.ts'
 import { CommandError } from '../errors.ts'
 import { checkRefusal, mustBeRoot } from './refusals.ts'
 

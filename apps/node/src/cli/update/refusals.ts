@@ -1,6 +1,6 @@
 /** What an update refuses on this machine, in the words of a command line. */
-import { BundleError } from '../../machine/bundle-errors.ts'
-import { noCertificateBecause } from '../../machine/bundle-file.ts'
+import { BundleError } from '../../machine/bundle/bundle-errors.ts'
+import { noCertificateBecause } from '../../machine/bundle/bundle-file.ts'
 import type { Release } from '../../machine/release.ts'
 import { CommandError } from '../errors.ts'
 

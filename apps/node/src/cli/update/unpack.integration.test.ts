@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { holdfast } from '../../../test/node-process.ts'
-import { BundleWorkshop } from '../../machine/bundle-fixture.ts'
+import { BundleWorkshop } from '../../machine/bundle/bundle-fixture.ts'
 import { debianArchitecture } from '../../machine/release.ts'
 
 const image = `holdfast_0.2.0_${debianArchitecture}.oci.tar`

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Command } from 'commander'
 import { readEnvironment } from '../../config/env.ts'
-import type { Bundle, BundleContents } from '../../machine/bundle.ts'
+import type { Bundle, BundleContents } from '../../machine/bundle/bundle.ts'
 import { UsageError } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
 import { unpackRefusal, writeRefusal } from './refusals.ts'
@@ -52,9 +52,9 @@ async function unpack(file: string, flags: Flags): Promise<void> {
   if (engine !== undefined && !wanted.includes('oci'))
     throw new UsageError('--load loads the container image: add oci to --kind, or omit --load.')
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { readBundle } = await import('../../machine/bundle.ts')
+  const { readBundle } = await import('../../machine/bundle/bundle.ts')
   const paths = appliancePaths()
-  const { noteRefusal, refuseStep } = await import('../../machine/container.ts')
+  const { noteRefusal, refuseStep } = await import('../../machine/update/container.ts')
   let unpacked: Unpacked[]
   let bundle: Bundle
   try {
@@ -89,9 +89,9 @@ function chosen<T extends string>(given: readonly string[], known: readonly T[],
 }
 
 async function takeOut(bundle: Bundle, wanted: readonly Kind[], folder: string): Promise<Unpacked[]> {
-  const { extractArtefact } = await import('../../machine/bundle.ts')
-  const { BundleError } = await import('../../machine/bundle-errors.ts')
-  const { freeBytesAt } = await import('../../machine/preflight.ts')
+  const { extractArtefact } = await import('../../machine/bundle/bundle.ts')
+  const { BundleError } = await import('../../machine/bundle/bundle-errors.ts')
+  const { freeBytesAt } = await import('../../machine/update/preflight.ts')
   const { debianArchitecture } = await import('../../machine/release.ts')
   const fits = ({ arch }: BundleContents['artefacts'][number]) => arch === null || arch === debianArchitecture
   const artefacts = wanted.flatMap((kind) => {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { Command } from 'commander'
-import type { Machine } from '../../machine/machine.ts'
+import type { Machine } from '../../machine/update/machine.ts'
 import { characters } from '../arguments.ts'
 import { facts, print, printJson, printRows, say } from '../output.ts'
 import { exitCodes } from '../run.ts'
@@ -76,7 +76,7 @@ export function updateCommand(): Command {
 
 async function thisMachine(): Promise<Machine> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { machine } = await import('../../machine/machine.ts')
+  const { machine } = await import('../../machine/update/machine.ts')
   return machine(appliancePaths(), say)
 }
 
@@ -102,9 +102,9 @@ async function install(file: string, flags: Flags): Promise<void> {
   const by = flags.by ?? 'command line'
   const options = { again: flags.again === true, allowPause: flags.allowPause === true }
   if (installs(paths) !== 'deb') return void (await updater.install(file, by, options))
-  const { queueInstall } = await import('../../machine/package-queue.ts')
+  const { queueInstall } = await import('../../machine/debian/package-queue.ts')
   const { runTool } = await import('../../machine/tools.ts')
-  const { updateSentence } = await import('../../machine/machine-facts.ts')
+  const { updateSentence } = await import('../../machine/console/machine-facts.ts')
   const queued = { file: resolve(file), by, ...options }
   const state = await queueInstall(queued, { paths, journal, run: runTool, say })
   print(updateSentence(state) ?? '')
@@ -114,8 +114,8 @@ async function install(file: string, flags: Flags): Promise<void> {
 async function status(flags: Flags): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
   const { readRelease, runningSlot } = await import('../../machine/release.ts')
-  const { UpdateJournal } = await import('../../machine/update-state.ts')
-  const { updateSentence } = await import('../../machine/machine-facts.ts')
+  const { UpdateJournal } = await import('../../machine/update/update-state.ts')
+  const { updateSentence } = await import('../../machine/console/machine-facts.ts')
   const paths = appliancePaths()
   const release = readRelease(paths)
   const slot = runningSlot(paths)
@@ -131,7 +131,7 @@ async function status(flags: Flags): Promise<void> {
 
 async function history(flags: Flags): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { UpdateJournal } = await import('../../machine/update-state.ts')
+  const { UpdateJournal } = await import('../../machine/update/update-state.ts')
   printRows(new UpdateJournal(appliancePaths().update).history(), {
     json: flags.json,
     empty: 'No updates have been attempted on this machine.',
@@ -147,12 +147,12 @@ async function history(flags: Flags): Promise<void> {
 }
 
 async function stick(folder: string): Promise<void> {
-  const { installFromFolder } = await import('../../machine/update-request.ts')
+  const { installFromFolder } = await import('../../machine/update/update-request.ts')
   await installFromFolder(folder, { ...(await thisMachine()), say })
 }
 
 async function requested(): Promise<void> {
-  const { serveRequest } = await import('../../machine/update-request.ts')
+  const { serveRequest } = await import('../../machine/update/update-request.ts')
   const { paths, updater } = await thisMachine()
   await serveRequest(paths, updater)
 }
@@ -160,17 +160,19 @@ async function requested(): Promise<void> {
 /** The units of the package; both run from a copy of the program. */
 async function run(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { isProgramCopy, removeProgramCopy, runProgramCopy } = await import('../../machine/program-copy.ts')
+  const { isProgramCopy, removeProgramCopy, runProgramCopy } = await import(
+    '../../machine/update/program-copy.ts'
+  )
   const paths = appliancePaths()
   if (!isProgramCopy(paths)) {
     process.exitCode = await runProgramCopy(paths, ['update', 'run'])
     return
   }
-  const { BundleError } = await import('../../machine/bundle-errors.ts')
-  const { packageMachine } = await import('../../machine/machine.ts')
+  const { BundleError } = await import('../../machine/bundle/bundle-errors.ts')
+  const { packageMachine } = await import('../../machine/update/machine.ts')
   const { ToolError } = await import('../../machine/tools.ts')
-  const { dropQueue, serveQueue } = await import('../../machine/package-queue.ts')
-  const { hasRequest, serveRequest } = await import('../../machine/update-request.ts')
+  const { dropQueue, serveQueue } = await import('../../machine/debian/package-queue.ts')
+  const { hasRequest, serveRequest } = await import('../../machine/update/update-request.ts')
   const machine = packageMachine(paths, say)
   try {
     if (await machine.resume()) dropQueue(paths)
@@ -188,6 +190,6 @@ async function run(): Promise<void> {
 
 async function settle(): Promise<void> {
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { packageMachine } = await import('../../machine/machine.ts')
+  const { packageMachine } = await import('../../machine/update/machine.ts')
   await packageMachine(appliancePaths(), say).settle()
 }

@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { passes } from '@holdfast/api/client/errors'
 import { type SendPart, uploadInParts } from '@holdfast/api/client/upload-parts'
 import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
-import { openBundle } from '../../machine/bundle-file.ts'
+import { openBundle } from '../../machine/bundle/bundle-file.ts'
 import { TransferLine } from '../transfer-line.ts'
 
 /** Nodes that are tried. */

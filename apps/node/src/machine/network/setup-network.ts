@@ -1,5 +1,5 @@
 import type { AppliancePaths } from '../paths.ts'
-import type { SetupFile } from '../setup-file.ts'
+import type { SetupFile } from '../setup/setup-file.ts'
 import type { RunTool } from '../tools.ts'
 import { networkCards } from './cards.ts'
 import { settingsFault } from './check.ts'

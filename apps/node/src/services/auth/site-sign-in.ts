@@ -1,5 +1,5 @@
 import type { Authority } from '../../data/authority.ts'
-import type { FollowLog } from '../../log/follow/follow-log.ts'
+import type { FollowLog } from '../../edge/edge-log.ts'
 import { hashToken } from '../../trust/tokens.ts'
 
 export interface SignedIn {

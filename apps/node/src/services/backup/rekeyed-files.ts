@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { BackupContent, BackupFile, BackupList } from '@holdfast/api/contract/backups'
 import { compareVersions, isVersion } from '../../platform/versions.ts'
-import { contentKey, contentSize, identityOf, isWrappedFor } from '../files/age-format.ts'
+import { contentKey, contentSize, identityOf, isWrappedFor } from '../files/store/age-format.ts'
 import { filesOf, storedHead } from './backup-files.ts'
 import { readHead } from './read-backup.ts'
 

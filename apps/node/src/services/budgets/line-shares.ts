@@ -14,7 +14,7 @@
 import { rates } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { Meter } from '../../log/follow/line-streams.ts'
+import type { Meter } from '../../edge/link/link-streams.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { Places } from '../../platform/places.ts'
 import type { Directory, EdgeRecord } from '../../state/directory.ts'

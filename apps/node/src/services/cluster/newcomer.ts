@@ -2,8 +2,8 @@ import { UnreachableError } from '@holdfast/api/client/errors'
 import type { Origin } from '@holdfast/api/contract/calls'
 import type { ClusterJoin, ClusterOffer } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { isEdgeCode } from '../../cluster/join-code.ts'
-import { openCode } from '../../cluster/sealed-code.ts'
+import { isEdgeCode } from '../../cluster/join/join-code.ts'
+import { openCode } from '../../cluster/join/sealed-code.ts'
 import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import { ownAddress } from '../../platform/addresses.ts'
@@ -64,7 +64,7 @@ export class Newcomer<Options extends NewcomerOptions> {
   private async enterCluster(code: string, nodeName: string, given?: string): Promise<{ facility: string }> {
     const { core, config, httpsPort } = this.o
     // The client of the API is for nodes that meet others for the first time.
-    const { enterCluster } = await import('../../cluster/admission.ts')
+    const { enterCluster } = await import('../../cluster/join/admission.ts')
     const place = {
       nodeName,
       version,
@@ -78,7 +78,7 @@ export class Newcomer<Options extends NewcomerOptions> {
 
   private async enterAsEdge(code: string, nodeName: string, address?: string): Promise<{ facility: string }> {
     const { core, config } = this.o
-    const { enterAsEdge } = await import('../../cluster/join-edge.ts')
+    const { enterAsEdge } = await import('../enrolment/join-edge.ts')
     const { publicNames } = config
     return enterAsEdge(core.folder, {
       code,

@@ -1,6 +1,6 @@
 import type { Authority } from '../../data/authority.ts'
 import { Topology, type TopologyOptions } from '../topology/topology.ts'
-import { Edges, type EdgesOptions } from './edges.ts'
+import { Edges, type EdgesOptions } from './registry/edges.ts'
 
 interface Options
   extends Omit<EdgesOptions, 'topology' | 'readOnly'>,

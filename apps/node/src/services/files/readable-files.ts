@@ -7,9 +7,9 @@ import type { Authority } from '../../data/authority.ts'
 import { isReadable, usesSql } from '../../state/apply/files.ts'
 import { demandShownDevice } from '../auth/device-policy.ts'
 import type { Fetches } from './fetches.ts'
-import type { FileCopies } from './file-copies.ts'
-import type { FileStore } from './file-store.ts'
-import { partBytes } from './parts.ts'
+import type { FileCopies } from './replication/file-copies.ts'
+import type { FileStore } from './store/file-store.ts'
+import { partBytes } from './upload/parts.ts'
 
 /** Sums of contents that are remembered: each costs reading the whole file. */
 const maxSums = 1000

@@ -25,9 +25,9 @@ import type { ChannelRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { channelNoOf, seqOf } from '../../state/keys.ts'
 import type { Fetches } from './fetches.ts'
-import type { FileRecord, Sum } from './file-queries.ts'
-import type { FileStore } from './file-store.ts'
-import type { Upload } from './upload-records.ts'
+import type { FileRecord, Sum } from './store/file-queries.ts'
+import type { FileStore } from './store/file-store.ts'
+import type { Upload } from './upload/upload-records.ts'
 
 const gb = 1024 ** 3
 /** Uploads and messages that are shown at most. */

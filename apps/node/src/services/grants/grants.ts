@@ -11,7 +11,7 @@ import {
 } from '@holdfast/api/contract/grants'
 import { roleTitles } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
-import { encodeGrantCode, type FacilityCode, newSecret, secretHash } from '../../cluster/join-code.ts'
+import { encodeGrantCode, type FacilityCode, newSecret, secretHash } from '../../cluster/join/join-code.ts'
 import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Clock } from '../../platform/clock.ts'

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import type { FileUploads } from '../files/file-uploads.ts'
+import type { FileUploads } from '../files/upload/file-uploads.ts'
 import type { Attachment, Received } from './alarm.ts'
 import { shortName } from './alarm-text.ts'
 

@@ -14,7 +14,7 @@ import type { Directory, PersonRecord, SessionRecord } from '../../state/directo
 import type { Trust } from '../../trust/files.ts'
 import type { SessionUse } from '../auth/session-use.ts'
 import type { Budgets } from '../budgets/budgets.ts'
-import type { FileUploads } from '../files/file-uploads.ts'
+import type { FileUploads } from '../files/upload/file-uploads.ts'
 import { newestToken } from '../tokens/newest-token.ts'
 import type { SnmpUsers } from '../tokens/snmp-users.ts'
 import { Activity } from './activity.ts'

@@ -30,7 +30,7 @@ import {
 import type { AppliancePaths } from '../../machine/paths.ts'
 import { readRelease, runningSlot } from '../../machine/release.ts'
 import type { RunTool } from '../../machine/tools.ts'
-import { isBeingInstalled } from '../../machine/update-request.ts'
+import { isBeingInstalled } from '../../machine/update/update-request.ts'
 import { lanAddresses } from '../../platform/addresses.ts'
 import type { Clock } from '../../platform/clock.ts'
 

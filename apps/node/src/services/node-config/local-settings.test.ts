@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { settingsFileName } from '../../config/config.ts'
 import { SettingsFile } from '../../config/settings-file.ts'
-import { UpdateJournal } from '../../machine/update-state.ts'
+import { UpdateJournal } from '../../machine/update/update-state.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { LocalSettings } from './local-settings.ts'
 

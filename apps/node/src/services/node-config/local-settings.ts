@@ -20,7 +20,7 @@ import {
 import { ConfigError } from '../../config/errors.ts'
 import { fromText, mergeLayers, valueSchema, withClusterAddress } from '../../config/load-config.ts'
 import type { SettingsFile, StoredSettings } from '../../config/settings-file.ts'
-import type { UpdateJournal } from '../../machine/update-state.ts'
+import type { UpdateJournal } from '../../machine/update/update-state.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { Turns } from '../../platform/turns.ts'
 import type { InputPorts } from '../intake/input-ports.ts'

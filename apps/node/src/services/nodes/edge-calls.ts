@@ -2,7 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Part } from '../../data/part.ts'
-import type { FollowLog } from '../../log/follow/follow-log.ts'
+import type { FollowLog } from '../../edge/edge-log.ts'
 import type { Logger } from '../../platform/logger.ts'
 import {
   type Call,

@@ -5,7 +5,7 @@ import { encode, type FromBeside, type Outcome, type ToBeside } from '../../log/
 import type { Log, Settle } from '../../log/log.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
-import type { TypingPeers } from '../edges/typing-peers.ts'
+import type { TypingPeers } from '../edges/link/typing-peers.ts'
 import { type Loads, loadKind } from '../overview/loads.ts'
 import type { Presence } from '../presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../presence/presence-peers.ts'

@@ -1,5 +1,5 @@
 import type { ClusterNode } from '../../cluster/cluster-node.ts'
-import { Members } from '../../cluster/members.ts'
+import { Members } from '../../cluster/membership/members.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Part } from '../../data/part.ts'
 import { isUnderWay, rolloutOf } from '../../state/rollout.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { quorum } from '../../machine/preflight.ts'
+import { quorum } from '../../machine/update/preflight.ts'
 import { type AskedMember, memberFindings, troubleOf, whyNotSpare } from './rollout-preflight.ts'
 
 const well = (name: string, change: Partial<AskedMember> = {}): AskedMember => ({

@@ -1,5 +1,5 @@
 /** What an update of the whole cluster needs of every other member: looked at before it begins, and before each node. */
-import { mayPause, type PreflightFinding, type VoterCount } from '../../machine/preflight.ts'
+import { mayPause, type PreflightFinding, type VoterCount } from '../../machine/update/preflight.ts'
 import { compareVersions } from '../../platform/versions.ts'
 import type { MachineState } from './rollout-member.ts'
 

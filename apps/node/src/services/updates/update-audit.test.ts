@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { TestLog } from '../../log/log-fixture.ts'
-import { UpdateJournal } from '../../machine/update-state.ts'
+import { UpdateJournal } from '../../machine/update/update-state.ts'
 import { UpdateAudit } from './update-audit.ts'
 
 const state = {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Proposer } from '../../log/proposer.ts'
-import { UpdateJournal, type UpdateState } from '../../machine/update-state.ts'
+import { UpdateJournal, type UpdateState } from '../../machine/update/update-state.ts'
 import { atomicWriteFile } from '../../platform/files.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { systemActor } from '../../state/commands.ts'

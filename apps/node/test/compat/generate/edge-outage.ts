@@ -1,5 +1,5 @@
 /** Leaves an edge node in an outage, with a non-empty outbox and a courier file for each direction. */
-import { decodeEdgeCode, encodeEdgeCode } from '../../../src/cluster/join-code.ts'
+import { decodeEdgeCode, encodeEdgeCode } from '../../../src/cluster/join/join-code.ts'
 import { CutLine } from '../../cut-line.ts'
 import type { EdgeManifest } from '../fixture.ts'
 import { FixtureNode, runJson } from '../fixture-node.ts'

@@ -1,0 +1,43 @@
+import { type Api, createApi } from '@holdfast/api/client/api'
+import { createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { httpsUrl } from '../../platform/addresses.ts'
+import { fingerprint } from '../../trust/certificates.ts'
+import { refuseEdge } from '../../trust/edge-mark.ts'
+import type { FacilityCode } from './join-code.ts'
+
+/**
+ * Asks a node of the facility that made the code: the first of those that the code names which can be reached.
+ * @throws HoldfastError `wrong-code` and what the node refuses; UnreachableError when none can be reached
+ */
+export async function askFacility<T>(
+  { members, caFingerprint }: FacilityCode,
+  ask: (api: Api) => Promise<T>,
+  { connectMs }: { connectMs?: number } = {},
+): Promise<T> {
+  let failure: unknown = null
+  for (const [index, { address, httpsPort }] of members.entries()) {
+    const origin = httpsUrl(address, httpsPort)
+    const hasNext = index < members.length - 1
+    const ca = await fetchUntrustedCa(origin, { connectMs, hasNext }).catch((error: unknown) => {
+      failure ??= error
+      return null
+    })
+    if (ca === null) continue
+    if (fingerprint(ca).hex !== caFingerprint) {
+      failure = stranger(ca, origin)
+      continue
+    }
+    using fetch = createNodeFetch({ ca, checkNode: refuseEdge, ...(connectMs && { connectMs }) })
+    return await ask(createApi({ urls: [origin], fetch }))
+  }
+  throw failure
+}
+
+/** A node of another facility learns nothing of the code; the address may have been a member's before. */
+function stranger(ca: string, origin: string): HoldfastError {
+  return new HoldfastError(
+    'wrong-code',
+    `The node at ${origin} does not belong to the facility that created the code: its CA fingerprint is ${fingerprint(ca).colons}. Nothing was sent to it. If the CA has since been replaced, create a new code.`,
+  )
+}

@@ -1,0 +1,152 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import * as z from 'zod'
+import type { Authority } from '../../data/authority.ts'
+import { systemActor } from '../../state/commands.ts'
+import { rotationOf, stateIn } from '../../state/rotation.ts'
+import { publicKeyHash, publicKeyText, readPublicKey } from '../../trust/certificates.ts'
+import {
+  adoptInterconnect,
+  authorityId,
+  authorityIds,
+  forgetFormerAuthority,
+  forgetNextAuthority,
+  type Interconnect,
+  type InterconnectAuthority,
+  readNextAuthority,
+} from '../../trust/interconnect.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import { grantSchema, grantTo } from './interconnect-grant.ts'
+import { memberStep } from './rotation-steps.ts'
+
+const takeCall = 'interconnect.take'
+/** Without a leader for so long, a node looks whether the others have replaced the authority meanwhile. */
+const leaderlessMs = 5000
+
+const takeSchema = z.object({ publicKey: z.string().max(200) })
+const statusSchema = z.object({ rotation: z.object({ id: z.string(), no: z.int() }).nullable() })
+
+/** This node's part in replacing the authority between the nodes (rotation-steps.ts). */
+export class RotationMember {
+  readonly #core: Authority
+  readonly #cluster: ClusterNode
+  #leaderSeenMs: number
+  /** Peers whose authority was tried while there was no leader: the next one is asked first. */
+  #tried = 0
+
+  constructor(core: Authority, cluster: ClusterNode) {
+    this.#core = core
+    this.#cluster = cluster
+    this.#leaderSeenMs = core.clock.monotonic()
+    cluster.calls[takeCall] = (payload, from) => this.#give(takeSchema.parse(payload), from.nodeId)
+  }
+
+  get #own(): Interconnect {
+    const { interconnect } = this.#core.folder
+    if (interconnect === null) throw new Error('This cluster member has no peer keys.')
+    return interconnect
+  }
+
+  /** Does the next step, if there is one. @throws whatever keeps it from that; it is tried again */
+  async look(): Promise<void> {
+    const { clock, directory, proposer } = this.#core
+    const { log, nodeId } = this.#cluster
+    const now = clock.monotonic()
+    // An etcd that has reached nobody since its start does not even answer.
+    if (log.status?.leader) this.#leaderSeenMs = now
+    else if (now - this.#leaderSeenMs > leaderlessMs) {
+      this.#leaderSeenMs = now
+      await this.#catchUp()
+      return
+    }
+    const rotation = rotationOf(directory)
+    const { authority } = this.#own
+    const step = memberStep({
+      rotation,
+      state: rotation === null ? 'waiting' : stateIn(rotation, nodeId),
+      shows: authorityId(authority),
+      hasKey: authority.key !== null,
+      votes: this.#votes(nodeId),
+      accepts: authorityIds(log.accepts),
+    })
+    if (step === 'take') await this.#take(rotation?.id ?? null)
+    else if (step === 'restart') await this.#restart()
+    else if (step !== 'none' && rotation !== null && log.writable)
+      await proposer.propose('interconnect.step', systemActor, { id: rotation.id, node: nodeId, event: step })
+  }
+
+  /** The authority of this name, or any, from another member. */
+  async #take(id: string | null): Promise<void> {
+    const { folder } = this.#core
+    const next = readNextAuthority(folder.path)
+    if (next !== null && authorityId(next) === id) return this.#adopt({ ...next, issued: null })
+    for (const peer of this.#cluster.peers()) {
+      using client = this.#cluster.clientOf(peer)
+      const publicKey = publicKeyText(this.#own.node.certificate)
+      const grant = await client.call(takeCall, { publicKey }).then(
+        (answer) => grantSchema.parse(answer),
+        () => null,
+      )
+      if (grant === null || (id !== null && authorityId(grant) !== id)) continue
+      return this.#adopt(grant)
+    }
+  }
+
+  async #adopt({ issued, ...authority }: InterconnectAuthority & { issued: string | null }): Promise<void> {
+    const { folder, clock, logger } = this.#core
+    const { key } = this.#own.node
+    const names = { nodeName: folder.identity.nodeId, ...folder.names(), nowMs: clock.now() }
+    folder.interconnect = await adoptInterconnect(folder.path, authority, { ...names, key, issued })
+    await forgetNextAuthority(folder.path, authority)
+    this.#cluster.reload()
+    logger.info({ authority: authorityId(authority) }, 'received a certificate from the cluster CA')
+  }
+
+  async #restart(): Promise<void> {
+    const { folder, logger } = this.#core
+    folder.interconnect = await forgetFormerAuthority(folder.path, this.#own)
+    logger.info('restarting etcd so that it no longer trusts the previous cluster CA')
+    await this.#cluster.log.restartEtcd()
+  }
+
+  /** The others may accept no certificate of this node's authority any more; the peer link knows its key. */
+  async #catchUp(): Promise<void> {
+    const known = rotationOf(this.#core.directory)?.no ?? 0
+    const peers = this.#cluster.peers()
+    for (let i = 0; i < peers.length; i += 1) {
+      this.#tried += 1
+      const peer = peers[this.#tried % peers.length]
+      if (peer === undefined) continue
+      using client = this.#cluster.clientOf(peer)
+      const answer = await client.status().then(
+        (status) => statusSchema.safeParse(status).data?.rotation ?? null,
+        () => null,
+      )
+      // It may have heard of this one, and been away before it took it.
+      if (answer === null || answer.no < known || answer.id === authorityId(this.#own.authority)) continue
+      await this.#take(answer.id)
+      if (authorityId(this.#own.authority) !== answer.id) continue
+      await this.#cluster.log.restartEtcd()
+      return
+    }
+  }
+
+  /** Another member, known by its key, asks for the authority. */
+  async #give({ publicKey }: z.output<typeof takeSchema>, nodeId: string) {
+    const node = this.#core.directory.nodes.get(nodeId)
+    if (node?.address == null || publicKeyHash(readPublicKey(publicKey)) !== node.peerKey)
+      throw new HoldfastError('forbidden', 'Only a member with a registered key can get the cluster CA.')
+    const next = readNextAuthority(this.#core.folder.path)
+    // The node that made it gives it away before it has taken it itself.
+    const isWanted = next !== null && authorityId(next) === rotationOf(this.#core.directory)?.id
+    const votes = this.#votes(nodeId)
+    return grantTo(
+      isWanted ? { ...this.#own, authority: next } : this.#own,
+      { nodeId, address: node.address, publicKey, votes },
+      this.#core.clock.now(),
+    )
+  }
+
+  #votes(nodeId: string): boolean {
+    return this.#cluster.etcdMembers.some(({ name, learner }) => name === nodeId && !learner)
+  }
+}

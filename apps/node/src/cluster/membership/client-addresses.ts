@@ -1,0 +1,37 @@
+import type { OtherNode } from '@holdfast/api/contract/services'
+import { httpsUrl, lanAddresses } from '../../platform/addresses.ts'
+import type { Directory } from '../../state/directory.ts'
+import type { FacilityCode } from '../join/join-code.ts'
+
+/** Where clients and browsers reach the members of the cluster; empty on a single node that was never asked. */
+export function clientAddresses(
+  directory: Pick<Directory, 'nodes'>,
+  except?: string,
+  isHeard: (nodeId: string) => boolean = () => true,
+): OtherNode[] {
+  return [...directory.nodes.values()].flatMap(({ id, name, address, httpsPort }) =>
+    id === except || address === null || httpsPort === null
+      ? []
+      : [{ name, url: httpsUrl(address, httpsPort), isHeard: isHeard(id) }],
+  )
+}
+
+/** The members as a code names them, so that it works while any of them is available; this node first. */
+export function codeMembers({ nodes }: Pick<Directory, 'nodes'>, nodeId: string): FacilityCode['members'] {
+  return [...nodes.values()]
+    .toSorted((a, b) => Number(b.id === nodeId) - Number(a.id === nodeId))
+    .flatMap(({ address, httpsPort }) =>
+      address !== null && httpsPort !== null ? [{ address, httpsPort }] : [],
+    )
+}
+
+/** The same of a facility that may be this node alone, on any of its addresses. */
+export function reachedAt(
+  directory: Pick<Directory, 'nodes'>,
+  { nodeId, httpsPort, address }: { nodeId: string; httpsPort: number; address: string | null },
+): FacilityCode['members'] {
+  const members = codeMembers(directory, nodeId)
+  if (members.length > 0) return members
+  const own = address === null ? [...lanAddresses(), 'localhost'] : [address]
+  return own.map((each) => ({ address: each, httpsPort }))
+}

@@ -1,0 +1,426 @@
+/** Changes of membership, as the leader carries them out. */
+import type { Admission, ClusterAdmit } from '@holdfast/api/contract/cluster'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Authority } from '../../data/authority.ts'
+import { EtcdError } from '../../log/etcd/errors.ts'
+import type { EtcdMember } from '../../log/etcd/etcd-client.ts'
+import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
+import { raftUrl } from '../../platform/addresses.ts'
+import { newId } from '../../platform/random.ts'
+import { tryPort } from '../../platform/try-port.ts'
+import { compareVersions, isVersion, majorVersion } from '../../platform/versions.ts'
+import { type Actor, systemActor } from '../../state/commands.ts'
+import type { NodeRecord } from '../../state/directory.ts'
+import { understoodSince } from '../../state/handlers.ts'
+import { rotationOf } from '../../state/rotation.ts'
+import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import { newSecret, secretHash } from '../join/join-code.ts'
+import type { NewPlace } from '../join/rejoin.ts'
+import { stolenReason } from '../key-rotation/former-keys.ts'
+import { facilityGrantTo, grantTo } from '../key-rotation/interconnect-grant.ts'
+import { MemberKeys } from '../key-rotation/member-keys.ts'
+
+/** etcd adds or removes a member only while the others are connected; that takes some seconds. */
+const memberTries = 30
+const memberAgainMs = 500
+const writableTries = 10
+const writableAgainMs = 100
+/** A removed node has this long to learn of its removal before it is disconnected. */
+const farewellMs = 1500
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
+
+export class Members {
+  private readonly core: Authority
+  private readonly cluster: ClusterNode
+  private admitting = false
+
+  constructor(core: Authority, cluster: ClusterNode) {
+    this.core = core
+    this.cluster = cluster
+  }
+
+  /** Creates an invitation for one node. Only the caller learns its secret. */
+  async invite(minutes: number, actor: Actor): Promise<{ id: string; secret: string; expiresAt: number }> {
+    const id = newId('iv')
+    const secret = newSecret()
+    const lifeMs = minutes * 60_000
+    const expiresAt = await this.core.proposer.propose('invitation.create', actor, {
+      id,
+      hash: secretHash(secret),
+      lifeMs,
+    })
+    return { id, secret, expiresAt: Number(expiresAt) }
+  }
+
+  /** Takes a new node in as a learner; it votes as soon as it has caught up. */
+  async admit(value: ClusterAdmit, remote: string): Promise<Admission> {
+    assertJoinable(value.version, this.cluster)
+    assertOneState(this.cluster)
+    // The keys of the authorities are given to nodes that vote, over the peer link, and to nobody who asks from outside.
+    if (this.pinsKeys && (value.publicKey === undefined || value.webKey === undefined))
+      throw new HoldfastError('bad-request', 'The new node sent no keys; update it to this version.')
+    // Two requests at the same moment would both find no learner.
+    if (this.admitting) throw joins('Another node')
+    this.admitting = true
+    try {
+      await this.assertNobodyElseLearns(value)
+      this.assertVotersThere(value)
+      return await this.takeIn(value, remote)
+    } finally {
+      this.admitting = false
+    }
+  }
+
+  private async takeIn(value: ClusterAdmit, remote: string): Promise<Admission> {
+    const { core } = this
+    const { secret, nodeId, nodeName, publicKey, webKey: _, ...where } = value
+    const key = publicKey === undefined ? null : hashOf(publicKey)
+    const actor: Actor = { ...systemActor, remote }
+    await core.proposer.propose('node.add', actor, {
+      id: nodeId,
+      name: nodeName,
+      ...where,
+      invitation: secretHash(secret),
+    })
+    const url = raftUrl(where.address, where.raftPort)
+    let members: EtcdMember[]
+    try {
+      if (key !== null && this.pinsKeys)
+        await core.proposer.propose('node.pinKey', systemActor, { id: nodeId, key })
+      members = (await this.addLearner(nodeId, url)).members
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error)
+      await core.proposer.propose('node.remove', systemActor, { id: nodeId, reason: why })
+      throw new HoldfastError(
+        'conflict',
+        `The cluster cannot add a new node now: ${why}. Invite it again later.`,
+      )
+    }
+    return this.admission(value, members)
+  }
+
+  /**
+   * Makes another voter the leader, because this node is to be removed: a removed node can neither lead nor answer.
+   * @throws HoldfastError `conflict` when the others could not decide without it
+   */
+  async handOver(): Promise<void> {
+    const { log, nodeId, etcdMembers, attendance } = this.cluster
+    this.assertQuorumWithout(this.nodeOf(nodeId))
+    const next = etcdMembers
+      .filter(({ name, learner }) => !learner && name !== nodeId && attendance.isThere(name))
+      .toSorted((a, b) => indexOf(log, b) - indexOf(log, a))[0]
+    if (next !== undefined) await log.client.moveLeader(next.id)
+  }
+
+  /** Takes a member out, another one than this node. */
+  async remove(nodeId: string, actor: Actor, stolen = false): Promise<void> {
+    await this.cluster.generations.whileRemoving(nodeId, async () => {
+      // The log notices within half a second that changes are not held back any more.
+      for (let tries = 1; !this.cluster.log.writable && tries < writableTries; tries += 1)
+        await sleep(writableAgainMs)
+      await this.takeOut(nodeId, actor, stolen)
+    })
+  }
+
+  private async takeOut(nodeId: string, actor: Actor, stolen: boolean): Promise<void> {
+    const { core, cluster } = this
+    const node = this.nodeOf(nodeId)
+    // While the keys between the nodes are replaced, their etcds restart one after the other.
+    const isReplacing = () => rotationOf(core.directory)?.state === 'running'
+    for (let tries = 1; isReplacing() && !this.hasQuorumWithout(node) && tries < memberTries; tries += 1)
+      await sleep(memberAgainMs)
+    this.assertQuorumWithout(node)
+    if (nodeId === cluster.nodeId)
+      throw new HoldfastError('busy', `${node.name} is the leader again; try again.`, {
+        retryAfterMs: 1000,
+      })
+    const reason = stolen ? stolenReason : 'removed by an administrator'
+    await core.proposer.propose('node.remove', actor, { id: nodeId, reason })
+    // The node learns of it from the log, and closes its clients' connections.
+    if (cluster.log.reports.alive(nodeId)) await sleep(farewellMs)
+    await cluster.log.reports.remove(nodeId)
+    cluster.log.chains.forget(nodeId)
+    if (node.memberId !== null) await this.removeVoter(node.memberId)
+  }
+
+  /** Gives a member that lost its Raft log another id in etcd; it votes again when it has caught up. */
+  async rejoin(nodeId: string): Promise<NewPlace> {
+    const { cluster } = this
+    const { client, reports, chains } = cluster.log
+    const node = this.nodeOf(nodeId)
+    const { address, raftPort } = node
+    if (address === null || raftPort === null)
+      throw new HoldfastError(
+        'conflict',
+        `The address of ${node.name} is unknown; remove the node and join it again.`,
+      )
+    // One that takes part has lost nothing: who asks in its name is a copy of it, and must not take its place.
+    if (cluster.log.reports.alive(nodeId))
+      throw new HoldfastError(
+        'busy',
+        `${node.name} is still active in the cluster. Unless it has just stopped, another copy of it is running.`,
+        { retryAfterMs: 1000 },
+      )
+    if (this.admitting) throw joins('Another node')
+    this.admitting = true
+    try {
+      this.assertQuorumWithout(node)
+      const url = raftUrl(address, raftPort)
+      const before = (await client.members()).filter(({ peerUrls }) => peerUrls.includes(url))
+      // One without a name has never started: it was added for the same reason, and the answer was lost.
+      for (const { id, name } of before) if (name !== '') await this.removeVoter(id)
+      await reports.remove(nodeId)
+      chains.forget(nodeId)
+      const { memberId, members } = await this.addLearner(nodeId, url)
+      return { memberId, ...this.places(members) }
+    } finally {
+      this.admitting = false
+    }
+  }
+
+  /** Notes where a member is now reached, if it is: with a wrong address it would be cut off, and two of them would stop the cluster. */
+  async setAddress(nodeId: string, address: string, actor: Actor): Promise<void> {
+    const { core, cluster } = this
+    const node = this.nodeOf(nodeId)
+    assertOwnPlace(core.directory.nodes.values(), node, address)
+    const problem = await this.whyNotAt(node, address)
+    if (problem !== null)
+      throw new HoldfastError(
+        'conflict',
+        `${node.name} is unreachable at ${address}, port ${node.peerPort}: ${problem}. Its address remains ${node.address}.`,
+      )
+    if (node.memberId !== null && node.raftPort !== null)
+      await cluster.log.client.updateMember(node.memberId, raftUrl(address, node.raftPort))
+    await core.proposer.propose('node.update', actor, { id: nodeId, address })
+  }
+
+  /** Null: the node answers at this address. */
+  private async whyNotAt({ id, peerPort }: NodeRecord, host: string): Promise<string | null> {
+    if (peerPort === null) return null
+    const { authority: authorities, key, certificate } = new MemberKeys(this.core.folder).forPeers()
+    const own = { key, certificate }
+    return (await tryPort({ host, port: peerPort, authorities, own, name: id })).problem
+  }
+
+  /** etcd accepts one new member at a time; the next one tries again. */
+  private async assertNobodyElseLearns(asking: ClusterAdmit): Promise<void> {
+    const members = await this.cluster.log.client.members()
+    const learner = members.find((member) => member.learner)
+    if (learner === undefined || learner.peerUrls.includes(raftUrl(asking.address, asking.raftPort))) return
+    const node = [...this.core.directory.nodes.values()].find(({ memberId }) => memberId === learner.id)
+    if (node === undefined) throw joins('Another node')
+    throw joins(node.name, `; if it never does, remove it: holdfast cluster remove ${node.name}`)
+  }
+
+  /** etcd adds no member while a voter is away. The new node waits, as for one that restarts, and its invitation stays good. */
+  private assertVotersThere({ nodeId, nodeName }: ClusterAdmit): void {
+    const { etcdMembers, attendance } = this.cluster
+    const nodes = [...this.core.directory.nodes.values()]
+    // One that asks again is a learner already; for one that is in its own way, waiting does not help.
+    if (nodes.some(({ id, name }) => id === nodeId || name === nodeName)) return
+    const votes = (id: string) => etcdMembers.some(({ name, learner }) => name === id && !learner)
+    const away = nodes.find(({ id }) => votes(id) && !attendance.isThere(id))
+    if (away === undefined) return
+    throw new HoldfastError(
+      'busy',
+      `${away.name} is unavailable, and no node can join without it; start it, or remove it: holdfast cluster remove ${away.name}.`,
+      { retryAfterMs: 1000 },
+    )
+  }
+
+  private nodeOf(nodeId: string): NodeRecord {
+    const node = this.core.directory.nodes.get(nodeId)
+    if (node === undefined) throw new HoldfastError('not-found', 'This node is not a member of the cluster.')
+    return node
+  }
+
+  /** Without the node the rest must still be able to decide. */
+  private assertQuorumWithout(node: NodeRecord): void {
+    if (this.hasQuorumWithout(node)) return
+    const { there, voters } = this.without(node)
+    throw new HoldfastError(
+      'conflict',
+      `Without ${node.name}, only ${there} of ${voters} voters would be available and the cluster would lose its quorum; bring another node back online first.`,
+    )
+  }
+
+  private hasQuorumWithout(node: NodeRecord): boolean {
+    const { there, voters } = this.without(node)
+    return there > voters / 2
+  }
+
+  private without({ memberId }: NodeRecord): { there: number; voters: number } {
+    const { etcdMembers, attendance } = this.cluster
+    const voters = etcdMembers.filter((member) => !member.learner && member.id !== memberId)
+    return { there: voters.filter(({ name }) => attendance.isThere(name)).length, voters: voters.length }
+  }
+
+  private async removeVoter(memberId: string): Promise<void> {
+    await this.changeMembers(async () => {
+      try {
+        await this.cluster.log.client.removeMember(memberId)
+      } catch (error) {
+        // The duties of the leader may have done it by now.
+        if (!(error instanceof EtcdError && error.notFound)) throw error
+      }
+    })
+  }
+
+  /** Adds a node to etcd, and notes its id there. `members`: those of etcd with it. */
+  private async addLearner(
+    nodeId: string,
+    url: string,
+  ): Promise<{ memberId: string; members: EtcdMember[] }> {
+    const { client } = this.cluster.log
+    const at = (members: EtcdMember[]) =>
+      members.find(({ peerUrls, learner }) => learner && peerUrls.includes(url))
+    const added = await this.changeMembers(async () => {
+      // The member may have been added already, and only the answer was lost.
+      const before = await client.members()
+      const members = at(before) === undefined ? await client.addLearner(url) : before
+      const member = at(members)
+      if (member === undefined) throw new Error('etcd does not list the new member')
+      return { memberId: member.id, members }
+    })
+    await this.core.proposer.propose('node.update', systemActor, { id: nodeId, memberId: added.memberId })
+    return added
+  }
+
+  /**
+   * etcd changes no members while another one has been connected for less than five seconds. It also counts a member as away
+   * from the moment when one of its connections to it fails, while others carry everything, until it connects again. When all
+   * voters take part nevertheless, it has to restart to see that; then it is asked as often again.
+   */
+  private async changeMembers<T>(change: () => Promise<T>): Promise<T> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await change()
+      } catch (error) {
+        if (tries === 2 * memberTries) throw error
+        if (tries === memberTries) {
+          if (!(await this.isMistaken(error))) throw error
+          await this.cluster.log.restartEtcd()
+        }
+      }
+      await sleep(memberAgainMs)
+    }
+  }
+
+  /** Whether etcd has refused because it takes voters for away, although all take part. */
+  private async isMistaken(error: unknown): Promise<boolean> {
+    const { log, nodeId } = this.cluster
+    if (!(error instanceof EtcdError && error.unhealthy)) return false
+    const members = await log.client.members(false)
+    return members.every(({ learner, name }) => learner || name === nodeId || log.reports.alive(name))
+  }
+
+  /** Whether every member understands that nodes have keys of their own. */
+  private get pinsKeys(): boolean {
+    return compareVersions(this.cluster.commonVersion, understoodSince('node.pinKey')) >= 0
+  }
+
+  private async admission(
+    { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
+    members: readonly EtcdMember[],
+  ): Promise<Admission> {
+    const { core, cluster } = this
+    const { folder, directory } = core
+    const { interconnect, trust } = folder
+    if (interconnect === null) throw new HoldfastError('internal', 'This node is not a member of a cluster.')
+    const now = core.clock.now()
+    return {
+      ...this.places(members),
+      facility: directory.setting('facility', ''),
+      generation: cluster.generation,
+      // Among nodes before 0.2.0, each issues its own certificates.
+      authority:
+        webKey === undefined || !this.pinsKeys
+          ? trust.authority
+          : await facilityGrantTo(trust.authority, { nodeName, address, publicKey: webKey }, now),
+      interconnect: await grantTo(
+        interconnect,
+        { nodeId, address, publicKey: publicKey ?? '', votes: publicKey === undefined || !this.pinsKeys },
+        now,
+      ),
+    }
+  }
+
+  /**
+   * Where the members are, as a new one has to know it. Its etcd starts only with exactly the members that the others have, and
+   * those are not always the nodes of the state: one that joins again is in etcd neither under its old id nor under a new one yet.
+   */
+  private places(members: readonly EtcdMember[]): Pick<Admission, 'initialCluster' | 'peers'> {
+    const nodes = [...this.core.directory.nodes.values()].flatMap((node) =>
+      node.address !== null && node.raftPort !== null && node.peerPort !== null
+        ? [{ ...node, address: node.address, raftPort: node.raftPort, peerPort: node.peerPort }]
+        : [],
+    )
+    const nodeAt = (url: string) => nodes.find(({ address, raftPort }) => raftUrl(address, raftPort) === url)
+    return {
+      initialCluster: members
+        .flatMap(({ id, name, peerUrls }) => peerUrls.map((url) => `${name || nodeAt(url)?.id || id}=${url}`))
+        .join(','),
+      peers: nodes.map(({ id, name, address, httpsPort, peerPort, peerKey }) => ({
+        nodeId: id,
+        name,
+        address,
+        httpsPort: httpsPort ?? 0,
+        peerPort,
+        peerKey,
+      })),
+    }
+  }
+}
+
+/** @throws HoldfastError `bad-request` */
+function hashOf(publicKey: string): string {
+  try {
+    return publicKeyHash(readPublicKey(publicKey))
+  } catch (cause) {
+    throw new HoldfastError('bad-request', "The new node's public key is not valid.", { cause })
+  }
+}
+
+/** Two members cannot be reached at one place. */
+export function assertOwnPlace(
+  nodes: Iterable<Pick<NodeRecord, 'id' | 'name' | 'address' | 'raftPort'>>,
+  { id, raftPort }: Pick<NodeRecord, 'id' | 'raftPort'>,
+  address: string,
+): void {
+  for (const other of nodes)
+    if (other.id !== id && other.address === address && other.raftPort === raftPort)
+      throw new HoldfastError(
+        'conflict',
+        `The node ${other.name} already uses ${address}; nothing was changed.`,
+      )
+}
+
+/** A new node takes the state of one of the others; while they differ nobody knows whether of the right one. */
+function assertOneState({ log }: ClusterNode): void {
+  if (log.chains.disagreements().size === 0) return
+  throw new HoldfastError(
+    'busy',
+    "The nodes' states have diverged, so a new node could copy the wrong one. See holdfast cluster status.",
+    { retryAfterMs: 1000 },
+  )
+}
+
+const joins = (who: string, hint = '') =>
+  new HoldfastError('busy', `${who} is joining; try again when it has joined${hint}.`, {
+    retryAfterMs: 1000,
+  })
+
+const indexOf = (log: EtcdLog, { name }: EtcdMember): number => log.reports.of(name)?.index ?? 0
+
+/** Only nodes of the same major version, and no older one than the oldest member, understand the state. */
+function assertJoinable(version: string, cluster: ClusterNode): void {
+  const oldest = cluster.commonVersion
+  const isOfLine = isVersion(version) && majorVersion(version) === majorVersion(oldest)
+  if (isOfLine && compareVersions(version, oldest) >= 0) return
+  throw new HoldfastError(
+    'conflict',
+    `The new node runs version ${version} and the cluster runs ${oldest}; install ${oldest} or a newer release of the same major version on the new node.`,
+  )
+}

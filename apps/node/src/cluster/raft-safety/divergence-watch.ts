@@ -1,0 +1,54 @@
+import type { Authority } from '../../data/authority.ts'
+import type { KnownPeer } from '../../data/membership.ts'
+import type { EtcdMember } from '../../log/etcd/etcd-client.ts'
+import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
+import type { Logger } from '../../platform/logger.ts'
+import { differing, majorityOf, oddOneOut, stances } from './divergence.ts'
+import { rememberDivergence } from './divergence-note.ts'
+
+/** Ticks that nodes which have not told their state yet are waited for before a difference is called undecided. */
+const stanceTicks = 5
+
+/** Compares the states of the members, once a second. */
+export class DivergenceWatch {
+  readonly #log: EtcdLog
+  readonly #logger: Logger
+  readonly #onOdd: (index: number) => void
+  /** The last difference of states that was logged. */
+  #differs: string | null = null
+  #undecidedTicks = 0
+
+  /** @param onOdd this node is the one that differs, at this entry of the state */
+  constructor(log: EtcdLog, logger: Logger, onOdd: (index: number) => void) {
+    this.#log = log
+    this.#logger = logger
+    this.#onOdd = onOdd
+  }
+
+  look(core: Authority, peers: readonly KnownPeer[], members: readonly EtcdMember[]): void {
+    const voters = members.filter((member) => !member.learner).length
+    // A node that has just started does not know yet how many there are, and one other would be a majority of none.
+    if (voters === 0) return
+    const { chains, reports } = this.#log
+    const mark = oddOneOut(chains.disagreements(), voters)
+    if (mark !== null && this.#log.ownState === 'online') {
+      this.#logger.error({ index: mark[0] }, "this node's state has diverged from the other nodes")
+      this.#log.ownState = 'diverged'
+      rememberDivergence(core, mark[0])
+      this.#onOdd(mark[0])
+      return
+    }
+    const odd = [...chains.disagreements().keys()]
+      .map((id) => core.directory.nodes.get(id)?.name)
+      .filter((name) => name !== undefined)
+    const others = peers.map(({ nodeId }) => ({ nodeId, alive: reports.alive(nodeId) }))
+    const { alike, open } = stances(chains, others)
+    this.#undecidedTicks = odd.length > 0 && alike < majorityOf(voters) ? this.#undecidedTicks + 1 : 0
+    if (this.#undecidedTicks > 0 && open > 0 && this.#undecidedTicks < stanceTicks) return
+    const told = odd.length === 0 ? null : differing(odd, alike, voters)
+    if (told !== null && told !== this.#differs) this.#logger.error({ nodes: odd }, told)
+    this.#differs = told
+    if (told === null) core.alerts.clear('chain')
+    else core.alerts.raise('alert', 'chain', told)
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Entries that a majority went on without (DESIGN.md, "A member that lost its Raft log"): the node that had them gives the messages
+ * back to their senders (`set-aside.ts`), and tells the cluster, which begins a branch, so that clients that had them go back to what is
+ * the same; and every node raises an alert.
+ */
+import type { Authority } from '../../data/authority.ts'
+import { readLeftEntries, removeLeftEntries } from '../../data/left-messages.ts'
+import type { Part } from '../../data/part.ts'
+import { fileSteps } from '../../peer/file-steps.ts'
+import { randomToken } from '../../platform/random.ts'
+import { leftOutAction } from '../../state/apply/cluster.ts'
+import { systemActor } from '../../state/commands.ts'
+
+/** How long the alert stands: long enough to be seen after a week-end. */
+const alertMs = 7 * 86_400_000
+const alertCode = 'entries-left-out'
+const againMs = 2000
+/** Channels named in the alert. */
+const namedChannels = 5
+
+interface LeftOutDetail {
+  name: string
+  channels: { id: string; from: number; to: number }[]
+}
+
+export class LeftOut implements Part {
+  readonly name = 'left-out'
+  readonly committed = { branch: () => this.#alert() }
+  readonly #core: Authority
+  #timer: NodeJS.Timeout | null = null
+
+  constructor(core: Authority) {
+    this.#core = core
+  }
+
+  start(): void {
+    this.#alert()
+    if (Object.keys(readLeftEntries(this.#core.folder.path)).length > 0) this.#tellSoon()
+  }
+
+  stop(): void {
+    if (this.#timer) clearTimeout(this.#timer)
+  }
+
+  #tellSoon(): void {
+    this.#timer = setTimeout(() => void this.#tell(), againMs)
+  }
+
+  /** Tells of what was kept here: once the log accepts changes, and every member knows this command. */
+  async #tell(): Promise<void> {
+    const { folder, proposer, logger } = this.#core
+    const node = folder.identity.nodeId
+    const lost = readLeftEntries(folder.path)
+    try {
+      await proposer.propose('cluster.leftOut', systemActor, { id: `f-${randomToken(6)}`, node, lost })
+      await removeLeftEntries(folder.path, fileSteps)
+    } catch (error) {
+      logger.debug({ err: error }, 'could not yet report the missing entries to the cluster')
+      this.#tellSoon()
+    }
+  }
+
+  #alert(): void {
+    const { alerts, clock, db } = this.#core
+    const newest = db
+      .prepare('SELECT at, event FROM audit_event WHERE action = ? ORDER BY seq DESC LIMIT 1')
+      .get(leftOutAction) as { at: number; event: string } | undefined
+    if (newest === undefined || newest.at + alertMs < clock.now()) return
+    const { detail } = JSON.parse(newest.event) as { detail: LeftOutDetail }
+    alerts.raise('alert', alertCode, this.#text(detail))
+  }
+
+  #text({ name, channels }: LeftOutDetail): string {
+    const { directory } = this.#core
+    // Of direct channels only how many there are: who talks with whom is theirs.
+    const named = channels.flatMap(({ id, from, to }) => {
+      const channel = directory.channels.get(id)?.name ?? null
+      return channel === null ? [] : [`#${channel} ${from} to ${to}`]
+    })
+    const others = channels.length - Math.min(named.length, namedChannels)
+    const list = [
+      ...named.slice(0, namedChannels),
+      ...(others > 0 ? [`messages in ${others} more channels`] : []),
+    ]
+    return `The cluster continued without messages that only ${name} held: ${list.join(', ')}. Their senders are asked whether to post them again.`
+  }
+}

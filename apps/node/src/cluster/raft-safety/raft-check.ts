@@ -1,0 +1,362 @@
+/**
+ * Lets this node's etcd take part once nothing speaks against it (`raft-start.ts`), and has it join again when its Raft log was
+ * lost.
+ *
+ * 1 the other members say what they heard of this one's log; they answer before their own etcd runs · 2 the log is read, after
+ * that, so that it has everything they can have heard · 3 the decision · 4 whenever a member is connected again later, the two
+ * compare once more, because nobody may have been there to know better at the start.
+ */
+import * as z from 'zod'
+import { copyHold, type Holds } from '../../data/holds.ts'
+import type { KnownPeer } from '../../data/membership.ts'
+import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
+import { type RaftLog, RaftLogReader, sumOf } from '../../log/etcd/raft-log.ts'
+import { peerBounds } from '../../peer/bounds.ts'
+import type { PeerClient } from '../../peer/peer-client.ts'
+import type { PeerCall } from '../../peer/peer-server.ts'
+import type { Clock } from '../../platform/clock.ts'
+import type { Logger } from '../../platform/logger.ts'
+import { placeSchema, type RaftPlaces } from './raft-places.ts'
+import {
+  comparable,
+  decideStart,
+  forgottenOf,
+  type LogFacts,
+  lastOfTerms,
+  type OwnLog,
+  type RaftPlace,
+  type StartFacts,
+  type Witness,
+} from './raft-start.ts'
+
+export const compareCall = 'raft.compare'
+export const rejoinCall = 'raft.rejoin'
+const holdCode = 'raft-log'
+
+const againMs = 500
+const askMs = 2000
+/** A member that knows too few of the others of today still starts after this long. */
+const patienceMs = 20_000
+/** Between two looks whether the others can go on without this node, which has forgotten something. */
+const neededMs = 5000
+/** Terms that are told; each is an election. */
+const toldTerms = 64
+/** How long a log that was read is told to others without reading it again. */
+const freshMs = 5000
+
+const questionSchema = z.object({
+  heard: placeSchema.nullable(),
+  /** The last entry of each term in the log of the one that asks. */
+  ends: z.array(z.tuple([z.int(), z.int()])).max(toldTerms),
+})
+
+const answerSchema = z.object({
+  leader: z
+    .object({
+      nodeId: z.string().max(64),
+      address: z.string().max(255),
+      peerPort: z.int(),
+      peerKey: z.string().max(100).nullable(),
+    })
+    .nullable(),
+  heard: placeSchema.nullable(),
+  runs: z.boolean(),
+  entries: z.array(z.tuple([z.int(), z.int(), z.int()])).max(toldTerms),
+  log: placeSchema
+    .extend({ commit: z.int().min(0), terms: z.array(z.tuple([z.int(), z.int()])).max(toldTerms) })
+    .nullable(),
+})
+type Answer = z.output<typeof answerSchema>
+type PeerAddress = NonNullable<Answer['leader']>
+type Awake = Witness & Pick<Answer, 'leader'>
+
+export interface RaftCheckOptions {
+  nodeId: string
+  etcdFolder: string
+  log: EtcdLog
+  places: RaftPlaces
+  peers: () => readonly KnownPeer[]
+  leader: () => PeerAddress | null
+  clientOf: (peer: PeerAddress) => PeerClient
+  /** Whether the cluster writes, and could not without this node. */
+  isNeeded: () => boolean
+  /** An operator has decided that this node continues alone. */
+  decided: boolean
+  /** Whether the state has entries that only a log of this node's own can have brought. */
+  tookPart: () => boolean
+  clock: Clock
+  logger: Logger
+  holds: Holds
+  /** The leader gave this node a new id. */
+  onRejoined: (answer: unknown) => void
+  onLeftOut: () => void
+  restart: (reason: string) => void
+}
+
+export class RaftCheck {
+  readonly #o: RaftCheckOptions
+  readonly #startedMs: number
+  /** Why this node does not vote; null: it does, or nothing is known yet. */
+  loss: string | null = null
+  /** Whether the others go on while this node has forgotten something: then nobody is to read here what may be old or different. */
+  isLeftOut = false
+  #timer: NodeJS.Timeout | null = null
+  #stopped = false
+  /** Whether etcd was started. */
+  #runs = false
+  /** The end of its log then. */
+  #atStart = 0
+  /** Why the cluster did not take it in again. */
+  #refusal = ''
+  readonly #reader: RaftLogReader
+  #read: { log: Promise<RaftLog | null>; atMs: number } | null = null
+
+  constructor(options: RaftCheckOptions) {
+    this.#o = options
+    this.#startedMs = options.clock.monotonic()
+    this.#reader = new RaftLogReader(options.etcdFolder)
+  }
+
+  start(): void {
+    const { holds } = this.#o
+    // The other copy takes part in its place: nothing that this log lacks is missed.
+    if (holds.has(copyHold)) holds.release(holdCode)
+    else void this.#decide()
+  }
+
+  stop(): void {
+    this.#stopped = true
+    if (this.#timer) clearTimeout(this.#timer)
+  }
+
+  /** Answers another member, and hears what it knows of this one. */
+  readonly answer: PeerCall = async (payload, from): Promise<Answer> => {
+    const { places, leader } = this.#o
+    const { heard, ends } = questionSchema.parse(payload)
+    if (this.#runs && heard !== null && heard.index > this.#furthest) await this.#examine(heard, from.name)
+    const log = await this.#readLog(freshMs)
+    return {
+      leader: leader(),
+      heard: places.of(from.nodeId),
+      runs: this.#runs,
+      entries: log === null ? [] : comparable(ownOf(log), ends),
+      log: log === null ? null : { ...factsOf(log), index: Math.max(log.index, this.#furthest) },
+    }
+  }
+
+  /** Only the log itself says whether it is shorter than another member knows: what etcd told last may be old. */
+  async #examine(heard: RaftPlace, by: string): Promise<void> {
+    const log = await this.#readLog(0)
+    if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
+      this.#foundOut(`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
+  }
+
+  /** Compares once more, as a member is connected again. */
+  async meet(): Promise<void> {
+    if (!this.#runs) return
+    const facts = await this.#facts(await this.#askAll())
+    const { loss } = decideStart(facts)
+    if (loss === null) return
+    this.#o.logger.warn(evidenceOf(facts), 'the Raft log comparison shows that this node lost entries')
+    this.#foundOut(loss)
+  }
+
+  /**
+   * A majority that has written with this node has decided already without what it forgot. Now its vote can do no more harm, and
+   * those who know better need this majority to join it: so this node leaves when the others are one without it.
+   */
+  #foundOut(loss: string): void {
+    const { isNeeded, logger } = this.#o
+    if (!isNeeded()) this.#stopFor(loss)
+    else if (this.#timer === null) {
+      logger.warn({ reason: loss }, 'this node will rejoin once the others have a quorum without it')
+      this.#later(neededMs, () => this.meet())
+    }
+  }
+
+  /** The state of this node differs from that of a majority: what its etcd holds may differ as well. */
+  diverged(index: number): void {
+    this.#stopFor(`its state diverged from the other nodes at entry ${index}`)
+  }
+
+  /** etcd ended, and may do so at every start. */
+  ended(why: string): void {
+    // The leader holds entries for confirmed here that are not there, or other ones.
+    if (/tocommit\(\d+\) is out of range|conflict with committed entry|couldn't find local name/.test(why))
+      this.#stopFor('its Raft log lacks entries that it had acknowledged')
+    // It begins a log only with the present list of members. To join again brings that list.
+    else if (why.includes('error validating peerURLs'))
+      this.#stopFor('the cluster membership has changed since it was added')
+  }
+
+  async #decide(): Promise<void> {
+    const { log, places, holds, onLeftOut, logger } = this.#o
+    try {
+      const asked = await this.#askAll()
+      const facts = await this.#facts(asked)
+      if (this.#stopped) return
+      const forgotten = facts.decided ? null : forgottenOf(facts)
+      if (forgotten !== null && places.loss === null) places.lost(forgotten)
+      const { start, loss } = decideStart(facts)
+      this.loss = loss
+      if (start === 'start') {
+        this.#atStart = facts.log?.index ?? 0
+        this.#runs = true
+        holds.release(holdCode)
+        log.takePart()
+        return
+      }
+      if (loss === null) log.wait('This node is waiting for the other nodes to verify its Raft log.')
+      else this.#tell(loss)
+      const wasLeftOut = this.isLeftOut
+      this.isLeftOut = start === 'rejoin'
+      if (this.isLeftOut && !wasLeftOut) onLeftOut()
+      if (start === 'rejoin' && (await this.#rejoin(asked))) return
+    } catch (error) {
+      logger.warn({ err: error }, 'this node cannot participate yet; retrying')
+    }
+    this.#later(againMs, () => this.#decide())
+  }
+
+  #later(ms: number, look: () => Promise<void>): void {
+    if (this.#stopped) return
+    this.#timer = setTimeout(() => {
+      this.#timer = null
+      look().catch((error) => this.#o.logger.debug({ err: error }, 'could not compare the Raft logs'))
+    }, ms)
+  }
+
+  async #facts(witnesses: readonly Witness[]): Promise<StartFacts> {
+    const { places, nodeId, peers, decided, tookPart, clock } = this.#o
+    const log = await this.#readLog(0)
+    return {
+      decided,
+      found: places.loss,
+      log: log && ownOf(log),
+      noted: places.of(nodeId),
+      tookPart: tookPart(),
+      members: peers().length + 1,
+      witnesses,
+      patient: clock.monotonic() - this.#startedMs > patienceMs,
+      runs: this.#runs,
+    }
+  }
+
+  async #askAll(): Promise<Awake[]> {
+    const asked = await Promise.all(this.#o.peers().map((peer) => this.#ask(peer)))
+    return asked.filter((witness) => witness !== null)
+  }
+
+  /** Null when it does not answer. */
+  async #ask(peer: KnownPeer): Promise<Awake | null> {
+    const { clientOf, places, logger } = this.#o
+    using client = clientOf(peer)
+    const known = places.of(peer.nodeId)
+    try {
+      const log = await this.#readLog(freshMs)
+      const question = {
+        heard: known && { memberId: known.memberId, index: known.index },
+        ends: log === null ? [] : lastOfTerms(factsOf(log)),
+      }
+      const answer = answerSchema.parse(await client.call(compareCall, question, { timeoutMs: askMs }))
+      return { name: peer.name, writes: answer.leader !== null, known, ...answer }
+    } catch (error) {
+      // One of an earlier version is there, and knows nothing.
+      if ((error as { code?: unknown }).code === 'not-found')
+        return {
+          name: peer.name,
+          writes: false,
+          known,
+          leader: null,
+          heard: null,
+          runs: true,
+          log: null,
+          entries: [],
+        }
+      logger.debug(
+        { err: error, node: peer.name },
+        "a peer did not answer the query about this node's Raft log",
+      )
+      return null
+    }
+  }
+
+  /** Becomes a new member; false when the others cannot do that now. */
+  async #rejoin(asked: readonly Awake[]): Promise<boolean> {
+    const { clientOf, onRejoined, logger } = this.#o
+    const leader = asked.find(({ leader }) => leader !== null)?.leader
+    if (!leader) return false
+    using client = clientOf(leader)
+    try {
+      onRejoined(await client.call(rejoinCall, null, { timeoutMs: peerBounds.operationMs }))
+      return true
+    } catch (error) {
+      const why = (error as Error).message
+      if (why !== this.#refusal)
+        logger.warn({ err: error }, 'the cluster has not readmitted this node yet; retrying')
+      this.#refusal = why
+      return false
+    }
+  }
+
+  /** From now on it does not vote; after the restart it decides with all that is known. */
+  #stopFor(loss: string): void {
+    const { places, restart } = this.#o
+    if (this.#stopped || !this.#runs || places.loss !== null) return
+    places.lost(loss)
+    restart(loss)
+  }
+
+  #tell(loss: string): void {
+    const { log, logger, holds } = this.#o
+    const reason = `This node is not voting, because ${loss}. It rejoins automatically once the other nodes are available. Remove any node that stays down; if a majority is permanently lost, see holdfast cluster recover --plan.`
+    log.wait(reason)
+    if (!holds.has(holdCode)) logger.error(reason)
+    holds.set(holdCode, reason)
+  }
+
+  /** The newest entry that this node's log is known to have. */
+  get #furthest(): number {
+    return Math.max(this.#atStart, this.#o.log.raftIndex)
+  }
+
+  /**
+   * Nothing changes the log before etcd runs. At a cold start of all, when everybody asks everybody, it is read once.
+   * @param oldestMs how long ago it may have been read while etcd runs
+   */
+  #readLog(oldestMs: number): Promise<RaftLog | null> {
+    const { clock } = this.#o
+    const atMs = clock.monotonic()
+    if (this.#read === null || (this.#runs && atMs - this.#read.atMs > oldestMs)) {
+      const log = this.#reader.read()
+      log.catch(() => {
+        this.#read = null
+      })
+      this.#read = { log, atMs }
+    }
+    return this.#read.log
+  }
+}
+
+/** What a loss was found by, for those who look into it later. */
+function evidenceOf({ log, noted, witnesses }: StartFacts) {
+  const ends = ({ terms, ...ends }: LogFacts) => ({ ...ends, terms: terms.slice(-3) })
+  return {
+    own: log && ends(log),
+    noted,
+    others: witnesses.map(({ name, heard, log: theirs, entries }) => ({
+      name,
+      heard,
+      log: theirs && ends(theirs),
+      entries: entries.slice(-3).map(([index, term, sum]) => [index, term, sum, log?.sumOf(index) ?? null]),
+    })),
+  }
+}
+
+function factsOf({ memberId, index, commit, terms }: RaftLog): LogFacts {
+  return { memberId, index, commit, terms: terms.slice(-toldTerms) }
+}
+
+function ownOf(log: RaftLog): OwnLog {
+  return { ...factsOf(log), sumOf: (index) => sumOf(log, index) }
+}

@@ -1,0 +1,156 @@
+/** Continuing with one survivor after quorum was lost for good. */
+import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
+import * as z from 'zod'
+import type { Authority } from '../../data/authority.ts'
+import type { KnownPeer } from '../../data/membership.ts'
+import type { Actor } from '../../state/commands.ts'
+import type { ClusterNode } from '../cluster-node.ts'
+import { signGeneration } from './signed-generation.ts'
+
+const askMs = 3000
+const key = 'recovering'
+
+const statusSchema = z.object({
+  index: z.int(),
+  state: z.string(),
+  newestAt: z.number().nullable().default(null),
+  loss: z.string().nullable().default(null),
+})
+
+const pendingSchema = z.object({
+  generation: z.string(),
+  index: z.int(),
+  knownLoss: z.int(),
+  actor: z.object({ id: z.string(), name: z.string(), remote: z.string() }),
+})
+
+/** A recovery that was begun and has yet to be written into the log. */
+export interface PendingRecovery {
+  generation: string
+  index: number
+  knownLoss: number
+  actor: Actor
+}
+
+/** Compares what the survivors have, and says what would be lost. */
+export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promise<RecoveryPlan> {
+  const { log } = cluster
+  const { folder, clock } = core
+  const others = await Promise.all(
+    cluster.peers().map(async (peer) => {
+      // Without a majority only what was written down is known of those who are away.
+      const known = cluster.places.of(peer.nodeId)
+      const status = await statusOf(cluster, peer)
+      const { nodeId, name } = peer
+      return {
+        nodeId,
+        name,
+        index: Math.max(known?.entry ?? 0, status?.index ?? 0),
+        reachable: status !== null,
+        self: false,
+        lastSeenAt: status === null ? (known?.at ?? null) : clock.now(),
+        newestAt: status === null ? (known?.at ?? null) : status.newestAt,
+        loss: status?.loss ?? null,
+      }
+    }),
+  )
+  const own = {
+    nodeId: cluster.nodeId,
+    name: folder.identity.nodeName,
+    index: log.index,
+    reachable: true,
+    self: true,
+    lastSeenAt: clock.now(),
+    newestAt: newestAt(core),
+    loss: cluster.check.loss,
+  }
+  const knownLoss = Math.max(0, ...others.map((o) => o.index - log.index))
+  const lost = others.filter((o) => !o.reachable).length
+  const whyNot = log.writable
+    ? 'The cluster has a quorum; no recovery is needed.'
+    : (cluster.unfitBecause ?? whyNotHere(own, others))
+  return {
+    facility: core.directory.setting('facility', ''),
+    index: log.index,
+    survivors: [own, ...others],
+    knownLoss,
+    possible: whyNot === null,
+    reason:
+      whyNot ??
+      `This node has the newest reachable state; ${lost} of ${others.length + 1} nodes are unreachable.`,
+    warning: warningOf(knownLoss, lost),
+  }
+}
+
+/** Null when it does not answer: as far as this node can tell, it is lost. */
+async function statusOf(
+  cluster: ClusterNode,
+  peer: KnownPeer,
+): Promise<z.output<typeof statusSchema> | null> {
+  using client = cluster.clientOf(peer)
+  const status = await client.status({ timeoutMs: askMs }).catch(() => null)
+  return statusSchema.safeParse(status).data ?? null
+}
+
+/** Time of the newest entry that this node has applied, ms since 1970. */
+export function newestAt({ db }: Pick<Authority, 'db'>): number | null {
+  return (db.prepare('SELECT at FROM applied WHERE id = 1').pluck().get() as number | undefined) ?? null
+}
+
+type Survivor = Pick<RecoveryPlan['survivors'][number], 'name' | 'index' | 'reachable' | 'loss'>
+
+/** Reasons against continuing with this node alone, without a quorum. */
+export function whyNotHere(
+  own: Pick<Survivor, 'index' | 'loss'>,
+  others: readonly Survivor[],
+): string | null {
+  const there = others.filter((other) => other.reachable)
+  const furthest = there.toSorted((a, b) => b.index - a.index)[0]
+  if (furthest !== undefined && furthest.index > own.index)
+    return `${furthest.name} has a newer entry (${furthest.index}; this node has ${own.index}); recover on that node.`
+  const size = others.length + 1
+  const voting = there.filter(({ loss }) => loss === null)
+  const votes = voting.length + (own.loss === null ? 1 : 0)
+  if (votes > size / 2)
+    return `${votes} of ${size} nodes are reachable, which is a quorum: they resume automatically once they have elected a leader. If ${voting.map(({ name }) => name).join(', ')} can no longer participate, stop it and try again.`
+  return null
+}
+
+function warningOf(knownLoss: number, lost: number): string {
+  const known =
+    knownLoss > 0
+      ? `${knownLoss} entries that another node held will be lost. `
+      : 'No known entry is missing on this node. '
+  const missing = lost === 1 ? 'missing node' : `${lost} missing nodes`
+  const unheard =
+    lost === 0
+      ? ''
+      : `Writes that only the ${missing} acknowledged in the last second before the failure will also be lost. `
+  return `${known}${unheard}Keep the lost nodes off: if this node is down, 2 of them could accept messages on their own. Those messages return to their senders as undelivered when the nodes rejoin.`
+}
+
+export function writePendingRecovery(core: Authority, pending: PendingRecovery): void {
+  core.values.write(key, pending)
+}
+
+/** Writes a recovery that was begun into the log, once it takes changes; true when there is none left. */
+export async function finishRecovery(core: Authority, cluster: ClusterNode): Promise<boolean> {
+  const stored = core.values.read(key)
+  if (stored === null) return true
+  const parsed = pendingSchema.safeParse(stored.value)
+  if (!cluster.log.writable) return false
+  // The others came back between the decision and the restart: it is for the next run to write.
+  if (core.folder.membership.read()?.generation !== cluster.generation) return false
+  if (parsed.success && parsed.data.generation === cluster.generation) {
+    const { actor, generation, index, knownLoss } = parsed.data
+    await core.proposer.propose('cluster.recovered', actor, {
+      generation,
+      node: cluster.nodeId,
+      index,
+      knownLoss,
+      branch: signGeneration(generation, core.folder.trust.node.key),
+    })
+  }
+  core.values.remove(key)
+  return true
+}

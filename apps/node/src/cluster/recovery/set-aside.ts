@@ -1,0 +1,23 @@
+import type { Authority } from '../../data/authority.ts'
+import { readLeftMessages, removeLeftMessages } from '../../data/left-messages.ts'
+import { fileSteps } from '../../peer/file-steps.ts'
+import { setAsideRows } from '../../state/apply/set-aside.ts'
+import { systemActor } from '../../state/commands.ts'
+
+/** Gives the messages that this node's former state had, and the present one lacks, back to their senders. */
+export async function setLeftMessagesAside({ folder, proposer, alerts }: Authority): Promise<void> {
+  const left = readLeftMessages(folder.path)
+  if (left.length === 0) return
+  const node = folder.identity.nodeName
+  for (let from = 0; from < left.length; from += setAsideRows)
+    await proposer.propose('message.setAside', systemActor, {
+      node,
+      messages: left.slice(from, from + setAsideRows),
+    })
+  await removeLeftMessages(folder.path, fileSteps)
+  alerts.raise(
+    'warning',
+    'set-aside',
+    `${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
+  )
+}

@@ -1,0 +1,86 @@
+import type { ThreadCalls } from '../../platform/thread-calls.ts'
+import type { FollowCalls } from '../edge-thread-calls.ts'
+import type { EdgeFrame, StateFrame, Voice } from '../link/protocol.ts'
+import { type WaitingEntries, waitedOf } from '../outbox/queued-writes.ts'
+import type { CourierHeader } from './courier-file.ts'
+
+/** Entries in one frame. */
+const carriedAtOnce = 20
+
+type Since = CourierHeader['since']
+
+export interface CarriedFramesOptions {
+  store: Pick<ThreadCalls<FollowCalls>, 'ask'>
+  waiting: Pick<WaitingEntries, 'has' | 'decide'>
+  voices: ReadonlyMap<number, readonly Voice[]>
+  isLive: () => boolean
+  /** Stores frames that belong together, and tells of them. */
+  take: (frames: StateFrame[]) => Promise<void>
+}
+
+/** What an edge node gives to a courier, and takes from one. */
+export class CarriedFrames {
+  readonly #o: CarriedFramesOptions
+
+  constructor(options: CarriedFramesOptions) {
+    this.#o = options
+  }
+
+  /** What a line would carry home, with the numbers of the entries in the outbox. */
+  async toHome(fileId: string): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame> }> {
+    const { store, waiting } = this.#o
+    const [place, at, marks, signedOut] = await Promise.all([
+      store.ask('place', null),
+      store.ask('at', null),
+      store.ask('takeMoved', { isKept: true }),
+      store.ask('signedOut', null),
+      store.ask('carry', fileId),
+    ])
+    const readers = new Set(marks.map(([, personNo]) => personNo))
+    const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
+    async function* frames(): AsyncGenerator<EdgeFrame> {
+      yield { t: 'place', place }
+      for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
+      yield { t: 'marks', marks }
+      for (let after = 0; ; ) {
+        const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
+        const last = rows.at(-1)
+        if (last === undefined) break
+        yield { t: 'say', said: rows.map((row) => [row.n, JSON.parse(row.command), ...waitedOf(row)]) }
+        after = last.n
+      }
+      // Behind what was written in them. Every file has them, until a line has told home.
+      for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
+    }
+    return { since: { index: place.index, branch: place.branch, at }, frames: frames() }
+  }
+
+  /**
+   * Takes in what home answered to `toHome`. Each frame builds on those before, so the rows of a file count together or not at all: not when
+   * this edge has heard of a later state since.
+   * @returns how many entries home has refused
+   */
+  async fromHome(
+    { id, since }: Pick<CourierHeader, 'id' | 'since'>,
+    frames: AsyncIterable<StateFrame>,
+  ): Promise<number> {
+    const { store, waiting, isLive, take } = this.#o
+    const { branch, index } = await store.ask('place', null)
+    const isOwn = await store.ask('wasCarried', id)
+    let isNews = branch === since.branch && index >= since.index
+    let [refused, expectedAt] = [0, since.at]
+    const parts: StateFrame[] = []
+    for await (const frame of frames) {
+      parts.push(frame)
+      if (frame.index === undefined) continue
+      const whole = parts.splice(0)
+      const at = await store.ask('at', null)
+      // Without a time: answers to an edge node that was removed.
+      isNews &&= !isLive() && frame.at !== 0 && (at === expectedAt || at <= frame.at)
+      if (isNews) await take(whole)
+      expectedAt = frame.at
+      if (isOwn) refused += await waiting.decide(frame.answers ?? [])
+    }
+    return refused
+  }
+}

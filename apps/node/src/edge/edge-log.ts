@@ -1,0 +1,491 @@
+import type { EdgeCertificate, EdgeCertify } from '@holdfast/api/contract/edges'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import type { FacilityTime } from '../log/facility-time.ts'
+import type { Commit, Log, Settle } from '../log/log.ts'
+import { noChanges, shuttingDown } from '../log/settle.ts'
+import { StageTimes } from '../log/stage-times.ts'
+import type { Logger } from '../platform/logger.ts'
+import { ThreadCalls } from '../platform/thread-calls.ts'
+import { threadUrl } from '../platform/thread-url.ts'
+import type { SessionPayload } from '../state/apply/auth.ts'
+import { type Command, commandTypes } from '../state/commands.ts'
+import type { Effect, MarkRow, PendingEffect } from '../state/effects.ts'
+import { CarriedFrames } from './courier/courier-frames.ts'
+import type { FollowCalls } from './edge-thread-calls.ts'
+import { HomeLine, type HomeLineOptions } from './link/core-link.ts'
+import { LinePeers } from './link/link-peers.ts'
+import type { LineStream } from './link/link-stream.ts'
+import type { Meter, StreamAbout } from './link/link-streams.ts'
+import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './link/protocol.ts'
+import type { Signed } from './outbox/outbox.ts'
+import {
+  type Answered,
+  failureOf,
+  type Waited,
+  WaitingEntries,
+  type Written,
+} from './outbox/queued-writes.ts'
+import { unreturnedText } from './outbox/undelivered-file.ts'
+import { countFilesOfEdits, type EntryShares } from './outbox/write-quota.ts'
+import { NewEntries } from './outbox/write-router.ts'
+import { SiteSessions } from './sessions/offline-sessions.ts'
+
+/** How often it is looked whether people can still sign in here. */
+const watchMs = 60_000
+/** Sessions of one person that this edge can show; of more than that, the newest. */
+const voicesPerPerson = 5
+
+export interface FollowLogOptions
+  extends Pick<HomeLineOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities'> {
+  databaseFile: string
+  outboxFile: string
+  /** Whether it takes entries while the line is cut. */
+  keepsEntries: boolean
+  shares: EntryShares
+  clock: FacilityTime
+  logger: Logger
+  /** The line to home was cut, or is back. */
+  onLine: () => void
+  /** Something could not be stored. */
+  onFailure: (code: 'disk-full' | 'internal', message: string) => void
+}
+
+/** How an edge is connected. */
+export interface LineState {
+  isLive: boolean
+  /** Since when, ms since 1970; null: never since the start. */
+  since: number | null
+  url: string
+  /** Entries that wait for home. */
+  waiting: number
+  /** Why home does not accept this edge any more, so that nothing is taken here; null: it does, as far as is known. */
+  refused: string | null
+}
+
+/**
+ * The log of an edge, which orders nothing: what home has committed comes as rows, and what is written here goes home. While the
+ * line is cut, entries wait in an outbox on the disk, and go home in their order when it is back.
+ */
+export class FollowLog implements Log {
+  index = 0
+  readonly revision = 0
+  readonly chain = ''
+  readonly stages = new StageTimes()
+  readonly peers = new LinePeers((kind, payload) => {
+    if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
+  })
+  readonly carried: CarriedFrames
+  readonly #o: FollowLogOptions
+  readonly #store: ThreadCalls<FollowCalls>
+  readonly #line: HomeLine
+  #listener: (commit: Commit) => void = () => {}
+  readonly #questions = new Map<number, Answered>()
+  #lastQuestion = 0
+  /** Counts the lines, so that nothing is taken from one that was cut. */
+  #lineNo = 0
+  #isLive = false
+  #since: number | null = null
+  #refused: string | null = null
+  #onFirst: (() => void) | null = null
+  #isServing = false
+  #watch: NodeJS.Timeout | null = null
+  #isStopping = false
+  /** What proves who speaks here, by the person's number; the newest last. */
+  readonly #voices = new Map<number, Voice[]>()
+  readonly #sessions: SiteSessions
+  /** Hashes of the tokens that this line has shown. */
+  readonly #shown = new Set<string>()
+  /** How each of them has connected since a person or a setting changed last. */
+  readonly #admitted = new Set<string>()
+  readonly #waiting: WaitingEntries
+  readonly #new: NewEntries
+  /** Frames of a state that is not whole yet. */
+  #parts: StateFrame[] = []
+
+  constructor(options: FollowLogOptions) {
+    this.#o = options
+    const { databaseFile, outboxFile, edgeId, logger, clock, shares } = options
+    this.#store = new ThreadCalls({
+      url: threadUrl('edge-thread', import.meta.url),
+      name: 'holdfast-follow',
+      data: { databaseFile, outboxFile, edgeId },
+      logger,
+    })
+    const tell = (effects: Effect[], at: number) => this.#tell(effects, { at })
+    this.#sessions = new SiteSessions({
+      store: this.#store,
+      clock,
+      tell,
+      line: () => this.state,
+      ask: (frame) => this.#ask(frame),
+    })
+    this.#waiting = new WaitingEntries({
+      store: this.#store,
+      clock,
+      logger,
+      onFailure: options.onFailure,
+      isLive: () => this.#isLive,
+      shares,
+      hourBytes: () => this.hourBytes,
+      isTextUsedUp: () => this.#line.usage.isUsedUp('text'),
+      voicesOf: (personNo) => this.#voices.get(personNo) ?? [],
+      say: (entry, waited, answered) => this.#say(entry, waited, answered),
+      tell,
+    })
+    this.carried = new CarriedFrames({
+      store: this.#store,
+      waiting: this.#waiting,
+      voices: this.#voices,
+      isLive: () => this.#isLive,
+      take: async (frames) => tell(await this.#take(frames), clock.now()),
+    })
+    this.#line = new HomeLine({
+      ...options,
+      clock,
+      place: () => this.#store.ask('place', null),
+      onState: (frame) => void this.#receive(frame),
+      onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
+      onCut: () => this.#cut(),
+      onRefused: (reason) => this.#refuse(reason),
+    })
+    this.#new = new NewEntries({
+      waiting: options.keepsEntries ? this.#waiting : null,
+      shares,
+      usage: this.#line.usage,
+      clock,
+      isLive: () => this.#isLive,
+      closed: () => this.#closed(),
+      say: (entry, answered) => this.#say(entry, null, answered),
+      whenSilent: (onSilence) => this.whenSilent(onSilence),
+    })
+  }
+
+  get state(): LineState {
+    return {
+      isLive: this.#isLive,
+      since: this.#since,
+      url: this.#line.url,
+      waiting: this.#waiting.total,
+      refused: this.#refused,
+    }
+  }
+
+  /** Bytes of text that the line may carry in an hour; null: it has no bound. */
+  get hourBytes(): number | null {
+    return this.#line.usage.allowedBytes('text')
+  }
+
+  onCommit(listener: (commit: Commit) => void): void {
+    this.#listener = listener
+  }
+
+  /** The first start waits until home has sent what this edge is to have. */
+  async start(): Promise<void> {
+    const { at, index, waiting, voices, own, refused } = await this.#store.ask('open', null)
+    this.#o.clock.begin(at)
+    this.index = index
+    this.#refused = refused
+    this.#since = at === 0 ? null : at
+    this.#waiting.found(waiting)
+    for (const voice of voices) this.#learn(voice)
+    this.#sessions.begin(own)
+    this.#line.start()
+    this.#watch = setInterval(() => {
+      this.#sessions.forgetPasswords()
+      // What had to wait for the next hour, or for the share of its writer.
+      if (this.#isLive) void this.#replay()
+    }, watchMs)
+    // The index is 0 also while all records come again.
+    if (at === 0) {
+      this.#o.logger.info('waiting for the initial sync from the core')
+      await new Promise<void>((resolve) => {
+        this.#onFirst = resolve
+      })
+    }
+    this.#isServing = true
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    if (this.#watch) clearInterval(this.#watch)
+    this.#line.stop()
+    this.#onFirst?.()
+    this.#cut()
+    await this.#store.stop()
+  }
+
+  admit(): void {
+    const refusal = this.#closed()
+    if (refusal !== null) throw refusal
+  }
+
+  #closed(): HoldfastError | null {
+    if (this.#isStopping) return shuttingDown()
+    return this.#refused === null ? null : noChanges(this.#refused)
+  }
+
+  holdCheckpoints(): void {}
+
+  propose(text: string, settle: Settle, _who?: string, sessionId?: string): void {
+    const command = JSON.parse(text) as Command
+    if (command[0] === commandTypes.marks || command[0] === commandTypes.seen) {
+      if (command[0] === commandTypes.marks) this.#mark(command[1])
+      settle(null, null, this.#o.clock.now())
+      return
+    }
+    if (command[0] !== commandTypes.control) {
+      this.admit()
+      this.#new.write({ entry: command, at: this.#o.clock.now(), sessionId, settle })
+      return
+    }
+    const [, name, , payload] = command
+    // Nobody has to stay signed in until the line is back.
+    if (name === 'session.end' && !this.#isLive)
+      return void this.#sessions.close((payload as { id: string }).id, settle)
+    this.admit()
+    if (name === 'session.create' && !this.#isLive)
+      return void this.#sessions.open(payload as SessionPayload, settle)
+    throw noChanges('The link to the core is down, so this change is not possible; try again later.')
+  }
+
+  /** @throws HoldfastError `no-quorum` while the line is cut */
+  async readIndex(): Promise<void> {
+    const answer = await this.#ask((n) => ({ t: 'ask', n }))
+    if (answer === null || isRefusal(answer)) throw noChanges('The core did not report its latest state.')
+  }
+
+  /** Asks for the session of a token that was shown here. @returns whether home has answered */
+  async find(tokenHash: string): Promise<boolean> {
+    const answer = await this.#ask((n) => ({ t: 'show', n, tokenHash, proof: null, nonce: '' }))
+    return answer !== null && !(isRefusal(answer) && (isTransient(answer[1]) || answer[1] === 'disk-full'))
+  }
+
+  /**
+   * A connection to home within the line; null while it is cut.
+   * @throws HoldfastError `busy` when the line has carried what it may in an hour
+   */
+  stream(about: StreamAbout, meter?: Meter): LineStream | null {
+    if (this.#line.usage.isUsedUp(about.isFile ? 'files' : 'text')) throw usedUp()
+    return this.#isLive ? this.#line.stream(about, meter) : null
+  }
+
+  /** The newest entries that wait, in their order, of all people. */
+  pending(): Promise<PendingEffect[]> {
+    return this.#waiting.newest()
+  }
+
+  /** Asks home for the certificate with which this edge serves its clients; null: home cannot issue it now. */
+  async certify(request: EdgeCertify): Promise<EdgeCertificate | null> {
+    const answer = await this.#ask((n) => ({ t: 'certify', n, ...request }))
+    return answer === null || isRefusal(answer) ? null : (answer[1] as EdgeCertificate)
+  }
+
+  /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
+  replier(): (kind: string, payload: unknown) => void {
+    const line = this.#lineNo
+    return (kind, payload) => {
+      if (line === this.#lineNo) this.#line.said.tell({ t: 'tell', kind, payload })
+    }
+  }
+
+  /** Tells when nothing comes from home, until what is returned is called. */
+  whenSilent(onSilence: () => void): () => void {
+    return this.#line.silence.wait(onSilence)
+  }
+
+  /**
+   * Somebody has signed in here, so this edge can speak for them. Home hears a session again when it comes with another device, which
+   * it is to end with, and after a change for which home may have stopped to believe it. Not each time: that would fill a narrow line.
+   */
+  proven(voice: Voice, deviceId: string | null): void {
+    this.#learn(voice)
+    if (!this.#isLive) return
+    const how = `${voice.tokenHash} ${voice.proof !== null} ${deviceId}`
+    if (!this.#admitted.has(how)) this.#shown.delete(voice.tokenHash)
+    this.#admitted.add(how)
+    // Home learns that the session is in use.
+    this.#show(voice.personNo)
+    this.#waiting.signedIn(voice.personNo)
+  }
+
+  /** Whether this site has opened a session by itself: home takes what is written in it only with the signature of its device. */
+  isOwn(sessionId: string): boolean {
+    return this.#sessions.has(sessionId)
+  }
+
+  /** Somebody's device has signed an entry that waits. */
+  sign(signed: Signed): void {
+    void this.#waiting.sign(signed)
+  }
+
+  /** Home has accepted a password: it opens this site, too, for some days without a line. */
+  keepPassword(password: { personId: string; hash: string }): void {
+    void this.#store.ask('keepPassword', password).catch(() => {})
+  }
+
+  #learn(voice: Voice): void {
+    const others = (this.#voices.get(voice.personNo) ?? []).filter(
+      ({ tokenHash }) => tokenHash !== voice.tokenHash,
+    )
+    this.#voices.set(voice.personNo, [...others, voice].slice(-voicesPerPerson))
+  }
+
+  #say(entry: Written, waited: Waited | null, answered: Answered): void {
+    this.#show(entry[2])
+    const n = this.#question(answered)
+    this.#line.said.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
+  }
+
+  /** Once on each line, before the first word of somebody. */
+  #show(personNo: number): void {
+    for (const { tokenHash, proof, nonce } of this.#voices.get(personNo) ?? []) {
+      if (this.#shown.has(tokenHash)) continue
+      this.#shown.add(tokenHash)
+      // Whether home believes it is said by the answer to what follows.
+      const n = this.#question(() => {})
+      this.#line.said.ask({ t: 'show', n, tokenHash, proof, nonce })
+    }
+  }
+
+  #ask(frame: (n: number) => EdgeFrame): Promise<Answer | null> {
+    if (!this.#isLive) return Promise.resolve(null)
+    return new Promise((resolve) => {
+      this.#line.said.ask(frame(this.#question(resolve)))
+    })
+  }
+
+  #question(answered: Answered): number {
+    this.#lastQuestion += 1
+    this.#questions.set(this.#lastQuestion, answered)
+    return this.#lastQuestion
+  }
+
+  async #receive(frame: StateFrame): Promise<void> {
+    const { clock } = this.#o
+    const line = this.#lineNo
+    this.#parts.push(frame)
+    if (this.#isLive) countFilesOfEdits(this.#o.shares, frame)
+    if (frame.index === undefined) return
+    const frames = this.#parts
+    this.#parts = []
+    try {
+      const effects = await this.#take(frames)
+      clock.follow(frame.at)
+      // The entries are here, whatever has become of the line.
+      if (line === this.#lineNo) this.#answer(frame.answers ?? [])
+      if (this.#isServing) this.#tell(effects, frame)
+      if (frame.live && line === this.#lineNo) this.#becameLive()
+    } catch (error) {
+      this.#o.onFailure(...failureOf(error))
+      this.#line.cut()
+    }
+  }
+
+  async #take(frames: StateFrame[]): Promise<Effect[]> {
+    const { index, effects, requeued, unreturned, hasStale } = await this.#store.ask('store', frames)
+    this.index = index
+    if (effects.some(changesAccess)) this.#admitted.clear()
+    this.#waiting.found(requeued)
+    if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
+    if (hasStale) this.#line.cut()
+    return effects
+  }
+
+  #tell(effects: Effect[], { at, answers }: Pick<StateFrame, 'at' | 'answers'>): void {
+    this.#listener({ index: this.index, at, commands: answers?.length ?? 0, effects })
+  }
+
+  #answer(answers: readonly Answer[]): void {
+    for (const answer of answers) {
+      const answered = this.#questions.get(answer[0])
+      this.#questions.delete(answer[0])
+      answered?.(answer)
+    }
+  }
+
+  /** What is known is kept: after a restart the line may be cut, and says nothing. */
+  #refuse(reason: string): void {
+    const refused = takesNothing(reason)
+    if (this.#refused === refused) return
+    this.#o.logger.error(`the core rejected this edge node: ${reason}`)
+    this.#refused = refused
+    void this.#store.ask('refuse', refused).catch(() => {})
+    // Of a line that was there its end is told next.
+    if (!this.#isLive) this.#o.onLine()
+  }
+
+  #becameLive(): void {
+    this.#isLive = true
+    if (this.#refused !== null) void this.#store.ask('refuse', null).catch(() => {})
+    this.#refused = null
+    this.#line.isGood()
+    this.#since = this.#o.clock.now()
+    this.#onFirst?.()
+    this.#onFirst = null
+    this.#o.logger.info({ home: this.#line.url, index: this.index }, 'replicating from the core')
+    this.#o.onLine()
+    this.peers.opened()
+    void this.#sessions.end()
+    void this.#sendMoved()
+    void this.#replay()
+  }
+
+  async #replay(): Promise<void> {
+    await this.#waiting.replay()
+    if (this.#isLive) await this.#sessions.tellEnded(this.#waiting.putOff)
+  }
+
+  #cut(): void {
+    const wasLive = this.#isLive
+    this.#lineNo += 1
+    this.#isLive = false
+    this.#shown.clear()
+    this.#admitted.clear()
+    this.#waiting.cut()
+    this.#parts = []
+    const unanswered = [...this.#questions.values()]
+    this.#questions.clear()
+    for (const answered of unanswered) answered(null)
+    if (!wasLive || this.#isStopping) return
+    this.#since = this.#o.clock.now()
+    this.#o.logger.warn({ home: this.#line.url }, 'the link to the core is down')
+    this.#o.onLine()
+    this.peers.cut()
+  }
+
+  #mark(marks: readonly MarkRow[]): void {
+    if (this.#isLive) this.#sendMarks(marks)
+    else
+      void this.#store
+        .ask('move', [...marks])
+        .then((moved) => {
+          if (moved.length > 0) this.#tell([{ e: 'marks', marks: moved }], { at: this.#o.clock.now() })
+        })
+        // A mark that is lost comes again with the next message.
+        .catch(() => {})
+  }
+
+  #sendMarks(marks: readonly MarkRow[]): void {
+    if (marks.length === 0) return
+    for (const [, personNo] of marks) this.#show(personNo)
+    this.#line.said.mark(marks)
+  }
+
+  async #sendMoved(): Promise<void> {
+    this.#sendMarks(await this.#store.ask('takeMoved', { isKept: false }).catch(() => []))
+  }
+}
+
+const changesAccess = (effect: Effect): boolean =>
+  effect.e === 'changed' && (effect.kind === 'person' || effect.kind === 'setting')
+
+const usedUp = () =>
+  new HoldfastError(
+    'busy',
+    "This site's link to the core has used up its hourly quota; try again within 1 hour.",
+    { retryAfterMs: watchMs },
+  )
+
+/** What is written on the disk by then stays there, and can be carried home. */
+const takesNothing = (reason: string): string =>
+  `The core no longer accepts messages from this site: ${reason}. Use another node; an administrator can send the queued messages to the core by courier.`

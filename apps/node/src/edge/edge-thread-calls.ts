@@ -1,0 +1,62 @@
+import type { SessionPayload } from '../state/apply/auth.ts'
+import type { MarkRow, MovedMark } from '../state/effects.ts'
+import type { Place, StateFrame, Voice } from './link/protocol.ts'
+import type { Kept, NewEntry, Signed, Skipped, WaitingCount, WaitingEntry } from './outbox/outbox.ts'
+import type { Followed } from './replica/replica.ts'
+
+export interface FollowData {
+  databaseFile: string
+  outboxFile: string
+  edgeId: string
+}
+
+/** What is there when an edge starts. */
+export interface KeptState {
+  at: number
+  index: number
+  waiting: WaitingCount[]
+  voices: Voice[]
+  /** Ids of the sessions that this site has opened by itself. */
+  own: string[]
+  /** Why home does not accept this edge any more; null: it does. */
+  refused: string | null
+}
+
+/** Questions to the thread that writes, answered in their order. */
+export type FollowCalls = {
+  open: { question: null; answer: KeptState }
+  place: { question: null; answer: Place }
+  refuse: { question: string | null; answer: null }
+  /** When home had the state that is here. */
+  at: { question: null; answer: number }
+  /** `requeued` counts the entries that wait again, because home has lost them; `unreturned` counts those kept in a file. */
+  store: { question: StateFrame[]; answer: Followed & { requeued: WaitingCount[]; unreturned: number } }
+  keep: {
+    question: { entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]; voices: Voice[] }
+    answer: Kept[]
+  }
+  sign: { question: Signed; answer: null }
+  waiting: {
+    question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }
+    answer: WaitingEntry[]
+  }
+  peopleAbove: { question: number; answer: number[] }
+  /** The newest entries that have not come back from home either. */
+  unstored: { question: number; answer: WaitingEntry[] }
+  /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */
+  unreturned: { question: number[]; answer: number }
+  answered: { question: number[]; answer: WaitingEntry[] }
+  /** By the id of a courier's file. */
+  carry: { question: string; answer: null }
+  wasCarried: { question: string; answer: boolean }
+  move: { question: MarkRow[]; answer: MovedMark[] }
+  keepPassword: { question: { personId: string; hash: string }; answer: null }
+  openSession: { question: { session: SessionPayload; at: number }; answer: boolean }
+  endOwnSessions: { question: null; answer: string[] }
+  endSession: { question: string; answer: null }
+  signedOut: { question: null; answer: string[] }
+  toEnd: { question: number[]; answer: string[] }
+  hasEnded: { question: string; answer: null }
+  forgetPasswords: { question: null; answer: null }
+  takeMoved: { question: { isKept: boolean }; answer: MarkRow[] }
+}

@@ -1,0 +1,133 @@
+/** The one writer of an edge's databases, in a thread of its own, so that a flush never stops the sockets. */
+import { dirname } from 'node:path'
+import { workerData } from 'node:worker_threads'
+import { openDatabase } from '@holdfast/db'
+import { answerCalls } from '../platform/thread-calls.ts'
+import type { FollowCalls, FollowData } from './edge-thread-calls.ts'
+import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
+import { Outbox, type WaitingCount } from './outbox/outbox.ts'
+import { keepUnreturned } from './outbox/undelivered-file.ts'
+import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
+import { FollowedState } from './replica/replica.ts'
+
+/** Messages that go back to their senders after a restore, the newest: nobody posts more again one by one. */
+const mostUndone = 10_000
+
+const { databaseFile, outboxFile, edgeId } = workerData as FollowData
+// What a power cut takes of it is asked for again, because the index goes back with the rows.
+const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMAL' })
+const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
+const state = new FollowedState(stateDb)
+const outbox = new Outbox(outboxDb)
+
+/** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
+let hasGap = true
+
+function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
+  if (hasGap) throw new Error('earlier data from the core was not stored')
+  hasGap = true
+  // On the disk before the state loses them.
+  const lost = frames.flatMap((frame) => undoneBy(state, frame)).sort((a, b) => a.at - b.at)
+  const undone = lost.slice(-mostUndone)
+  const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
+  const requeued = undone
+    .filter((_, i) => kept[i] === 'new')
+    .map(({ personNo, channelNo }): WaitingCount => [personNo, channelNo, 1])
+  const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
+  keepUnreturned(dirname(outboxFile), state, unreturned)
+  const followed = state.store(frames.map(withoutSignedOut))
+  hasGap = false
+  return { ...followed, requeued, unreturned: unreturned.length }
+}
+
+/** Home sends a session until it has heard of its end. */
+function withoutSignedOut(frame: StateFrame): StateFrame {
+  if (frame.records === undefined) return frame
+  const hashes = new Set<unknown>(outbox.signedOut())
+  const isKept = (record: WireRecord) =>
+    record[0] !== 'session' || !hashes.has(record[1][columns.session.indexOf('tokenHash')])
+  return { ...frame, records: frame.records.filter(isKept) }
+}
+
+answerCalls<FollowCalls>({
+  answers: {
+    open: () => ({
+      at: state.at,
+      index: state.place().index,
+      waiting: outbox.counts(),
+      voices: outbox.voices(),
+      own: state.ownSessions(edgeId),
+      refused: state.refused,
+    }),
+    place: () => {
+      hasGap = false
+      return state.place()
+    },
+    refuse: (reason) => {
+      state.refused = reason
+      return null
+    },
+    store,
+    at: () => state.at,
+    keep: ({ entries, voices }) =>
+      outbox.keep(
+        entries.map((entry) => ({ ...entry, writer: writerOf(state, entry, entry.sessionId) })),
+        voices,
+        (each) => state.placeOf(each),
+      ),
+    sign: (signed) => {
+      outbox.sign(signed)
+      return null
+    },
+    waiting: ({ after, limit, isUrgent, skipped }) =>
+      isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped),
+    peopleAbove: (bytes) => outbox.peopleAbove(bytes),
+    unstored: (limit) =>
+      outbox
+        .newest(limit)
+        .filter(({ personNo, clientId }) => state.placeOf({ personNo, clientId }) === null)
+        .map((entry) => asShown(state, entry)),
+    unreturned: (numbers) => {
+      // Those of people who have gone were kept then.
+      const here = state.all<{ id: string }>('SELECT id FROM person').map(({ id }) => id)
+      const entries = outbox.ofPeople(here, numbers)
+      keepUnreturned(dirname(outboxFile), state, entries)
+      return entries.length
+    },
+    answered: (entries) => outbox.answered(entries).map((entry) => asShown(state, entry)),
+    carry: (fileId) => {
+      outbox.carry(fileId)
+      return null
+    },
+    wasCarried: (fileId) => outbox.wasCarried(fileId),
+    move: (marks) => {
+      outbox.moved(marks)
+      return state.move(marks)
+    },
+    keepPassword: (password) => {
+      state.keepPassword(password)
+      return null
+    },
+    openSession: ({ session, at }) => state.openSession(session, at),
+    endOwnSessions: () => state.endOwnSessions(edgeId),
+    endSession: (id) => {
+      state.endSession(id, (ended) => outbox.ended(ended))
+      return null
+    },
+    signedOut: () => outbox.signedOut(),
+    toEnd: (putOff) => outbox.toEnd(putOff),
+    hasEnded: (tokenHash) => {
+      outbox.hasEnded(tokenHash)
+      return null
+    },
+    forgetPasswords: () => {
+      state.forgetPasswords()
+      return null
+    },
+    takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),
+  },
+  close: () => {
+    stateDb.close()
+    outboxDb.close()
+  },
+})

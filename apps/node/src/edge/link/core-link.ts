@@ -1,0 +1,210 @@
+import type { ClientRequest } from 'node:http'
+import type { TLSSocket } from 'node:tls'
+import type { DeviceKey } from '@holdfast/api/client/device-key'
+import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
+import { closeCodes } from '@holdfast/api/contract/frames'
+import { WebSocket } from 'ws'
+import type { Clock } from '../../platform/clock.ts'
+import type { Logger } from '../../platform/logger.ts'
+import { refuseEdge } from '../../trust/edge-mark.ts'
+import { LineSilence } from './link-silence.ts'
+import type { LineStream } from './link-stream.ts'
+import { LineStreams, type Meter, type StreamAbout } from './link-streams.ts'
+import { LineUsage } from './link-usage.ts'
+import { PacedLine } from './paced-link.ts'
+import { edgePath, type HomeFrame, type Place, type StateFrame, type TellFrame } from './protocol.ts'
+import { SaidQueue } from './send-queue.ts'
+import { KnownNode } from './tls-resumption.ts'
+
+export const lineBounds = {
+  /** A line without any sign of life for so long is cut. */
+  silenceMs: 20_000,
+  pingMs: 5_000,
+  connectMs: 10_000,
+  /** Between two tries: the first, doubled up to the longest. */
+  firstWaitMs: 250,
+  longestWaitMs: 10_000,
+  /** An edge that was removed asks again so often: it may have been a mistake at home. */
+  refusedWaitMs: 60_000,
+  /** One frame of home: a page of the largest texts, each character escaped. */
+  frameBytes: 64 * 1024 * 1024,
+} as const
+
+export interface HomeLineOptions {
+  edgeId: string
+  key: DeviceKey
+  version: string
+  /** Addresses of the nodes at home, `https://host:port`. */
+  urls: () => readonly string[]
+  /** PEM of the authorities that home's certificates are of. */
+  authorities: () => string
+  place: () => Promise<Place>
+  onState: (frame: StateFrame) => void
+  onTold: (frame: TellFrame) => void
+  onCut: () => void
+  /** Home does not know this edge any more; with its reason. */
+  onRefused: (reason: string) => void
+  clock: Clock
+  logger: Logger
+}
+
+/** The edge's end of the line: it dials until a node at home answers, again and again. */
+export class HomeLine {
+  /** What leaves when there is room. What is said into a line that is being cut, is said again on the next one. */
+  readonly said = new SaidQueue(() => this.#paced?.wake())
+  readonly silence = new LineSilence({ received: () => this.#wire?.bytesRead ?? 0, ping: () => this.#ping() })
+  readonly #o: HomeLineOptions
+  #wire: { readonly bytesRead: number } | null = null
+  /** Home has them, and says on each line what differs from the usual. */
+  #settings: LineSettings = lineSettings.parse({})
+  readonly usage: LineUsage
+  readonly #known = new KnownNode()
+  #socket: WebSocket | null = null
+  #paced: PacedLine | null = null
+  #streams: LineStreams | null = null
+  #heardAt = 0
+  #tries = 0
+  /** Place among the addresses from which the tries are counted. */
+  #first = 0
+  #timer: NodeJS.Timeout | null = null
+  #pinger: NodeJS.Timeout | null = null
+  #isStopped = false
+
+  constructor(options: HomeLineOptions) {
+    this.#o = options
+    this.usage = new LineUsage(options.clock, () => this.#settings)
+  }
+
+  /** Address of the node that it is connected to, or dials. */
+  url = ''
+
+  start(): void {
+    this.#pinger = setInterval(() => this.#ping(), lineBounds.pingMs)
+    this.#dial()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    if (this.#timer) clearTimeout(this.#timer)
+    if (this.#pinger) clearInterval(this.#pinger)
+    this.#socket?.close()
+    this.#socket?.terminate()
+  }
+
+  /** A connection to home within the line; null while there is none. */
+  stream(about: StreamAbout, meter?: Meter): LineStream | null {
+    return this.#streams?.open(about, meter) ?? null
+  }
+
+  /** What came was stored: after a cut the first try is at once. */
+  isGood(): void {
+    this.#tries = 0
+  }
+
+  /** Ends this connection and dials again. */
+  cut(): void {
+    this.#socket?.terminate()
+  }
+
+  #dial(): void {
+    const urls = this.#o.urls()
+    const url = urls[(this.#first + this.#tries) % Math.max(1, urls.length)] ?? ''
+    this.url = url
+    const node = { url, authorities: this.#o.authorities() }
+    const socket = new WebSocket(`${url.replace(/^https/, 'wss')}${edgePath}`, {
+      ...this.#known.options(node),
+      finishRequest: (request: ClientRequest) => {
+        request.once('socket', (wire) => this.#known.watch(wire as TLSSocket, node))
+        request.end()
+      },
+      // The types of ws have this option wrong; it is handed to node:tls as it is.
+      ...({ checkServerIdentity: refuseEdge } as object),
+      minVersion: 'TLSv1.3',
+      handshakeTimeout: lineBounds.connectMs,
+      maxPayload: lineBounds.frameBytes,
+      perMessageDeflate: true,
+    })
+    this.#socket = socket
+    this.#heardAt = this.#o.clock.monotonic()
+    let problem = ''
+    const streams = new LineStreams({ wake: () => this.#paced?.wake() })
+    socket.once('upgrade', ({ socket: wire }) => {
+      const { clock } = this.#o
+      this.#settings = lineSettings.parse({})
+      const sources = [this.said, streams]
+      this.#streams = streams
+      this.#wire = wire
+      this.#paced = new PacedLine({
+        socket,
+        wire,
+        sources,
+        clock,
+        usage: this.usage,
+        settings: () => this.#settings,
+      })
+    })
+    socket.on('message', (data, isBinary) => {
+      this.#heard()
+      if (!isBinary) this.#receive(socket, JSON.parse(String(data)) as HomeFrame)
+      else if (!streams.receive(data as Buffer)) socket.terminate()
+    })
+    socket.on('pong', () => this.#heard())
+    socket.on('ping', () => this.#heard())
+    socket.on('error', (error) => {
+      problem = error.message
+    })
+    socket.once('close', (code, reason) => {
+      this.#paced = null
+      this.#streams = null
+      this.said.clear()
+      streams.cut()
+      if (this.#isStopped) return
+      const isRefused = code === closeCodes.revoked
+      if (isRefused) this.#o.onRefused(String(reason))
+      this.#o.logger.debug({ url: this.url, code, problem }, 'no link to the core')
+      this.#o.onCut()
+      const { firstWaitMs, longestWaitMs, refusedWaitMs } = lineBounds
+      const waitMs = isRefused
+        ? refusedWaitMs
+        : Math.min(longestWaitMs, firstWaitMs * 2 ** Math.min(this.#tries, 10))
+      // Who is sent away goes on at the next node.
+      if (code === closeCodes.shuttingDown && this.#tries === 0) this.#first = urls.indexOf(url)
+      this.#tries += 1
+      // Edges that lost the same home do not come back in the same moment.
+      this.#timer = setTimeout(() => this.#dial(), waitMs * (0.5 + Math.random() / 2))
+    })
+  }
+
+  #receive(socket: WebSocket, frame: HomeFrame): void {
+    const cut = () => socket.terminate()
+    if (frame.t === 'hello') this.#follow(socket, frame.nonce, frame.at).catch(cut)
+    else if (frame.t === 'known') this.#tellPlace(socket).catch(cut)
+    else if (frame.t === 'tell') this.#o.onTold(frame)
+    else if (frame.t === 'line') this.#settings = frame.settings
+    else {
+      this.#o.onState(frame)
+    }
+  }
+
+  async #follow(socket: WebSocket, nonce: string, atMs: number): Promise<void> {
+    const { edgeId: edge, key, version } = this.#o
+    const proof = await key.proof({ htm: 'GET', htu: `${this.url}${edgePath}`, nonce, atMs })
+    if (socket === this.#socket) this.said.ask({ t: 'follow', edge, version, proof })
+  }
+
+  async #tellPlace(socket: WebSocket): Promise<void> {
+    const place = await this.#o.place()
+    if (socket === this.#socket) this.said.ask({ t: 'place', place })
+  }
+
+  #heard(): void {
+    this.#heardAt = this.#o.clock.monotonic()
+  }
+
+  #ping(): void {
+    const socket = this.#socket
+    if (socket?.readyState !== WebSocket.OPEN) return
+    if (this.#o.clock.monotonic() - this.#heardAt > lineBounds.silenceMs) socket.terminate()
+    else socket.ping()
+  }
+}

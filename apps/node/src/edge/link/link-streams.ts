@@ -1,0 +1,188 @@
+/**
+ * Connections within the line: what people at an edge node ask home, and their files. Each is a stream of bytes, so that HTTP needs to
+ * know nothing of the line, and gives way to messages.
+ *
+ * A binary frame is a type, the number of a stream (4 bytes), and what belongs to it:
+ *
+ * - `open`: as JSON, who is connected at the edge, whether files follow, and whose share of the hour it uses
+ * - `data`: the next bytes
+ * - `end`: no more comes
+ * - `close`: nobody reads any more
+ * - `taken`: so many more bytes may come (4 bytes)
+ */
+import { isIP } from 'node:net'
+import type { LineClass } from '@holdfast/api/contract/edges'
+import { LineStream } from './link-stream.ts'
+import type { LineSource } from './paced-link.ts'
+
+const types = { open: 0, data: 1, end: 2, close: 3, taken: 4 } as const
+const headBytes = 5
+/** In one frame: what is more urgent comes between two of them. */
+const mostPiece = { text: 16 * 1024, files: 64 * 1024 }
+/** What a frame takes on the line beside its content, with those of WebSocket and TLS around it. */
+const frameBytes = 40
+/** As many as an edge node has clients at most. */
+const mostStreams = 20_000
+/** Short frames that wait for the line: an end that does not take them loses it. */
+const mostSaid = 20_000
+
+/** What home is told of a stream. */
+export interface StreamAbout {
+  /** Address of the client at the edge; empty: not known. */
+  from: string
+  isFile: boolean
+  /** Whose share of the hour it uses; absent: only the edge node counts it. */
+  holder?: string
+}
+
+/** Counts bytes of a stream, in either direction. False: they are more than its holder may have, and the stream is cut. */
+export type Meter = (bytes: number) => boolean
+
+type StreamClass = 'text' | 'files'
+const classOf = ({ isFile }: StreamAbout): StreamClass => (isFile ? 'files' : 'text')
+
+export interface LineStreamsOptions {
+  /** There is something to send. */
+  wake: () => void
+  /** The other end has opened a stream; absent where only this end does. */
+  opened?: (stream: LineStream, about: StreamAbout) => void
+  /** What counts a stream that the other end has opened. */
+  meterOf?: (holder: string) => Meter
+}
+
+/** All streams of one line; they end with it. */
+export class LineStreams implements LineSource {
+  readonly #o: LineStreamsOptions
+  readonly #streams = new Map<number, LineStream>()
+  readonly #meters = new WeakMap<LineStream, Meter>()
+  /** Short frames, which go before the data of their class. */
+  readonly #said: Record<StreamClass, Buffer[]> = { text: [], files: [] }
+  /** Numbers of the streams with data, those that waited longest first. */
+  readonly #ready = { text: new Set<number>(), files: new Set<number>() }
+  #last = 0
+
+  constructor(options: LineStreamsOptions) {
+    this.#o = options
+  }
+
+  open(about: StreamAbout, meter?: Meter): LineStream {
+    this.#last += 1
+    this.#say(classOf(about), frame(types.open, this.#last, Buffer.from(JSON.stringify(about))))
+    return this.#add(this.#last, about, meter)
+  }
+
+  next(kind: LineClass, room: number): Buffer | null {
+    if (kind !== 'text' && kind !== 'files') return null
+    const said = this.#said[kind].shift()
+    if (said !== undefined) return said
+    const ready = this.#ready[kind]
+    for (const no of ready) {
+      ready.delete(no)
+      const stream = this.#streams.get(no)
+      const bytes = Math.min(stream?.readyBytes ?? 0, room, mostPiece[kind])
+      if (stream === undefined || bytes === 0 || !this.#carries(stream, bytes)) continue
+      const piece = stream.piece(bytes)
+      // Behind the others.
+      ready.add(no)
+      return frame(types.data, no, piece)
+    }
+    return null
+  }
+
+  #carries(stream: LineStream, bytes: number): boolean {
+    if (this.#meters.get(stream)?.(frameBytes + bytes) !== false) return true
+    stream.destroy()
+    return false
+  }
+
+  /** @returns false when the other end does not keep to the rules: then the line is to be cut */
+  receive(data: Buffer): boolean {
+    try {
+      this.#receive(data)
+      return true
+    } catch {
+      return false
+    }
+  }
+
+  #receive(data: Buffer): void {
+    if (data.length < headBytes) throw new Error('a stream frame is too short')
+    const { text, files } = this.#said
+    if (text.length + files.length > mostSaid) throw new Error('too many stream frames are queued')
+    const [type, no, payload] = [data.readUInt8(0), data.readUInt32BE(1), data.subarray(headBytes)]
+    // It may have been closed here meanwhile.
+    const stream = this.#streams.get(no)
+    if (type === types.open) this.#opened(no, payload)
+    else if (stream === undefined) return
+    else if (type === types.data) {
+      if (this.#carries(stream, payload.length)) stream.received(payload)
+    } else if (type === types.end) stream.ended()
+    else if (type === types.taken) stream.mayWrite(payload.readUInt32BE(0))
+    else if (type === types.close) {
+      this.#streams.delete(no)
+      stream.left()
+    }
+  }
+
+  /** The line is cut. */
+  cut(): void {
+    const streams = [...this.#streams.values()]
+    this.#streams.clear()
+    for (const stream of streams) stream.destroy()
+  }
+
+  #opened(no: number, payload: Buffer): void {
+    const { opened, meterOf } = this.#o
+    if (opened === undefined || this.#streams.has(no)) throw new Error('this stream cannot be opened')
+    if (this.#streams.size >= mostStreams) {
+      this.#say('text', frame(types.close, no))
+      return
+    }
+    const { from, isFile, holder } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    // It goes into headers, logs and audit events.
+    const about = { from: isIP(from ?? '') === 0 ? '' : String(from), isFile: isFile === true }
+    const meter = typeof holder === 'string' && /^\w{1,64}$/.test(holder) ? meterOf?.(holder) : undefined
+    opened(this.#add(no, about, meter), about)
+  }
+
+  #add(no: number, about: StreamAbout, meter: Meter | undefined): LineStream {
+    const kind = classOf(about)
+    const ready = this.#ready[kind]
+    const say = (type: number, payload?: Uint8Array) => {
+      if (this.#streams.has(no)) this.#say(kind, frame(type, no, payload))
+    }
+    const stream = new LineStream({
+      ready: () => {
+        ready.add(no)
+        this.#o.wake()
+      },
+      end: () => say(types.end),
+      closed: (isOver) => {
+        if (!isOver) say(types.close)
+        this.#streams.delete(no)
+      },
+      taken: (bytes) => {
+        const payload = Buffer.alloc(4)
+        payload.writeUInt32BE(bytes)
+        say(types.taken, payload)
+      },
+    })
+    this.#streams.set(no, stream)
+    if (meter) this.#meters.set(stream, meter)
+    // Its user hears that it was closed.
+    stream.on('error', () => {})
+    return stream
+  }
+
+  #say(kind: StreamClass, short: Buffer): void {
+    this.#said[kind].push(short)
+    this.#o.wake()
+  }
+}
+
+function frame(type: number, no: number, payload: Uint8Array = Buffer.alloc(0)): Buffer {
+  const head = Buffer.alloc(headBytes)
+  head.writeUInt8(type, 0)
+  head.writeUInt32BE(no, 1)
+  return Buffer.concat([head, payload])
+}

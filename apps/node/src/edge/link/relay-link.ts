@@ -1,0 +1,77 @@
+import * as z from 'zod'
+import { HomeLine, type HomeLineOptions } from './core-link.ts'
+import { LinePeers } from './link-peers.ts'
+
+/** Home tells a relay under this kind where its nodes are. */
+export const homeKind = 'home'
+
+export const homeNodesSchema = z.object({
+  nodes: z
+    .array(
+      z.object({
+        id: z.string().max(64),
+        name: z.string().max(64),
+        /** Null: a single node that was never asked. */
+        address: z.string().max(300).nullable(),
+        httpsPort: z.int().nullable(),
+      }),
+    )
+    .max(64),
+  /** PEM of the authorities that their certificates are of. */
+  authorities: z.string().max(100_000),
+})
+export type HomeNodes = z.output<typeof homeNodesSchema>
+
+export interface RelayLineOptions
+  extends Pick<HomeLineOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities' | 'clock' | 'logger'> {
+  onNodes: (nodes: HomeNodes) => void
+}
+
+/** A relay's line home. It has nothing of the state, and asks for nothing of it. */
+export class RelayLine {
+  readonly name = 'line'
+  readonly peers = new LinePeers((kind, payload) => {
+    if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
+  })
+  readonly #line: HomeLine
+  #isLive = false
+  #refused: string | null = null
+
+  constructor({ onNodes, ...options }: RelayLineOptions) {
+    this.peers.on(homeKind, (payload) => {
+      const nodes = homeNodesSchema.safeParse(payload).data
+      if (nodes !== undefined) onNodes(nodes)
+    })
+    this.#line = new HomeLine({
+      ...options,
+      place: async () => ({ index: 0, version: '', branch: '', heads: [] }),
+      onState: () => {
+        this.#isLive = true
+        this.#line.isGood()
+        this.#refused = null
+        options.logger.info({ home: this.#line.url }, 'this relay is connected to the core')
+        this.peers.opened()
+      },
+      onTold: ({ kind, payload }) => this.peers.heard(kind, payload),
+      onCut: () => {
+        this.#isLive = false
+      },
+      onRefused: (reason) => {
+        if (this.#refused === null) options.logger.error(`the core rejected this relay: ${reason}`)
+        this.#refused = reason
+      },
+    })
+  }
+
+  get state(): { isLive: boolean; url: string; waiting: number } {
+    return { isLive: this.#isLive, url: this.#line.url, waiting: 0 }
+  }
+
+  start(): void {
+    this.#line.start()
+  }
+
+  stop(): void {
+    this.#line.stop()
+  }
+}

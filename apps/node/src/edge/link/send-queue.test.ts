@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { openDatabase } from '@holdfast/db'
+import { expect, onTestFinished, test } from 'vitest'
+import { Outbox } from '../outbox/outbox.ts'
+import { isUrgent, type Written } from '../outbox/queued-writes.ts'
+import { SaidQueue } from './send-queue.ts'
+
+const message = (personNo: number, body: string, priority = 0, channelNo = 1): Written => [
+  ...([0, channelNo, personNo, body, body, priority, null] as const),
+]
+/** Of two people; the second writes something urgent in the middle, and something else in another channel. */
+const written = [
+  message(1, 'a'),
+  message(2, 'b'),
+  message(2, 'elsewhere', 0, 2),
+  message(1, 'c'),
+  message(2, 'd', 2),
+  message(2, 'e'),
+  message(1, 'f'),
+]
+const inOrder = ['a', 'b', 'c', 'd', 'elsewhere', 'e', 'f']
+
+test('an urgent entry leaves first, with the earlier entries of its channel', () => {
+  const queue = new SaidQueue(() => {})
+  for (const [n, entry] of written.entries()) queue.say([n, entry, null])
+  const bodies: string[] = []
+  for (const kind of ['urgent', 'text'] as const)
+    for (let text = queue.next(kind, 1); text !== null; text = queue.next(kind, 1))
+      bodies.push(...(JSON.parse(text) as { said: [number, Written][] }).said.map(([, entry]) => entry[3]))
+  expect(bodies).toEqual(inOrder)
+})
+
+test('what waits on the disk goes home in the same order', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-outbox-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const outbox = new Outbox(openDatabase(join(folder, 'outbox.db'), { role: 'writer' }))
+  const entries = written.map((entry) => ({
+    ...{ personNo: entry[2], channelNo: entry[1], clientId: entry[3], command: JSON.stringify(entry), at: 1 },
+    isUrgent: isUrgent(entry),
+    writer: null,
+  }))
+  expect(outbox.keep(entries, [], () => null)).toEqual(written.map(() => 'new'))
+  const bodies = (rows: { command: string }[]) =>
+    rows.map(({ command }) => (JSON.parse(command) as Written)[3])
+  const first = outbox.urgentAfter(0, 10)
+  outbox.answered(first.map(({ n }) => n))
+  expect([...bodies(first), ...bodies(outbox.after(0, 10))]).toEqual(inOrder)
+  expect(outbox.urgentAfter(0, 10)).toEqual([])
+})

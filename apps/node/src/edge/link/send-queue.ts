@@ -1,0 +1,105 @@
+import type { LineClass } from '@holdfast/api/contract/edges'
+import type { MarkRow } from '../../state/effects.ts'
+import { isUrgent, type Written } from '../outbox/queued-writes.ts'
+import type { LineSource } from './paced-link.ts'
+import type { EdgeFrame, Said, TellFrame } from './protocol.ts'
+
+/** Entries in one frame, at most: so many of the largest texts are within what home takes. */
+const saidAtOnce = 20
+/** Signs of presence that wait; nobody misses what is left out. */
+const mostTold = 100
+
+export type SaidEntry = Said<Written>
+
+/** What an edge node has to say to home, until there is room on the line. */
+export class SaidQueue implements LineSource {
+  /** Questions, and what proves who speaks: before all words. */
+  #asked: EdgeFrame[] = []
+  #urgent: SaidEntry[] = []
+  #said: SaidEntry[] = []
+  /** The highest marks, by channel and person. */
+  readonly #marks = new Map<string, MarkRow>()
+  #told: TellFrame[] = []
+  readonly #wake: () => void
+
+  /** @param wake there is something to say */
+  constructor(wake: () => void) {
+    this.#wake = wake
+  }
+
+  ask(frame: EdgeFrame): void {
+    this.#asked.push(frame)
+    this.#wake()
+  }
+
+  /** An urgent entry takes the earlier entries of its channel along, so the channel keeps its order. */
+  say(said: SaidEntry): void {
+    const [, entry] = said
+    this.#wake()
+    if (!isUrgent(entry)) {
+      this.#said.push(said)
+      return
+    }
+    const isInChannel = ([, { 1: channelNo }]: SaidEntry) => channelNo === entry[1]
+    if (this.#said.some(isInChannel)) {
+      this.#urgent.push(...this.#said.filter(isInChannel))
+      this.#said = this.#said.filter((each) => !isInChannel(each))
+    }
+    this.#urgent.push(said)
+  }
+
+  mark(marks: readonly MarkRow[]): void {
+    this.#wake()
+    for (const [channelNo, personNo, delivered, read] of marks) {
+      const key = `${channelNo} ${personNo}`
+      const [, , hadDelivered = 0, hadRead = 0] = this.#marks.get(key) ?? []
+      this.#marks.set(key, [channelNo, personNo, Math.max(delivered, hadDelivered), Math.max(read, hadRead)])
+    }
+  }
+
+  tell(frame: TellFrame): void {
+    if (this.#told.length < mostTold) this.#told.push(frame)
+    this.#wake()
+  }
+
+  next(kind: LineClass, room: number): string | null {
+    const frame = this.#next(kind, room)
+    return frame === null ? null : JSON.stringify(frame)
+  }
+
+  /** The line is cut: what was not answered is asked again on the next one. */
+  clear(): void {
+    this.#asked = []
+    this.#urgent = []
+    this.#said = []
+    this.#marks.clear()
+    this.#told = []
+  }
+
+  #next(kind: LineClass, room: number): EdgeFrame | null {
+    const asked = kind === 'urgent' ? this.#asked.shift() : undefined
+    if (asked !== undefined) return asked
+    if (kind === 'urgent' || kind === 'text') {
+      const said = take(kind === 'urgent' ? this.#urgent : this.#said, room)
+      return said.length === 0 ? null : { t: 'say', said }
+    }
+    if (kind !== 'marks') return null
+    const told = this.#told.shift()
+    if (told !== undefined) return told
+    if (this.#marks.size === 0) return null
+    const marks = [...this.#marks.values()]
+    this.#marks.clear()
+    return { t: 'marks', marks }
+  }
+}
+
+/** At least one, even if it has no room: it would never have. */
+function take(queue: SaidEntry[], room: number): SaidEntry[] {
+  let [count, length] = [0, 0]
+  for (const said of queue) {
+    length += JSON.stringify(said).length
+    if (count > 0 && (length > room || count === saidAtOnce)) break
+    count += 1
+  }
+  return queue.splice(0, count)
+}

@@ -1,0 +1,40 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { patienceMs, UnderWay } from './in-flight.ts'
+
+test('an entry held behind those of its channel comes after them, and waits for no other channel', () => {
+  const underWay = new UnderWay(() => () => {})
+  const kept: string[] = []
+  const [first, second, others] = [1, 1, 2].map((no) =>
+    underWay.add(() => {}, { personNo: no, channelNo: no, bytes: 10 }),
+  )
+  for (const id of ['third', 'fourth']) underWay.behind(1, () => kept.push(id))
+  first?.()
+  expect([kept, underWay.bytesOf(1), underWay.holds(1), underWay.holds(2)]).toEqual([[], 10, true, false])
+  second?.()
+  expect([kept, underWay.holds(1)]).toEqual([['third', 'fourth'], false])
+  others?.()
+})
+
+test('regression: entries that home does not answer, although it is not silent, are given up together and in their order', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const underWay = new UnderWay(() => () => {})
+  const givenUp: string[] = []
+  const add = (id: string) => {
+    const end = underWay.add(
+      () => {
+        givenUp.push(id)
+        end()
+      },
+      { personNo: 1, channelNo: 1, bytes: 1 },
+    )
+    return end
+  }
+  add('answered')()
+  add('first')
+  vi.advanceTimersByTime(patienceMs - 1)
+  add('second')
+  expect(givenUp).toEqual([])
+  vi.advanceTimersByTime(1)
+  expect([givenUp, vi.getTimerCount()]).toEqual([['first', 'second'], 0])
+})

@@ -1,0 +1,243 @@
+import type Database from 'better-sqlite3'
+import type { MarkRow } from '../../state/effects.ts'
+import type { Voice } from '../link/protocol.ts'
+import { frameBytes } from './write-quota.ts'
+
+/** Changes whenever the tables do. */
+const format = 5
+
+/** Files for a courier whose answers count; the entries of older ones are in newer ones. */
+const keptFiles = 1000
+
+const entryColumns = 'n, personNo, channelNo, command, at, proof, writer'
+const notSkipped =
+  'personNo NOT IN (SELECT value FROM json_each(?)) AND channelNo NOT IN (SELECT value FROM json_each(?))'
+
+/** Numbers of the people and channels whose entries a read leaves out. */
+export interface Skipped {
+  people: number[]
+  channels: number[]
+}
+const none: Skipped = { people: [], channels: [] }
+
+export type WaitingCount = [personNo: number, channelNo: number, entries: number]
+
+/** An entry that waits for the line. */
+export interface WaitingEntry {
+  /** Its place: entries leave in this order. */
+  n: number
+  personNo: number
+  channelNo: number
+  /** A command of the log. */
+  command: string
+  /** When it was written, ms since 1970. */
+  at: number
+  /** Of its writer's device, over what it says; null: none was asked for. */
+  proof: string | null
+  /** A Writer as JSON; null: it is not known. */
+  writer: string | null
+  /** From `urgentAfter`: the authors of the channel's urgent entries from this one on. */
+  urgentBy?: number[]
+}
+/** The proof of a device over an entry. */
+export interface Signed {
+  personNo: number
+  clientId: string
+  proof: string
+}
+/** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
+export type Kept = 'new' | 'known' | { seq: number; at: number }
+
+export type NewEntry = Omit<WaitingEntry, 'n' | 'proof' | 'urgentBy'> & {
+  clientId: string
+  isUrgent: boolean
+}
+
+/**
+ * What was written at the edge and home has not answered yet. Each entry is on the disk before its sender is told that it is kept,
+ * and goes when home has stored or refused it.
+ */
+export class Outbox {
+  readonly #db: Database.Database
+
+  constructor(db: Database.Database) {
+    this.#db = db
+    if (db.pragma('user_version', { simple: true }) === 4)
+      db.exec('BEGIN; ALTER TABLE waiting ADD COLUMN writer TEXT; PRAGMA user_version = 5; COMMIT')
+    db.exec(`
+      CREATE TABLE IF NOT EXISTS waiting (n INTEGER PRIMARY KEY AUTOINCREMENT, personNo INTEGER NOT NULL, channelNo INTEGER NOT NULL, clientId TEXT NOT NULL,
+        command TEXT NOT NULL, at INTEGER NOT NULL, isUrgent INTEGER NOT NULL, proof TEXT, writer TEXT, UNIQUE (personNo, clientId)) STRICT;
+      CREATE INDEX IF NOT EXISTS urgent ON waiting (personNo, channelNo, n) WHERE isUrgent = 1;
+      CREATE TABLE IF NOT EXISTS voice (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL, proof TEXT, nonce TEXT NOT NULL) STRICT, WITHOUT ROWID;
+      CREATE TABLE IF NOT EXISTS ended (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL) STRICT, WITHOUT ROWID;
+      CREATE TABLE IF NOT EXISTS moved (channelNo INTEGER, personNo INTEGER, PRIMARY KEY (channelNo, personNo)) STRICT, WITHOUT ROWID;
+      CREATE TABLE IF NOT EXISTS carried (no INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
+      PRAGMA user_version = ${format};
+    `)
+  }
+
+  /**
+   * Keeps entries with what proves who wrote them.
+   * @param placeOf says where one stands that has come back from home
+   */
+  keep(
+    entries: readonly NewEntry[],
+    voices: readonly Voice[],
+    placeOf: (entry: NewEntry) => Exclude<Kept, string> | null,
+  ): Kept[] {
+    // Numbers follow the time: a copy of this node, or an earlier state of it, must not take a courier's answer for one to its own entries.
+    const insert = this.#db.prepare(
+      `INSERT INTO waiting (n, personNo, channelNo, clientId, command, at, isUrgent, writer)
+       VALUES (max(@at * 100, (SELECT coalesce(max(seq), 0) + 1 FROM sqlite_sequence)), @personNo, @channelNo, @clientId, @command, @at, @isUrgent, @writer)
+       ON CONFLICT DO NOTHING`,
+    )
+    return this.#db.transaction(() => {
+      for (const voice of voices) this.#keepVoice(voice)
+      return entries.map((entry) => {
+        const place = placeOf(entry)
+        if (place !== null) return place
+        const { changes } = insert.run({ ...entry, isUrgent: Number(entry.isUrgent) })
+        return changes > 0 ? 'new' : 'known'
+      })
+    })()
+  }
+
+  sign({ personNo, clientId, proof }: Signed): void {
+    this.#db
+      .prepare('UPDATE waiting SET proof = ? WHERE personNo = ? AND clientId = ?')
+      .run(proof, personNo, clientId)
+  }
+
+  /** The oldest entries after a number. */
+  after(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
+    return this.#db
+      .prepare(`SELECT ${entryColumns} FROM waiting WHERE n > ? AND ${notSkipped} ORDER BY n LIMIT ?`)
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
+  }
+
+  /** As `after`, but only urgent entries and the earlier entries of their channels. */
+  urgentAfter(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
+    const lastSql = 'SELECT personNo, channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 GROUP BY 1, 2'
+    const last = this.#db.prepare(lastSql).all() as Pick<WaitingEntry, 'personNo' | 'channelNo' | 'n'>[]
+    // A full outbox is not looked through for nothing.
+    if (last.length === 0) return []
+    const rows = this.#db
+      .prepare(
+        `WITH last AS MATERIALIZED (${lastSql}) SELECT ${entryColumns} FROM waiting w WHERE n > ? AND ${notSkipped} AND
+           n <= (SELECT max(n) FROM last WHERE last.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
+      )
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
+    return rows.map((row) => ({
+      ...row,
+      urgentBy: last.filter((u) => u.channelNo === row.channelNo && u.n >= row.n).map((u) => u.personNo),
+    }))
+  }
+
+  /** Numbers of the people whose queued entries need more than this many bytes on the link. */
+  peopleAbove(bytes: number): number[] {
+    return this.#db
+      .prepare(
+        'SELECT personNo FROM waiting GROUP BY personNo HAVING total(? + octet_length(command) + coalesce(octet_length(writer), 0)) > ?',
+      )
+      .pluck()
+      .all(frameBytes, bytes) as number[]
+  }
+
+  newest(limit: number): (WaitingEntry & NewEntry)[] {
+    return this.#db
+      .prepare('SELECT * FROM (SELECT * FROM waiting ORDER BY n DESC LIMIT ?) ORDER BY n')
+      .all(limit) as (WaitingEntry & NewEntry)[]
+  }
+
+  /** Entries of the people with these ids. @param numbers only those among these */
+  ofPeople(personIds: readonly string[], numbers?: readonly number[]): (WaitingEntry & NewEntry)[] {
+    if (personIds.length === 0) return []
+    const listed = 'IN (SELECT value FROM json_each(?))'
+    const lists = numbers ? [personIds, numbers] : [personIds]
+    return this.#db
+      .prepare(
+        `SELECT * FROM waiting WHERE writer ->> 'person' ${listed} ${numbers ? `AND n ${listed}` : ''} ORDER BY n`,
+      )
+      .all(...lists.map((list) => JSON.stringify(list))) as (WaitingEntry & NewEntry)[]
+  }
+
+  counts(): WaitingCount[] {
+    const sql = 'SELECT personNo, channelNo, count(*) FROM waiting GROUP BY 1, 2'
+    return this.#db.prepare(sql).raw().all() as WaitingCount[]
+  }
+
+  /** Removes entries that home has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
+  answered(entries: readonly number[]): WaitingEntry[] {
+    const remove = this.#db.prepare(`DELETE FROM waiting WHERE n = ? RETURNING ${entryColumns}`)
+    return this.#db.transaction(() => {
+      const removed = entries.flatMap((n) => remove.all(n) as WaitingEntry[])
+      this.#db.exec('DELETE FROM voice WHERE personNo NOT IN (SELECT personNo FROM waiting)')
+      return removed
+    })()
+  }
+
+  /** A courier's file with this id is made of what waits here. */
+  carry(fileId: string): void {
+    const { lastInsertRowid } = this.#db.prepare('INSERT INTO carried (id) VALUES (?)').run(fileId)
+    this.#db.prepare('DELETE FROM carried WHERE no <= ?').run(Number(lastInsertRowid) - keptFiles)
+  }
+
+  /** Not so for the file of a copy of this node, or of a later state of it: there the same numbers may be those of other entries. */
+  wasCarried(fileId: string): boolean {
+    return this.#db.prepare('SELECT 1 FROM carried WHERE id = ?').get(fileId) !== undefined
+  }
+
+  voices(): Voice[] {
+    return this.#db.prepare('SELECT personNo, tokenHash, proof, nonce FROM voice').all() as Voice[]
+  }
+
+  /** Somebody has signed out here. */
+  ended({ tokenHash, personNo }: Pick<Voice, 'tokenHash' | 'personNo'>): void {
+    this.#db
+      .prepare('INSERT OR REPLACE INTO ended (tokenHash, personNo) VALUES (?, ?)')
+      .run(tokenHash, personNo)
+  }
+
+  /** Hashes of the tokens of sessions that have ended here, and perhaps not at home. */
+  signedOut(): string[] {
+    return this.#db.prepare('SELECT tokenHash FROM ended').pluck().all() as string[]
+  }
+
+  /** Those that home can end: it has what their people wrote, but for the entries that it has put off. */
+  toEnd(putOff: readonly number[]): string[] {
+    return this.#db
+      .prepare(
+        'SELECT tokenHash FROM ended WHERE personNo NOT IN (SELECT personNo FROM waiting WHERE n NOT IN (SELECT value FROM json_each(?)))',
+      )
+      .pluck()
+      .all(JSON.stringify(putOff)) as string[]
+  }
+
+  hasEnded(tokenHash: string): void {
+    this.#db.prepare('DELETE FROM ended WHERE tokenHash = ?').run(tokenHash)
+  }
+
+  /** Remembers whose marks home lacks; the marks themselves are in the state. */
+  moved(marks: readonly MarkRow[]): void {
+    const insert = this.#db.prepare(
+      'INSERT INTO moved (channelNo, personNo) VALUES (?, ?) ON CONFLICT DO NOTHING',
+    )
+    this.#db.transaction(() => {
+      for (const [channelNo, personNo] of marks) insert.run(channelNo, personNo)
+    })()
+  }
+
+  /** @param isKept a courier may never arrive */
+  takeMoved(isKept: boolean): [channelNo: number, personNo: number][] {
+    const sql = isKept
+      ? 'SELECT channelNo, personNo FROM moved'
+      : 'DELETE FROM moved RETURNING channelNo, personNo'
+    return this.#db.prepare(sql).raw().all() as [number, number][]
+  }
+
+  #keepVoice({ personNo, tokenHash, proof, nonce }: Voice): void {
+    this.#db
+      .prepare('INSERT OR REPLACE INTO voice (personNo, tokenHash, proof, nonce) VALUES (?, ?, ?, ?)')
+      .run(personNo, tokenHash, proof, nonce)
+  }
+}

@@ -1,0 +1,115 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import Database from 'better-sqlite3'
+import { expect, test } from 'vitest'
+import { systemClock } from '../../platform/clock.ts'
+import { createLogger } from '../../platform/logger.ts'
+import type { MessageCommand } from '../../state/commands.ts'
+import { Outbox } from './outbox.ts'
+import { WaitingEntries, type WaitingEntriesOptions } from './queued-writes.ts'
+
+const written = 300
+
+/** A site whose line is back after somebody wrote much, and may carry so many entries in this hour. */
+async function site(
+  allowed: number,
+  { putOff = '', isCutWhileRead = false, isOver = () => false as boolean, signsInWhileRead = false } = {},
+) {
+  let isLive = true
+  let isMute = signsInWhileRead
+  const outbox = new Outbox(new Database(':memory:'))
+  const command = (n: number): MessageCommand => [0, 1, 1, `m_${n}`, 'text', 0, null]
+  const entries = Array.from({ length: written }, (_, n) => ({
+    ...{ personNo: 1, channelNo: 1, clientId: `m_${n}`, command: JSON.stringify(command(n)) },
+    ...{ at: 0, isUrgent: false, writer: null },
+  }))
+  outbox.keep(entries, [], () => null)
+  const said: string[] = []
+  const waiting: WaitingEntries = new WaitingEntries({
+    store: {
+      ask: async (name: string, question: never) => {
+        if (name === 'answered') return outbox.answered(question)
+        const { after, limit, isUrgent } = question as { after: number; limit: number; isUrgent: boolean }
+        if (isCutWhileRead && !isUrgent) isLive = false
+        if (isMute && after > 0) {
+          isMute = false
+          waiting.signedIn(1)
+        }
+        return isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit)
+      },
+    } as unknown as WaitingEntriesOptions['store'],
+    clock: systemClock,
+    logger: createLogger({ level: 'silent' }),
+    onFailure: () => {},
+    isLive: () => isLive,
+    shares: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null), takes: () => {} },
+    hourBytes: () => null,
+    isTextUsedUp: () => said.length >= allowed,
+    voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
+    say: ([, , , id], _waited, answered) => {
+      if (isMute) return answered([0, 'unauthenticated', '', null])
+      said.push(id)
+      answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])
+    },
+    tell: () => {},
+  })
+  waiting.found(outbox.counts())
+  await waiting.replay()
+  return { said, waiting }
+}
+
+test('what waited goes home in its order', async () => {
+  const { said, waiting } = await site(1000)
+  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+  expect(waiting.has(1)).toBe(false)
+})
+
+test('an entry that home puts off stays, holds up no other, and is said again on the next line', async () => {
+  const { said, waiting } = await site(1000, { putOff: 'm_5' })
+  await waiting.replay()
+  expect([said.length, waiting.total]).toEqual([written, 1])
+  waiting.cut()
+  await waiting.replay()
+  expect(said.slice(written)).toEqual(['m_5'])
+})
+
+test('when a share grows again while the outbox is read, nothing overtakes what had to wait', async () => {
+  let asked = 0
+  const { said, waiting } = await site(1000, { isOver: () => ++asked === 6 })
+  expect(said).toHaveLength(5)
+  await waiting.replay()
+  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+})
+
+test('regression: when somebody signs in again while the outbox is read, their oldest entry is the first', async () => {
+  const { said } = await site(1000, { signsInWhileRead: true })
+  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+})
+
+test('regression: nothing is said into a line that was cut while the outbox was read', async () => {
+  expect((await site(1000, { isCutWhileRead: true })).said).toEqual([])
+})
+
+test('regression: an outbox that is larger than an hour of the line does not leave at once', async () => {
+  const { said, waiting } = await site(50)
+  expect(said.length).toBeLessThan(written)
+  expect(said.length).toBeGreaterThan(0)
+  expect(waiting.has(1)).toBe(true)
+})
+
+test('regression: the answer that a courier brings for a copy of this node takes no other entry away', () => {
+  const [own, copy] = [1000, 2000].map((at) => {
+    const outbox = new Outbox(new Database(':memory:'))
+    const entry = {
+      personNo: 1,
+      channelNo: 1,
+      clientId: `m_${at}`,
+      command: '',
+      at,
+      isUrgent: false,
+      writer: null,
+    }
+    outbox.keep([entry], [], () => null)
+    return outbox
+  })
+  expect(own?.answered(copy?.after(0, 1).map(({ n }) => n) ?? [])).toEqual([])
+})

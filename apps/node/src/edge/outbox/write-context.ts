@@ -1,0 +1,109 @@
+/** Whose the entries in the outbox are, also when home is set back to an earlier state. */
+import type { RowReader } from '../../state/authors.ts'
+import { commandTypes } from '../../state/commands.ts'
+import { messageKey } from '../../state/keys.ts'
+import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
+import type { NewEntry, WaitingEntry } from './outbox.ts'
+import { targetOf, type Written } from './queued-writes.ts'
+
+type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
+
+const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
+  state.all<Omit<Writer, 'session' | 'about' | 'revision'>>(
+    'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel FROM person p, channel c WHERE p.no = ? AND c.no = ?',
+    personNo,
+    channelNo,
+  )[0]
+
+const nameAt = (state: RowReader, channelNo: number, seq: number) =>
+  state.all<{ name: string }>(entryNameSql, messageKey(channelNo, seq))[0]?.name
+
+/** By which home sees whether it still has what it sent last. */
+export function newestOf(state: RowReader): Pick<Place, 'newest'> {
+  const [last] = state.all<{ no: number; head: number }>(
+    'SELECT no, head FROM channel ORDER BY lastAt DESC LIMIT 1',
+  )
+  const name = last && nameAt(state, last.no, last.head)
+  return last === undefined || name === undefined ? {} : { newest: [last.no, last.head, name] }
+}
+
+/** As the outbox keeps it. */
+export function writerOf(
+  state: RowReader,
+  entry: Numbers & { command?: string },
+  session: string | null | undefined,
+): string | null {
+  const named = namedBy(state, entry)
+  if (named === undefined || session === undefined) return null
+  const command = entry.command === undefined ? null : (JSON.parse(entry.command) as Written)
+  const target = command && targetOf(command)
+  const about = target === null ? undefined : nameAt(state, entry.channelNo, target)
+  const revision =
+    command?.[0] === commandTypes.edit ? revisionOf(state, entry.channelNo, command[4]) : undefined
+  return JSON.stringify({ ...named, session, about, revision })
+}
+
+function revisionOf(state: RowReader, channelNo: number, target: number): Writer['revision'] {
+  const sql = 'SELECT revision FROM message WHERE key = ?'
+  const seq = state.all<{ revision: number | null }>(sql, messageKey(channelNo, target))[0]?.revision ?? 0
+  return { seq, name: nameAt(state, channelNo, seq) }
+}
+
+/** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */
+export function asShown(state: RowReader, entry: WaitingEntry): WaitingEntry {
+  if (entry.writer === null) return entry
+  const { person, channel } = JSON.parse(entry.writer) as Writer
+  const [type, channelNo, personNo, ...rest] = JSON.parse(entry.command) as [
+    number,
+    number,
+    number,
+    ...unknown[],
+  ]
+  const now = namedBy(state, { personNo, channelNo })
+  if (now?.person === person && now.channel === channel) return entry
+  return { ...entry, command: JSON.stringify([type, 0, 0, ...rest]) }
+}
+
+/** What a command has of the files in a message's row. */
+const idsOf = (files: string | null): [string[]] | [] =>
+  files === null ? [] : [(JSON.parse(files) as { id: string }[]).map(({ id }) => id)]
+
+/** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
+export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
+  return back.flatMap(([channelNo, head]) =>
+    state
+      .all<{
+        personNo: number
+        clientId: string
+        body: string
+        priority: number
+        files: string | null
+        at: number
+      }>(
+        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, t.files, coalesce(m.writtenAt, m.at) AS at
+         FROM message m JOIN message t ON t.key = iif(m.kind = 0, m.key, @base + m.target)
+         WHERE m.key > @base + @head AND m.key < @end AND m.edge = @edgeNo AND t.body <> ''
+           AND (m.kind = 0 OR (m.kind = 1 AND m.target <= @head AND t.revision = m.key - @base))
+         ORDER BY m.key`,
+        { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo },
+      )
+      .map(({ personNo, clientId, body, priority, files, at }) => ({
+        personNo,
+        channelNo,
+        clientId,
+        at,
+        isUrgent: false,
+        command: JSON.stringify([
+          commandTypes.message,
+          channelNo,
+          personNo,
+          clientId,
+          body,
+          priority,
+          null,
+          ...idsOf(files),
+        ]),
+        writer: writerOf(state, { personNo, channelNo }, null),
+      })),
+  )
+}

@@ -1,0 +1,299 @@
+/** What is written at an edge node on its way home, whatever the line, the shares and the disk do in between. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import Database from 'better-sqlite3'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { cases } from '../../../test/effort.ts'
+import { systemClock } from '../../platform/clock.ts'
+import { createLogger } from '../../platform/logger.ts'
+import type { FollowCalls } from '../edge-thread-calls.ts'
+import type { Answer } from '../link/protocol.ts'
+import { SaidQueue } from '../link/send-queue.ts'
+import { Outbox } from './outbox.ts'
+import { type Answered, WaitingEntries, type WaitingEntriesOptions, type Written } from './queued-writes.ts'
+import type { EntryShares } from './write-quota.ts'
+import { NewEntries } from './write-router.ts'
+
+const people = [1, 2, 3]
+const logger = createLogger({ level: 'silent' })
+
+/** An edge node and its home. Nothing reaches the disk, home or the edge node again before a step says so. */
+class Site {
+  readonly outbox = new Outbox(new Database(':memory:'))
+  /** In their order. */
+  readonly written: Written[] = []
+  /** Ids, as home has stored them. */
+  readonly stored: string[] = []
+  /** Ids of which the sender was told that they are kept or stored, as often as they were. */
+  readonly told: string[] = []
+  isLive = true
+  isBounded = true
+  isUsedUp = false
+  hourBytes = 1e9
+  /** Ids in the order in which the site showed them as queued. */
+  readonly shown: string[] = []
+  /** Entries that each share still takes. */
+  readonly #left = new Map<string, number>()
+  readonly #silence = new Set<() => void>()
+  readonly #disk: (() => void)[] = []
+  readonly #said = new SaidQueue(() => {})
+  readonly #questions = new Map<number, Answered>()
+  #answers: Answer[] = []
+  #asked = 0
+  #waiting!: WaitingEntries
+  #new!: NewEntries
+
+  constructor() {
+    this.#start()
+  }
+
+  #start(): void {
+    const left = (personNo: number, isUrgent: boolean) => this.#left.get(`${personNo} ${isUrgent}`) ?? 2
+    const shares: EntryShares = {
+      refusal: (...whose) =>
+        this.isBounded && left(...whose) <= 0 ? new HoldfastError('rate-limited', '') : null,
+      takes: (personNo, isUrgent) => this.#left.set(`${personNo} ${isUrgent}`, left(personNo, isUrgent) - 1),
+    }
+    const say = (entry: Written, answered: Answered) => {
+      this.#questions.set(++this.#asked, answered)
+      this.#said.say([this.#asked, entry, null])
+    }
+    const ask = (name: string, question: never) =>
+      new Promise((resolve) => this.#disk.push(() => resolve(this.#onDisk(name, question))))
+    const both = { shares, clock: systemClock, isLive: () => this.isLive }
+    const isUsedUp = () => this.isBounded && this.isUsedUp
+    this.#waiting = new WaitingEntries({
+      ...{ ...both, logger, onFailure: () => {}, voicesOf: () => [] },
+      tell: (effects) =>
+        this.shown.push(...effects.flatMap((each) => (each.e === 'pending' ? each.clientId : []))),
+      store: { ask } as unknown as WaitingEntriesOptions['store'],
+      hourBytes: () => (this.isBounded ? this.hourBytes : null),
+      isTextUsedUp: isUsedUp,
+      say: (entry, _, answered) => say(entry, answered),
+    })
+    this.#new = new NewEntries({
+      ...{ ...both, say, waiting: this.#waiting, closed: () => null },
+      usage: { allowedBytes: () => (this.isBounded ? 1 : null), isUsedUp },
+      whenSilent: (onSilence) => {
+        this.#silence.add(onSilence)
+        return () => this.#silence.delete(onSilence)
+      },
+    })
+    this.#waiting.found(this.outbox.counts())
+  }
+
+  /** Only the outbox survives. Skipped while a sender has no answer, because that sender would send again. */
+  restart(): void {
+    if (this.told.length < this.written.length) return
+    this.#questions.clear()
+    this.#disk.length = 0
+    this.cut()
+    this.#start()
+  }
+
+  get waits(): number {
+    return this.#waiting.total
+  }
+
+  write(personNo: number, channelNo: number, kind: 'short' | 'long' | 'urgent' | 'edit' | 'delete'): void {
+    const head = [channelNo, personNo, `m${this.written.length}`] as const
+    const body = kind === 'long' ? 'a'.repeat(9000) : 'a'
+    const changes = { edit: [1, ...head, 1, body], delete: [2, ...head, 1] } as Record<string, Written>
+    const entry = changes[kind] ?? [0, ...head, body, kind === 'urgent' ? 2 : 0, null]
+    this.written.push(entry)
+    const settle = (error: unknown) => error === null && this.told.push(entry[3])
+    this.#new.write({ entry, at: 0, sessionId: undefined, settle })
+  }
+
+  disk(): void {
+    this.#disk.shift()?.()
+  }
+
+  /** Home gets one entry. */
+  hear(): void {
+    const frame = this.#said.next('urgent', 1) ?? this.#said.next('text', 1)
+    if (frame === null) return
+    const [[n, { 3: id }]] = JSON.parse(frame).said as [[number, Written]]
+    if (!this.stored.includes(id)) this.stored.push(id)
+    this.#answers.push([n, this.stored.indexOf(id) + 1, 0])
+  }
+
+  /** Not always the oldest: an answer waits for the entries of its channel. */
+  answer(which: number): void {
+    for (const answer of this.#answers.splice(which % Math.max(1, this.#answers.length), 1)) {
+      const answered = this.#questions.get(answer[0])
+      this.#questions.delete(answer[0])
+      answered?.(answer)
+    }
+  }
+
+  fallSilent(): void {
+    for (const onSilence of [...this.#silence]) onSilence()
+  }
+
+  cut(): void {
+    this.isLive = false
+    this.#said.clear()
+    this.#answers = []
+    this.#waiting.cut()
+    const unanswered = [...this.#questions.values()]
+    this.#questions.clear()
+    for (const answered of unanswered) answered(null)
+  }
+
+  /** As when the line is back, and once a minute. */
+  look(): void {
+    // A new line asks the same thread what the edge node has.
+    if (!this.isLive && this.#disk.length > 0) return
+    this.isLive = true
+    void this.#waiting.replay()
+  }
+
+  grow(personNo: number, isUrgent: boolean, entries: number): void {
+    this.#left.set(`${personNo} ${isUrgent}`, entries)
+  }
+
+  /** Time passes, and nobody writes. @param refilled the people whose quotas refill */
+  async goOn(refilled = people, turns = 4000): Promise<void> {
+    this.isUsedUp = false
+    const isDone = () => this.waits === 0 && this.told.length >= this.written.length
+    for (let turn = 1; turn < turns && !isDone(); turn++) {
+      await nextTurn()
+      for (const personNo of refilled) this.grow(personNo, false, 1)
+      if (turn % 20 === 0) this.look()
+      this.disk()
+      this.hear()
+      this.answer(0)
+    }
+  }
+
+  #onDisk(name: string, question: never): unknown {
+    const { outbox } = this
+    if (name === 'answered') return outbox.answered(question)
+    if (name === 'peopleAbove') return outbox.peopleAbove(question)
+    if (name === 'keep') {
+      const { entries } = question as FollowCalls['keep']['question']
+      const whole = entries.map((entry) => ({ ...entry, writer: null }))
+      return outbox.keep(whole, [], () => null)
+    }
+    const { after, limit, isUrgent, skipped } = question as FollowCalls['waiting']['question']
+    return isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped)
+  }
+}
+
+const person = fc.constantFrom(...people)
+const kind = fc.constantFrom('short', 'long', 'urgent', 'edit', 'delete')
+const often = <T>(weight: number, arbitrary: fc.Arbitrary<T>) => ({ weight, arbitrary })
+const step = fc.oneof(
+  often(8, fc.tuple(fc.constant('write'), person, fc.constantFrom(1, 2), kind)),
+  often(16, fc.tuple(fc.constantFrom('disk', 'disk', 'hear'))),
+  often(4, fc.tuple(fc.constant('answer'), fc.nat(3))),
+  often(3, fc.tuple(fc.constant('grow'), person, fc.boolean(), fc.nat(3))),
+  often(4, fc.tuple(fc.constantFrom('look', 'look', 'look', 'cut', 'fallSilent', 'restart'))),
+  often(1, fc.tuple(fc.constantFrom('isBounded', 'isUsedUp'), fc.boolean())),
+)
+
+test('regression: an urgent entry that is kept while others go home takes the earlier ones of its channel along', async () => {
+  const site = new Site()
+  site.cut()
+  site.isBounded = false
+  site.write(1, 1, 'short')
+  site.write(2, 2, 'urgent')
+  await nextTurn()
+  site.disk()
+  await nextTurn()
+  site.look()
+  site.disk()
+  await nextTurn()
+  site.hear()
+  site.answer(0)
+  await nextTurn()
+  site.write(1, 1, 'urgent')
+  await site.goOn()
+  expect(site.stored).toEqual(['m1', 'm0', 'm2'])
+})
+
+test('regression: at a gateway an urgent entry beyond its share counts as another message', () => {
+  const taken: boolean[] = []
+  const entries = new NewEntries({
+    ...{ waiting: null, clock: systemClock, isLive: () => true, closed: () => null },
+    ...{ say: () => {}, whenSilent: () => () => {} },
+    usage: { allowedBytes: () => 1, isUsedUp: () => false },
+    shares: {
+      refusal: (_, isUrgent) => (taken.includes(isUrgent) ? new HoldfastError('rate-limited', '') : null),
+      takes: (_, isUrgent) => taken.push(isUrgent),
+    },
+  })
+  const refused: string[] = []
+  for (const id of ['a', 'b', 'c'])
+    entries.write({
+      entry: [0, 1, 1, id, id, 2, null],
+      at: 0,
+      sessionId: undefined,
+      settle: () => refused.push(id),
+    })
+  expect([taken, refused]).toEqual([[true, false], ['c']])
+})
+
+/** Person 1 has queued 4 messages in channel 1 and has quota for 2. Person 2 has then written in channels 1 and 2. */
+async function overQuota(hourBytes: number): Promise<Site> {
+  const site = new Site()
+  site.hourBytes = hourBytes
+  site.cut()
+  for (let i = 0; i < 4; i++) site.write(1, 1, 'short')
+  for (const channelNo of [1, 2]) site.write(2, channelNo, 'short')
+  await site.goOn([2], 100)
+  return site
+}
+
+test("a channel waits for an author's quota while other channels continue, but an urgent message takes it along", async () => {
+  const site = await overQuota(1e9)
+  expect(site.stored).toEqual(['m0', 'm1', 'm5'])
+  site.write(3, 1, 'urgent')
+  await site.goOn([], 100)
+  expect(site.stored).toEqual(['m0', 'm1', 'm5', 'm2', 'm3', 'm4', 'm6'])
+})
+
+test('an author who has queued more than the hourly quota of the link holds up nobody, and is not taken along', async () => {
+  const site = await overQuota(200)
+  site.write(3, 1, 'urgent')
+  await site.goOn([], 100)
+  expect(site.stored.filter((id) => id !== 'm5')).toEqual(['m0', 'm1', 'm4', 'm6'])
+  expect(site.waits).toBe(2)
+})
+
+test.each([
+  ['a channel keeps the order that the site showed', 1e9, ([, channelNo]: Written) => `${channelNo}`],
+  [
+    'in a flood each author keeps their order in a channel',
+    10_000,
+    ([, channelNo, personNo]: Written) => `${channelNo} ${personNo}`,
+  ],
+])('nothing is lost or stuck, and %s', async (_, hourBytes, groupOf) => {
+  const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
+  await fc.assert(
+    fc.asyncProperty(steps, async (all) => {
+      const site = new Site()
+      site.hourBytes = hourBytes
+      for (const [[name, ...args], endsTurn] of all) {
+        if (name === 'isBounded' || name === 'isUsedUp') site[name] = args[0] === true
+        else Reflect.apply(site[name], site, args)
+        if (endsTurn) await nextTurn()
+        const safe = [...site.stored, ...site.outbox.newest(1000).map(({ clientId }) => clientId)]
+        if (!site.told.every((id) => safe.includes(id))) throw new Error('an entry is nowhere')
+      }
+      await site.goOn()
+      const ids = site.written.map(([, , , id]) => id)
+      expect([site.waits, site.outbox.counts(), site.told.toSorted()]).toEqual([0, [], ids.toSorted()])
+      for (const [, own] of Map.groupBy(site.written, groupOf)) {
+        const inOrder = own.map(([, , , id]) => id)
+        expect(site.stored.filter((id) => inOrder.includes(id))).toEqual(inOrder)
+        expect(site.shown.filter((id) => inOrder.includes(id))).toEqual(
+          inOrder.filter((id) => site.shown.includes(id)),
+        )
+      }
+    }),
+    { numRuns: cases(100, 30), seed: 1 },
+  )
+})

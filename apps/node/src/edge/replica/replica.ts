@@ -1,0 +1,486 @@
+import { entryKinds } from '@holdfast/api/contract/names'
+import type Database from 'better-sqlite3'
+import type { SessionPayload } from '../../state/apply/auth.ts'
+import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
+import { currentBranch } from '../../state/branches.ts'
+import { noteResentSql } from '../../state/changes.ts'
+import type { Effect, MarkRow, MovedMark } from '../../state/effects.ts'
+import { entryText, lostNodeOf } from '../../state/entry-text.ts'
+import { messageKey, seqOf } from '../../state/keys.ts'
+import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
+import {
+  columns,
+  type FollowedKind,
+  type Place,
+  type StateFrame,
+  type WireBranches,
+  type WireEntries,
+  type WireEntry,
+  type WireRecord,
+} from '../link/protocol.ts'
+import { newestOf } from '../outbox/write-context.ts'
+import { Changed } from './changed.ts'
+import { channelLists } from './channel-lists.ts'
+import { WantedEntries } from './wanted-entries.ts'
+
+/** Kinds whose records can be gone; people and channels only when home is set back. */
+const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
+/** What no two records of a kind have at the same time. */
+const unique: { readonly [Kind in FollowedKind]?: string } = {
+  node: 'name',
+  person: 'name',
+  device: 'thumbprint',
+  session: 'tokenHash',
+  channel: 'name',
+}
+/** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
+const followedSetting = 'followed'
+const refusedSetting = 'refused'
+const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
+
+/** What the main thread is told of a frame. */
+export interface Followed {
+  index: number
+  effects: Effect[]
+  /** Some messages are needed again, which the next line asks for. */
+  hasStale: boolean
+}
+
+/**
+ * The state of home as an edge has it: rows are stored as they come, and nothing is decided here. The database has the schema of
+ * home's, so that whatever reads it works at both.
+ */
+export class FollowedState implements RowReader {
+  readonly #db: Database.Database
+  readonly #statements = new Map<string, Database.Statement>()
+  readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
+  readonly #wanted = new WantedEntries(
+    { get: (key) => this.#ownSetting(key), set: (key, value) => this.#setOwn(key, value) },
+    this,
+  )
+  #index = 0
+
+  constructor(db: Database.Database) {
+    this.#db = db
+    // Rows come in the order of their last change, which is not that of their references.
+    db.pragma('foreign_keys = OFF')
+    this.#lists = channelLists.map((list) => list.writer(db))
+    db.prepare(
+      'INSERT INTO applied (id, "index", chain, at, auditSeq, auditHash) VALUES (1, 0, ?, 0, 0, ?) ON CONFLICT DO NOTHING',
+    ).run(Buffer.alloc(32), Buffer.alloc(32))
+    this.#index = this.#one<{ index: number }>('SELECT "index" FROM applied').index
+  }
+
+  get at(): number {
+    return this.#one<{ at: number }>('SELECT at FROM applied').at
+  }
+
+  /** Why home does not accept this edge any more; null: it does. */
+  get refused(): string | null {
+    return this.#ownSetting(refusedSetting)
+  }
+
+  set refused(reason: string | null) {
+    this.#setOwn(refusedSetting, reason)
+  }
+
+  /** What a new line goes on from. */
+  place(): Place {
+    const left = this.all<{ no: number }>(
+      'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
+    ).map(({ no }) => no)
+    return {
+      ...this.#wanted.place,
+      ...(left.length > 0 && { left }),
+      ...newestOf(this),
+      at: this.at,
+      index: this.#index,
+      version: this.#ownSetting(followedSetting) ?? '',
+      branch: currentBranch(this.#db),
+      heads: this.all<{ no: number; head: number }>('SELECT no, head FROM channel').map(({ no, head }) => [
+        no,
+        head,
+      ]),
+    }
+  }
+
+  /** What belongs together comes in several frames; the last one has the index. */
+  store(frames: readonly StateFrame[]): Followed {
+    const changes = new Changed()
+    this.#db.transaction(() => {
+      for (const id of this.peopleGoneWith(frames)) {
+        this.#run('DELETE FROM person WHERE id = ?', id)
+        changes.note('person', id)
+      }
+      for (const frame of frames) this.#store(frame, changes)
+    })()
+    this.#index = frames.at(-1)?.index ?? this.#index
+    return { index: this.#index, effects: changes.effects(), hasStale: changes.hasStale }
+  }
+
+  /** Marks that people moved here; they only grow, so both sides may move them. */
+  move(marks: readonly MarkRow[]): MovedMark[] {
+    const authors = new AuthorsBetween(this)
+    return this.#db.transaction(() => marks.flatMap((mark) => this.#storeMark(mark, authors) ?? []))()
+  }
+
+  /** Keeps the hash of a password that home has accepted, for its person to sign in while the line is cut. Staff cannot. */
+  keepPassword({ personId, hash }: { personId: string; hash: string }): void {
+    this.#run(
+      "UPDATE person SET passwordHash = ? WHERE id = ? AND role = 'member' AND kind = 'person' AND mustChange = 0",
+      hash,
+      personId,
+    )
+  }
+
+  /** A session of this site alone; only on a device that home has approved. @returns whether it was opened */
+  openSession(
+    { id, personId, tokenHash, deviceId, expiresAt, shownOn, browser }: SessionPayload,
+    at: number,
+  ): boolean {
+    const device = deviceId ?? shownOn ?? ''
+    const isKnown = this.all(
+      "SELECT 1 FROM device WHERE id = ? AND personId = ? AND status = 'approved'",
+      device,
+      personId,
+    )
+    if (isKnown.length === 0) return false
+    this.#run(
+      'INSERT INTO session (id, personId, tokenHash, deviceId, createdAt, expiresAt, browser, shownOn) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
+      ...[id, personId, tokenHash, deviceId, at, expiresAt, browser ?? null, `${device} `],
+    )
+    return true
+  }
+
+  /** Somebody signs out here. @param note gets by what home knows the session; if it fails, they can try again */
+  endSession(id: string, note: (ended: { tokenHash: string; personNo: number }) => void): void {
+    const [ended] = this.all<{ tokenHash: string; personNo: number }>(
+      'SELECT tokenHash, person.no AS personNo FROM session JOIN person ON person.id = personId WHERE session.id = ?',
+      id,
+    )
+    if (ended !== undefined) note(ended)
+    this.#run('DELETE FROM session WHERE id = ?', id)
+  }
+
+  ownSessions(edgeId: string): string[] {
+    return this.all<{ id: string }>('SELECT id FROM session WHERE instr(shownOn, ?) = 0', `${edgeId} `).map(
+      ({ id }) => id,
+    )
+  }
+
+  /** Ends the sessions of this site alone: home names itself those that this edge has of it. */
+  endOwnSessions(edgeId: string): string[] {
+    return this.all<{ id: string }>(
+      'DELETE FROM session WHERE instr(shownOn, ?) = 0 RETURNING id',
+      `${edgeId} `,
+    ).map(({ id }) => id)
+  }
+
+  /** Nobody signs in here any more before the line is back. */
+  forgetPasswords(): void {
+    this.#run('UPDATE person SET passwordHash = NULL WHERE passwordHash IS NOT NULL')
+  }
+
+  /** Where an entry stands, by its sender's own id for it; null: it is not here. */
+  placeOf({ personNo, clientId }: { personNo: number; clientId: string }): {
+    seq: number
+    at: number
+  } | null {
+    const [row] = this.all<{ key: number; at: number }>(
+      'SELECT key, at FROM message WHERE sender = ? AND clientId = ?',
+      personNo,
+      clientId,
+    )
+    return row === undefined ? null : { seq: seqOf(row.key), at: row.at }
+  }
+
+  marksOf(places: readonly [channelNo: number, personNo: number][]): MarkRow[] {
+    return places.flatMap(([channelNo, personNo]) =>
+      this.all<{ delivered: number; read: number }>(
+        'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
+        channelNo,
+        personNo,
+      ).map(({ delivered, read }): MarkRow => [channelNo, personNo, delivered, read]),
+    )
+  }
+
+  all<T>(sql: string, ...args: unknown[]): T[] {
+    return this.#statement(sql).all(...args) as T[]
+  }
+
+  #store(frame: StateFrame, changed: Changed): void {
+    const { at, index, all, branches, back, records, pasts, entries, marks } = frame
+    if (all !== undefined) this.#forgetRecords(changed)
+    if (branches) this.#storeBranches(branches, changed)
+    for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
+    for (const record of records ?? []) this.#storeRecord(record, changed)
+    // Home may give their sequences to new entries. It names again those that go on.
+    if (branches || back) this.#wanted.forgetPasts()
+    if (pasts) this.#wanted.waitFor(pasts)
+    for (const each of entries ?? []) this.#storeEntries(each, at, changed)
+    const authors = new AuthorsBetween(this)
+    const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
+    if (moved.length > 0) changed.more.push({ e: 'marks', marks: moved })
+    if (all !== undefined) this.#setOwn(followedSetting, all)
+    if (index !== undefined) this.#run('UPDATE applied SET "index" = ?, at = ?', index, at)
+  }
+
+  /** All records come, and those that do not are gone. */
+  #forgetRecords(changed: Changed): void {
+    for (const kind of transient) {
+      changed.noteAll(kind, this.all(`SELECT ${idSql(kind)} AS id FROM "${kind}"`))
+      this.#run(`DELETE FROM "${kind}"`)
+    }
+  }
+
+  /** Ids of the people who are here and do not come, when these frames have everybody. The others keep their passwords. */
+  peopleGoneWith(frames: readonly StateFrame[]): string[] {
+    if (frames.every(({ all }) => all === undefined)) return []
+    const ids = frames.flatMap(({ records = [] }) =>
+      records.flatMap((each) => (each[0] === 'person' ? [each[1][0]] : [])),
+    )
+    const sql = 'SELECT id FROM person WHERE id NOT IN (SELECT value FROM json_each(?))'
+    return this.all<{ id: string }>(sql, JSON.stringify(ids)).map(({ id }) => id)
+  }
+
+  #storeBranches({ rows, heads }: WireBranches, changed: Changed): void {
+    const first = Math.min(...rows.map(([no]) => no))
+    this.#run('DELETE FROM branch WHERE no >= ?', first)
+    this.#run('DELETE FROM branch_head WHERE branchNo >= ?', first)
+    for (const row of rows) {
+      this.#run(
+        'INSERT INTO branch (no, id, at, entries, "index", isWhole) VALUES (?, ?, ?, ?, ?, ?)',
+        ...row,
+      )
+      changed.note('branch', row[1])
+    }
+    for (const head of heads)
+      this.#run('INSERT INTO branch_head (channelNo, branchNo, head) VALUES (?, ?, ?)', ...head)
+  }
+
+  /** Home has gone on from an earlier state. */
+  #goBack(channelNo: number, head: number, changed: Changed): void {
+    const range = [messageKey(channelNo, head), messageKey(channelNo + 1, 0)]
+    const revised = this.all<{ key: number }>(
+      'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND target <= ?',
+      ...[messageKey(channelNo, 0), ...range, head],
+    ).map(({ key }) => key)
+    this.#wanted.areStale(revised)
+    // A new edit may get a lower sequence than the lost one had.
+    for (const key of revised)
+      this.#run('UPDATE message SET revision = min(revision, ?) WHERE key = ?', head, key)
+    changed.hasStale ||= revised.length > 0
+    this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
+    // What comes next must not lie below the floor.
+    const sql = 'UPDATE channel SET head = min(head, ?), floor = min(floor, ?) WHERE no = ?'
+    this.#run(sql, head, head + 1, channelNo)
+    this.#run(
+      'UPDATE mark SET delivered = min(delivered, ?), read = min(read, ?) WHERE channelNo = ?',
+      head,
+      head,
+      channelNo,
+    )
+    changed.noteAll('channel', this.all('SELECT id FROM channel WHERE no = ?', channelNo))
+  }
+
+  #storeRecord(record: WireRecord, changed: Changed): void {
+    if (record[0] === 'left') {
+      const sql =
+        'DELETE FROM channel_member WHERE channelId = (SELECT id FROM channel WHERE no = ?) RETURNING channelId AS id'
+      changed.noteAll('channel', this.all(sql, record[1]))
+      return
+    }
+    if (record[0] === 'gone') {
+      const [, kind, id] = record
+      this.#run(`DELETE FROM "${kind}" WHERE ${hasKeySql(kind)}`, ...keyOf(kind, id))
+      changed.note(kind, id)
+      return
+    }
+    const [kind, values] = record
+    const names: readonly string[] = columns[kind]
+    const id = recordId(kind, names, values)
+    this.#makeRoom(kind, id, values)
+    if (kind === 'person') this.#distrust(id, values[names.indexOf('updatedAt')], changed)
+    // A home that was set back gives the number again.
+    if (kind === 'channel')
+      changed.noteAll(
+        kind,
+        this.all(
+          'DELETE FROM channel WHERE no = ? AND id <> ? RETURNING id',
+          values[names.indexOf('no')],
+          id,
+        ),
+      )
+    this.#run(upsert(kind, names), ...values)
+    if (record[0] === 'channel') this.#storeChannel(id, record)
+    changed.note(kind, id)
+  }
+
+  /** When an account has changed, its password may be another one: that goes, with the sessions that no edge node has shown to home. */
+  #distrust(personId: string, updatedAt: unknown, changed: Changed): void {
+    const forget = 'UPDATE person SET passwordHash = NULL WHERE id = ? AND updatedAt <> ? RETURNING id'
+    if (this.all(forget, personId, updatedAt).length === 0) return
+    const end = "DELETE FROM session WHERE personId = ? AND instr(' ' || shownOn, ' e_') = 0 RETURNING id"
+    changed.noteAll('session', this.all(end, personId))
+  }
+
+  /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */
+  #makeRoom(kind: FollowedKind, id: string, values: readonly unknown[]): void {
+    const column = unique[kind]
+    if (column === undefined) return
+    const names: readonly string[] = columns[kind]
+    const free = kind === 'channel' ? 'NULL' : "'former ' || id"
+    this.#run(
+      `UPDATE "${kind}" SET "${column}" = ${free} WHERE "${column}" = ? AND id <> ?`,
+      values[names.indexOf(column)],
+      id,
+    )
+  }
+
+  /** What belongs to a channel besides its row: its lists, and no entries below its floor. */
+  #storeChannel(id: string, [, values, ...lists]: Extract<WireRecord, { 0: 'channel' }>): void {
+    const no = Number(values[columns.channel.indexOf('no')])
+    const floor = Number(values[columns.channel.indexOf('floor')])
+    for (const [i, replace] of this.#lists.entries()) replace({ id, no }, lists[i] ?? [])
+    this.#run('DELETE FROM message WHERE key > ? AND key < ?', messageKey(no, 0), messageKey(no, floor))
+  }
+
+  #storeEntries([channelNo, first, list]: WireEntries, at: number, changed: Changed): void {
+    const channel = this.all<{ id: string; head: number }>(
+      'SELECT id, head FROM channel WHERE no = ?',
+      channelNo,
+    )[0]
+    if (channel === undefined) throw new Error(`the core sent entries for unknown channel ${channelNo}`)
+    const texts: string[] = []
+    for (const [i, entry] of list.entries()) {
+      const text = this.#storeEntry({ channelNo, channelId: channel.id, seq: first + i, at }, entry)
+      if (first + i > channel.head) texts.push(text)
+    }
+    const head = first + list.length - 1
+    if (head <= channel.head) {
+      this.#wanted.areFresh(messageKey(channelNo, first), messageKey(channelNo, head))
+      const id = `${messageKey(channelNo, first)}-${messageKey(channelNo, head)}`
+      this.#run(noteResentSql, id)
+      changed.more.push({ e: 'changed', kind: 'messages', id })
+      return
+    }
+    // What came before the first entry that is here stays at home.
+    const floor = channel.head < first - 1 ? first : 1
+    const last = list.at(-1)
+    this.#run(
+      'UPDATE channel SET head = ?, lastAt = coalesce(?, lastAt), floor = max(floor, ?) WHERE no = ?',
+      head,
+      last === undefined ? null : at + Number(last[2]),
+      floor,
+      channelNo,
+    )
+    if (floor > 1) changed.note('channel', channel.id)
+    if (texts.length > 0)
+      changed.more.push({ e: 'entries', channelNo, head, count: texts.length, text: texts.join(',') })
+  }
+
+  /** Stores an entry, again if home has changed it; the text of its frame. */
+  #storeEntry(
+    { channelNo, channelId, seq, at }: { channelNo: number; channelId: string; seq: number; at: number },
+    entry: WireEntry,
+  ): string {
+    const [sender, clientId, after, body, kind, priority, target, revision, files, writtenAt, edge] = entry
+    const key = messageKey(channelNo, seq)
+    const targetKey = messageKey(channelNo, Number(target))
+    // A later edit has the text. Until it comes the message stays as it is here, and is asked for: home may lose that edit.
+    const says = body === null ? this.#saysNow(targetKey) : { body, files }
+    const row = {
+      key,
+      clientId: String(clientId),
+      at: at + Number(after),
+      kind: Number(kind ?? 0),
+      priority: Number(priority ?? 0),
+      target: number(target),
+      revision: number(revision),
+      body: String(says.body),
+      files: says.files == null ? null : String(says.files),
+      writtenAt: number(writtenAt),
+    }
+    const isText = row.kind === 0 || entryKinds[row.kind] === 'notice'
+    this.#run(
+      'INSERT OR REPLACE INTO message (key, sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
+      ...[key, sender, row.clientId, row.at, row.kind, row.priority, row.target, row.revision],
+      ...[isText ? row.body : '', isText ? row.files : null, row.writtenAt, number(edge)],
+    )
+    if (!isText && row.target !== null) {
+      this.#run(
+        'UPDATE message SET body = ?, files = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
+        ...[row.body, row.files, seq, targetKey],
+      )
+      if (body === null) this.#wanted.areStale([targetKey])
+      else this.#wanted.areFresh(targetKey)
+    }
+    const fromId = this.all<{ id: string }>('SELECT id FROM person WHERE no = ?', sender)[0]?.id ?? ''
+    const lostNode = edge == null ? null : this.#one<{ name: string | null }>(lostNodeSql, key).name
+    return `{"t":"entry",${entryText({ ...row, fromId, lostNode }, channelId)}`
+  }
+
+  #saysNow(key: number): { body: string; files: string | null } {
+    const sql = 'SELECT body, files FROM message WHERE key = ?'
+    return this.all<{ body: string; files: string | null }>(sql, key)[0] ?? { body: '', files: null }
+  }
+
+  #storeMark([channelNo, personNo, delivered, read]: MarkRow, authors: AuthorsBetween): MovedMark | null {
+    const before = this.all<{ delivered: number; read: number }>(
+      'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
+      channelNo,
+      personNo,
+    )[0] ?? { delivered: 0, read: 0 }
+    const after = { delivered: Math.max(before.delivered, delivered), read: Math.max(before.read, read) }
+    if (after.delivered === before.delivered && after.read === before.read) return null
+    this.#run(
+      'INSERT OR REPLACE INTO mark (channelNo, personNo, delivered, read) VALUES (?, ?, ?, ?)',
+      channelNo,
+      personNo,
+      after.delivered,
+      after.read,
+    )
+    const from = after.read > before.read ? before.read : before.delivered
+    return { channelNo, personNo, ...after, authors: authors.of(channelNo, from, after.delivered) }
+  }
+
+  #ownSetting(key: string): string | null {
+    const [known] = this.all<{ value: string }>('SELECT value FROM setting WHERE key = ?', key)
+    return known === undefined ? null : (JSON.parse(known.value) as string | null)
+  }
+
+  #setOwn(key: string, value: string | null): void {
+    this.#run(
+      'INSERT OR REPLACE INTO setting (key, value, updatedAt) VALUES (?, ?, ?)',
+      ...[key, JSON.stringify(value), this.at],
+    )
+  }
+
+  #one<T>(sql: string, ...args: unknown[]): T {
+    return this.#statement(sql).get(...args) as T
+  }
+
+  #run(sql: string, ...args: unknown[]): void {
+    this.#statement(sql).run(...args)
+  }
+
+  #statement(sql: string): Database.Statement {
+    let statement = this.#statements.get(sql)
+    if (statement === undefined) {
+      statement = this.#db.prepare(sql)
+      this.#statements.set(sql, statement)
+    }
+    return statement
+  }
+}
+
+const number = (value: string | number | null | undefined): number | null =>
+  value == null ? null : Number(value)
+
+const upsert = (table: FollowedKind, names: readonly string[]): string =>
+  `INSERT INTO "${table}" (${names.map((name) => `"${name}"`).join(', ')}) VALUES (${names.map(() => '?').join(', ')})
+   ON CONFLICT (${keySql(table)}) DO UPDATE SET ${names.map((name) => `"${name}" = ${newValue(table, name)}`).join(', ')}`
+
+/** Less of a channel's past may be here than at home. */
+const newValue = (table: string, name: string): string =>
+  name === 'floor' ? `max("${table}".floor, excluded.floor)` : `excluded."${name}"`

@@ -1,0 +1,42 @@
+import { limits } from '@holdfast/api/contract/limits'
+import { expect, test } from 'vitest'
+import type { SessionPayload } from '../../state/apply/auth.ts'
+import { idOf, TestMachine } from '../../state/machine-fixture.ts'
+import { FollowedState } from '../replica/replica.ts'
+import { SiteSessions, type SiteSessionsOptions } from './offline-sessions.ts'
+
+// The fixture: person 1 is the owner; anna is person 2, with device 1.
+const [owner, anna, deviceId] = [idOf('p', 1), idOf('p', 2), idOf('d', 1)]
+
+test('a site keeps passwords of members alone, and lets them in until its time without a line is over', async () => {
+  using machine = new TestMachine().setUp().populate()
+  machine.control('device.approve', {
+    id: deviceId,
+    certificate: { pem: 'pem', serial: '01', expiresAt: 1e15 },
+  })
+  const state = new FollowedState(machine.db)
+  state.forgetPasswords()
+  for (const personId of [owner, anna]) state.keepPassword({ personId, hash: 'hash' })
+  let now = limits.siteSignInMs - 1
+  const ask = async (name: string, question: { session: SessionPayload }) =>
+    name === 'openSession' ? state.openSession(question.session, now) : state.forgetPasswords()
+  const sessions = new SiteSessions({
+    store: { ask } as SiteSessionsOptions['store'],
+    clock: { now: () => now, monotonic: () => now },
+    ...{ line: () => ({ isLive: false, since: 0 }), tell: () => {}, ask: async () => null },
+  })
+  const signIn = async (id: string) => {
+    sessions.forgetPasswords()
+    await sessions.open(
+      { id, tokenHash: id, personId: anna, deviceId, expiresAt: 1e15 } as SessionPayload,
+      () => {},
+    )
+    return [
+      state.all('SELECT id FROM person WHERE passwordHash IS NOT NULL'),
+      state.all('SELECT expiresAt FROM session WHERE id = ?', id),
+    ]
+  }
+  expect(await signIn('in time')).toEqual([[{ id: anna }], [{ expiresAt: limits.siteSignInMs }]])
+  now += 2
+  expect(await signIn('late')).toEqual([[], []])
+})

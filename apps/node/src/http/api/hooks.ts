@@ -1,0 +1,100 @@
+/**
+ * Messages by one plain request, for alarm systems and scripts: `POST /hooks/CHANNEL/TOKEN`, or `/hooks/CHANNEL` with the token
+ * in the header. A cookie does not count here, so a page from elsewhere sends nothing in the name of who looks at it.
+ *
+ * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, and the answer
+ * says where.
+ */
+import type { IncomingMessage } from 'node:http'
+import { refusalOf } from '@holdfast/api/contract/access'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import { signatureHeader } from '../../services/tokens/webhook-client.ts'
+import type { HttpDependencies } from '../dependencies.ts'
+import { keptOut } from '../errors.ts'
+import { type HookMessage, hookMessage } from '../hook-formats/message.ts'
+import type { Admission } from '../limits/admission.ts'
+import type { Routed } from '../proxy/onward.ts'
+import { decodePath, headerToken, originOf } from '../request.ts'
+import { methodAllowed } from '../server/answers.ts'
+import type { HookRefusals } from './hook-refusals.ts'
+import { answerCall } from './plain-call.ts'
+
+export const hooksPrefix = '/hooks/'
+
+export async function handleHook(
+  dependencies: HttpDependencies,
+  admission: Admission,
+  { request, response, path, onward }: Routed,
+  refusals: HookRefusals,
+): Promise<void> {
+  if (!methodAllowed(request, response, ['POST']))
+    return refusals.log(request, null, { code: 'bad-method', message: `Use POST, not ${request.method}.` })
+  const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
+  const maxBytes = maxBytesOf(request)
+  await answerCall(admission, {
+    request,
+    response,
+    onward,
+    maxBytes,
+    tooLarge: () => new HoldfastError('too-large', `The request body exceeds ${maxBytes} bytes.`),
+    caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
+    refused: (caller, error) => refusals.log(request, caller, error),
+    work: async (caller, bytes) => {
+      const { post, isTruncated } = await messageOf(request, channel, bytes)
+      // The token may have been revoked while the body came.
+      const lapse = dependencies.lapseOf(caller)
+      if (lapse !== null) throw lapse
+      const posted = await dependencies.services.messages.post(post, caller)
+      // Slack clients treat a JSON answer without `ok` as a failure.
+      return { ...posted, ok: true, ...(isTruncated && { truncated: true }) }
+    },
+  })
+}
+
+/** The program whose token it is. @throws HoldfastError why it may not come in */
+async function callerOf(
+  dependencies: HttpDependencies,
+  request: IncomingMessage,
+  token: string | null,
+): Promise<Caller> {
+  const closed = dependencies.closed()
+  if (closed !== null) throw keptOut(closed)
+  if (request.headers[signatureHeader.toLowerCase()] !== undefined)
+    throw new HoldfastError(
+      'conflict',
+      'Posts from a Holdfast outgoing webhook are refused, because they could cause a loop.',
+    )
+  if (token === null || token === '')
+    throw new HoldfastError('unauthenticated', 'Send the token at the end of the URL or in a header.')
+  const credentials = { token, viaCookie: false, proof: null, method: 'POST', path: hooksPrefix }
+  const caller = await dependencies.authenticate(credentials, originOf(request))
+  if (caller.can === undefined)
+    throw new HoldfastError(
+      'forbidden',
+      'Webhooks require a program token. Create one with: holdfast webhook create CHANNEL',
+    )
+  const refusal = refusalOf('messages.post', caller)
+  if (refusal === null) return caller
+  dependencies.services.security.refused(caller, 'messages.post')
+  throw refusal
+}
+
+/** A body of unknown length reserves its whole limit in the program's quota, so that limit is lower. */
+const maxBytesOf = ({ headers }: IncomingMessage): number =>
+  headers['content-length'] === undefined ? limits.frameBytes : limits.httpBodyBytes
+
+function messageOf(
+  { url = '', headers }: IncomingMessage,
+  channel: string,
+  bytes: Buffer,
+): Promise<HookMessage> {
+  if (/^(gzip|deflate|br|zstd)$/i.test(headers['content-encoding'] ?? ''))
+    throw new HoldfastError(
+      'bad-request',
+      'Compressed bodies are not supported. Turn off compression in the sender.',
+    )
+  const query = new URLSearchParams(url.replace(/^[^?]*/, ''))
+  return hookMessage({ channel, query, contentType: headers['content-type'], bytes })
+}

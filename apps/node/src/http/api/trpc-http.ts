@@ -1,0 +1,174 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { shares } from '@holdfast/api/contract/budgets'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import { allowed } from '@holdfast/api/contract/policy'
+import { appRouter } from '@holdfast/api/router'
+import { toTrpcError } from '@holdfast/api/router/trpc'
+import { getTRPCErrorFromUnknown, getTRPCErrorShape, TRPCError } from '@trpc/server'
+import { nodeHTTPRequestHandler } from '@trpc/server/adapters/node-http'
+import type { HttpDependencies } from '../dependencies.ts'
+import { keptOut } from '../errors.ts'
+import type { Admission } from '../limits/admission.ts'
+import { httpBounds } from '../limits/bounds.ts'
+import { dropBody, pauseBeyond } from '../limits/unread-bodies.ts'
+import { handOn, type Onward, type Routed } from '../proxy/onward.ts'
+import { decodePath } from '../request.ts'
+import { answer, answerJson, sayWhen } from '../server/answers.ts'
+import { isForeign } from '../server/other-pages.ts'
+import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
+
+export const trpcPrefix = '/trpc/'
+
+/** tRPC keeps its procedures by their whole path, `presence.live`, which its type does not tell. */
+const procedures = appRouter._def.procedures as unknown as Readonly<
+  Record<string, { _def: { type: 'query' | 'mutation' | 'subscription' } }>
+>
+
+/**
+ * Answers a tRPC request. Never rejects.
+ *
+ * 1. The session is looked up · 2. it says whose budget this uses, and how large a body may be · 3. only then is the body
+ * read and the procedure called, here or elsewhere.
+ */
+export async function handleTrpc(
+  dependencies: HttpDependencies,
+  admission: Admission,
+  {
+    request,
+    response,
+    path,
+    onward,
+    refusal: refused,
+  }: Routed & {
+    /** Why nobody answers it. */
+    refusal: HoldfastError | null
+  },
+): Promise<void> {
+  // A streamed answer sends its headers before a procedure ran, and with them goes the chance to set the cookie.
+  delete request.headers['trpc-accept']
+  // A batch lists them with commas.
+  const names = decodePath(path.slice(trpcPrefix.length)).split(',')
+  if (asksForSubscription(names)) {
+    admission.takeOpen(request, response)
+    response.setHeader('Upgrade', 'websocket')
+    answer(response, { status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
+    return
+  }
+  let called: Called = { caller: null, refusal: null }
+  let maxBytes = bodyBound(null, true)
+  let refusal: TRPCError | null = null
+  try {
+    const cutOff = onward === null ? dependencies.home?.refusalOf(path) : null
+    const fault = refused ?? faultOf(dependencies, request) ?? cutOff ?? null
+    if (fault === null) called = await findCaller(dependencies, request)
+    if (response.closed) return
+    maxBytes = bodyBound(called.caller, dependencies.isSetUp() || !('restore' in dependencies.services))
+    const bodyBytes = request.method === 'GET' ? 0 : Number(request.headers['content-length'] ?? maxBytes)
+    const isTooLarge = bodyBytes > maxBytes
+    admission.takeCalls(request, response, {
+      caller: called.caller,
+      calls: names.length,
+      bodyBytes: isTooLarge ? 0 : bodyBytes,
+    })
+    if (fault !== null) throw fault
+    if (isTooLarge) throw called.refusal ?? tooLarge(maxBytes)
+    if (
+      onward &&
+      goesOn(onward, names, called) &&
+      (await handOn(onward, { request, response }, called.caller))
+    )
+      return
+  } catch (error) {
+    if (error instanceof HoldfastError) {
+      sayWhen(response, error)
+      const isAnswered = await admission.holdBack(request, response, { caller: called.caller, error })
+      if (!isAnswered || response.closed) return
+    }
+    refusal = error instanceof HoldfastError ? toTrpcError(error) : getTRPCErrorFromUnknown(error)
+  }
+  // Requests that come together on many connections are begun one after the other, refused ones as well.
+  await turnOf(dependencies, called.caller, request)
+  if (response.closed) return
+  response.prependListener('finish', () => {
+    // tRPC may refuse a call before it has its body, and would go on gathering that.
+    if (!request.complete) dropBody(request.removeAllListeners('data'), called.caller !== null)
+  })
+  const onError = ({ error, path: procedure }: { error: TRPCError; path?: string | undefined }) => {
+    if (error.code !== 'INTERNAL_SERVER_ERROR' || error.cause instanceof HoldfastError) return
+    dependencies.logger.error({ err: error.cause ?? error, procedure }, 'a call failed')
+  }
+  if (refusal !== null) {
+    onError({ error: refusal })
+    refuse(request, response, { names, error: refusal })
+    return
+  }
+  if (request.headers['transfer-encoding'] !== undefined) pauseBeyond(request, maxBytes)
+  await nodeHTTPRequestHandler({
+    router: appRouter,
+    req: request,
+    res: response,
+    path: path.slice(trpcPrefix.length),
+    maxBodySize: maxBytes,
+    maxBatchSize: httpBounds.batchCalls,
+    createContext: () => requestContext(dependencies, called, request, response),
+    onError,
+  })
+}
+
+/** Answers as tRPC does, at a fraction of the cost: it would make a request, a response and their streams first. */
+function refuse(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { names, error }: { names: readonly string[]; error: TRPCError },
+): void {
+  const config = appRouter._def._config
+  const of = (path: string | undefined) => ({
+    error: getTRPCErrorShape({ config, error, type: 'unknown', path, input: undefined, ctx: undefined }),
+  })
+  const isBatch = /[?&]batch=1(&|$)/.test(request.url ?? '') && names.length <= httpBounds.batchCalls
+  const one = of(names.length === 1 ? names[0] : undefined)
+  answerJson(response, isBatch ? names.map(of) : one, one.error.data.httpStatus)
+}
+
+/** Calls that all need a session are refused here when there is none. One that is not known here may need none in a newer version. */
+function goesOn(onward: Onward, names: readonly string[], { caller, refusal }: Called): boolean {
+  if (caller !== null || (refusal !== null && onward.judges(refusal))) return true
+  return names.some((name) => allowed(name, null) || !Object.hasOwn(procedures, name))
+}
+
+/** Whether one of these procedures is a subscription. */
+function asksForSubscription(names: readonly string[]): boolean {
+  return names.some(
+    (name) => Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'subscription',
+  )
+}
+
+/**
+ * What is wrong with a request before its session is looked up; null: nothing.
+ *
+ * Calls that change something are POST with a JSON body: a foreign page cannot send that type without asking first
+ * (CORS), and its origin is refused besides. GET reaches queries only; tRPC refuses a mutation by GET.
+ */
+function faultOf(dependencies: HttpDependencies, request: IncomingMessage): Error | null {
+  const closed = dependencies.closed()
+  if (closed !== null) return keptOut(closed)
+  if (isForeign(dependencies, request))
+    return new HoldfastError('forbidden', 'Cross-origin requests are not allowed.')
+  if (request.method === 'GET' || request.method === 'HEAD') return null
+  const type = (request.headers['content-type'] ?? '').split(';', 1)[0]!.trim().toLowerCase()
+  return type === 'application/json'
+    ? null
+    : new TRPCError({ code: 'UNSUPPORTED_MEDIA_TYPE', message: 'Send the call as application/json.' })
+}
+
+/** The largest body that a call may have. In the set-up nobody has a session, and a backup is uploaded. */
+function bodyBound(caller: Caller | null, isSetUp: boolean): number {
+  return caller === null && isSetUp ? shares.openBodyBytes.atOnce : limits.httpBodyBytes
+}
+
+function tooLarge(maxBytes: number): HoldfastError {
+  const whose = maxBytes < limits.httpBodyBytes ? 'An unauthenticated request' : 'A request'
+  return new HoldfastError('too-large', `${whose} is limited to ${maxBytes} bytes.`)
+}

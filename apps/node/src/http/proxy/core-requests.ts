@@ -1,0 +1,291 @@
+/**
+ * Requests that an edge node has admitted (onward.ts) and hands on to home within its line, as they came and with the credentials of their senders: home checks these,
+ * and the edge is not believed. While the line is cut, the edge answers what can be read from its copy, and says of the rest that it has to wait.
+ */
+import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
+import type { Duplex, Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { answeredAtEdge } from '@holdfast/api/contract/policy'
+import * as z from 'zod'
+import type { Meter, StreamAbout } from '../../edge/link/link-streams.ts'
+import type { SignedIn } from '../../services/auth/site-sign-in.ts'
+import { everybody } from '../../services/budgets/budgets.ts'
+import {
+  type LineShares,
+  type LineUse,
+  type Question,
+  streamBytes,
+} from '../../services/budgets/line-shares.ts'
+import { apiPrefix } from '../api/api.ts'
+import { hooksPrefix } from '../api/hooks.ts'
+import { trpcPrefix } from '../api/trpc-http.ts'
+import { decodePath, onwardHeaders, pathOf } from '../request.ts'
+import { answerRaw, whenOver } from '../server/answers.ts'
+import { clientAddress } from '../server/client-address.ts'
+import { downloadPrefix } from '../transfers/downloads.ts'
+import { filesPrefix } from '../transfers/file-transfers.ts'
+import type { Admitted, Onward } from './onward.ts'
+import { putThrough } from './put-through.ts'
+
+const signInPath = `${trpcPrefix}auth.login`
+const signOutPath = `${trpcPrefix}auth.logout`
+/** A request to sign in, and its answer, are far smaller. */
+const signInBytes = 64 * 1024
+
+/** What an answer takes at least. */
+const answerHeadBytes = 1024
+
+/** A request that home has begun to answer. */
+interface Sent {
+  answer: IncomingMessage
+  /** The text of a request to sign in; null: it is another one. */
+  question: (() => string) | null
+}
+
+export interface HomeRequestsOptions {
+  shares: LineShares
+  /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
+  connect: (about: StreamAbout, meter?: Meter) => Duplex | null
+  /** Whether the line is there. */
+  isOpen: () => boolean
+  /** Tells when nothing comes from home, until what is returned is called. */
+  whenSilent: (onSilence: () => void) => () => void
+  /** Home has accepted somebody's password; their answer ends when this does. Null: nothing of it is kept here. */
+  onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
+}
+
+export class HomeRequests implements Onward {
+  readonly #o: HomeRequestsOptions
+  readonly #uploading = new WeakSet<Duplex>()
+
+  constructor(options: HomeRequestsOptions) {
+    this.#o = options
+  }
+
+  /** Whether a request is handed on. Calls are answered here while the line is cut, if only to say so. */
+  answers(path: string): boolean {
+    // What this machine's own programs ask is about this node. Nothing else gets past home in one batch with it.
+    if (path.startsWith(trpcPrefix))
+      return this.#o.isOpen() && !proceduresOf(path).every((procedure) => procedure.startsWith('local.'))
+    return isForSessions(path)
+  }
+
+  /** Whether a file goes home over a connection. That may take long; home cuts it when nothing comes any more. */
+  isUploading(socket: Duplex): boolean {
+    return this.#uploading.has(socket)
+  }
+
+  /** Why a call is not carried out at an edge that is cut off; null: this edge can answer it. */
+  refusalOf(path: string): HoldfastError | null {
+    return proceduresOf(path).every((procedure) => answeredAtEdge.has(procedure)) ? null : cutOff()
+  }
+
+  /** A good token without its proof, or from the wrong place: home has the last word, and the audit log. */
+  judges({ code }: HoldfastError): boolean {
+    return code === 'proof-invalid' || code === 'forbidden'
+  }
+
+  async handOn(admitted: Admitted): Promise<HoldfastError | null | undefined> {
+    const { request, openBody } = admitted
+    const path = pathOf(request)
+    const isKnownHere =
+      request.method === 'GET' && path.startsWith(trpcPrefix) && this.refusalOf(path) === null
+    try {
+      if (openBody === null) {
+        await this.#answer(admitted, await this.#send(admitted, isKnownHere))
+        return null
+      }
+      // The little that a stranger may use of an hour is for signing in.
+      if (isKnownHere && this.#o.shares.isBounded) return undefined
+      await this.#handOnOpen({ ...admitted, openBody }, isKnownHere)
+      return null
+    } catch (error) {
+      if (error instanceof HoldfastError) return isKnownHere ? undefined : error
+      throw error
+    }
+  }
+
+  /** Without a session a request waits for its turn, and is counted for its address unless somebody signs in by it. @throws HoldfastError */
+  async #handOnOpen(admitted: Admitted & { openBody: Buffer }, isKnownHere: boolean): Promise<void> {
+    const { request, response, openBody } = admitted
+    const path = pathOf(request)
+    const isCall = path.startsWith(trpcPrefix)
+    const isPage = !isCall && !isForSessions(path)
+    using question = await this.#o.shares.ask(clientAddress(request.socket), {
+      bytes: Math.max(answerHeadBytes, headBytes(request) + openBody.length),
+      mayBeLarge: isPage,
+    })
+    // Nothing has gone over the line.
+    if (response.closed) return question.forgive()
+    const sent = await this.#send(admitted, isKnownHere)
+    const { answer } = sent
+    if (isFile(path) && (answer.statusCode ?? 502) < 300) question.forgive()
+    else countAnswer(answer, question)
+    question[Symbol.dispose]()
+    const signedIn = await this.#answer(admitted, sent)
+    if (signedIn) question.passTo(signedIn.personId)
+  }
+
+  /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
+  async #send({ request, response, openBody, personId }: Admitted, isKnownHere: boolean): Promise<Sent> {
+    const path = pathOf(request)
+    const use = isKnownHere ? 'knownHere' : path === signOutPath ? 'signOut' : 'call'
+    const asked = this.#ask(request, personId, use)
+    const question = path === signInPath ? (openBody ? () => String(openBody) : gather(request)) : null
+    const endWithClient = () =>
+      whenOver(response, () => {
+        if (!response.writableFinished) asked.destroy()
+      })
+    if (openBody === null) endWithClient()
+    const { socket } = request
+    if (path.startsWith(filesPrefix)) this.#uploading.add(socket)
+    const endWait = isKnownHere ? this.#o.whenSilent(() => asked.destroy()) : null
+    const answer = await new Promise<IncomingMessage | null>((resolve) => {
+      asked.once('response', resolve)
+      asked.once('error', () => resolve(null))
+      if (openBody !== null) asked.end(openBody)
+      else if (isKnownHere) asked.end()
+      else request.pipe(asked)
+    })
+    // Not before: a stranger who leaves at once would get any number of questions on their way.
+    if (openBody !== null) endWithClient()
+    endWait?.()
+    this.#uploading.delete(socket)
+    if (answer !== null) return { answer, question }
+    throw (personId !== null && !isFile(path) && this.#o.shares.whyCut(personId)) || cutOff()
+  }
+
+  /** @returns who has signed in by it; null: nobody */
+  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<SignedIn | null> {
+    const said = question === null ? null : gather(answer)
+    // The connection that it came over was for this answer alone.
+    const { connection: _, 'keep-alive': __, ...headers } = answer.headers
+    // As at home, another request then costs another connection, of which an address has few.
+    if (answer.statusCode === errorStatus['rate-limited']) response.setHeader('Connection', 'close')
+    // With it the client would not wait for the end.
+    if (question !== null) delete headers['content-length']
+    response.writeHead(answer.statusCode ?? 502, headers)
+    // A client may leave in the middle.
+    await pipeline(answer, response, { end: question === null }).catch(() => response.destroy())
+    const signedIn = question && said && signInOf(question(), said())
+    if (signedIn) await this.#o.onSignIn?.(signedIn)
+    response.end()
+    return signedIn
+  }
+
+  /** Subscriptions of the pages, of somebody with a session. */
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, personId: string): void {
+    socket.on('error', ignore)
+    let asked: ClientRequest
+    try {
+      asked = this.#ask(request, personId, 'live')
+    } catch (error) {
+      answerRaw(
+        socket,
+        error instanceof HoldfastError ? errorStatus[error.code] : 503,
+        (error as Error).message,
+      )
+      return
+    }
+    asked.once('error', () => answerRaw(socket, 503, cutOff().message))
+    asked.once('response', ({ statusCode = 502 }) =>
+      answerRaw(socket, statusCode, 'The core refused this connection.'),
+    )
+    putThrough(asked, socket, head)
+    asked.end()
+  }
+
+  /** @throws HoldfastError why it does not go home */
+  #ask(request: IncomingMessage, personId: string | null, use: LineUse): ClientRequest {
+    const { method = 'GET', url: path = '/' } = request
+    const line = this.#connect(request, personId, use)
+    if (line === null) throw cutOff()
+    return httpRequest({
+      method,
+      path,
+      createConnection: () => line,
+      headers: { ...onwardHeaders(request), connection: use === 'live' ? 'Upgrade' : 'close' },
+    })
+  }
+
+  #connect(request: IncomingMessage, personId: string | null, use: LineUse): Duplex | null {
+    const { connect, shares } = this.#o
+    const { headers, socket } = request
+    const about = { from: clientAddress(socket), isFile: isFile(pathOf(request)) }
+    if (about.isFile) return connect(about)
+    if (personId === null) {
+      // Home may accept credentials that were refused here, and then answers as much as it does to a member.
+      const hasCredentials = 'authorization' in headers || 'dpop' in headers
+      return connect({ ...about, ...(hasCredentials && { holder: everybody }) })
+    }
+    const bytes = headBytes(request) + Number(headers['content-length'] ?? 0) + answerHeadBytes
+    return connect({ ...about, holder: personId }, shares.call(personId, { use, bytes }))
+  }
+}
+
+const isFile = (path: string): boolean => path.startsWith(filesPrefix) || path.startsWith(downloadPrefix)
+
+/** Whether a path is served to nobody without a session. */
+const isForSessions = (path: string): boolean =>
+  [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
+
+/** About what the line and the headers of a request or an answer take. */
+const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
+  rawHeaders.reduce((sum, text) => sum + text.length + 2, streamBytes + url.length)
+
+/** At once if its length is told, otherwise as it comes. */
+function countAnswer(answer: IncomingMessage, question: Question): void {
+  let bytes = headBytes(answer)
+  question.takes(bytes + Number(answer.headers['content-length'] ?? 0))
+  answer.on('data', ({ length }: Buffer) => {
+    bytes += length
+    question.takes(bytes)
+  })
+}
+
+const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefix.length)).split(',')
+
+/** Not `no-quorum`, which would say that nobody can write here. */
+const cutOff = () =>
+  new HoldfastError('busy', 'The link to the core is down. Try again when the link is restored.', {
+    retryAfterMs: 5000,
+  })
+
+/** What passes, as text, once it has passed; empty if it was too long. */
+function gather(stream: Readable): () => string {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  stream.on('data', (chunk: Buffer) => {
+    bytes += chunk.length
+    if (bytes <= signInBytes) chunks.push(chunk)
+  })
+  return () => (bytes <= signInBytes ? Buffer.concat(chunks).toString() : '')
+}
+
+const questionSchema = z.object({ password: z.string() })
+const answerSchema = z.object({
+  result: z.object({
+    data: z.object({ person: z.object({ id: z.string() }), token: z.string().optional() }),
+  }),
+})
+
+/** Who has signed in with which password; null: nobody. */
+function signInOf(question: string, answer: string): SignedIn | null {
+  const [asked, said] = [questionSchema.safeParse(firstOf(question)), answerSchema.safeParse(firstOf(answer))]
+  if (!asked.success || !said.success) return null
+  const { person, token } = said.data.result.data
+  return { personId: person.id, password: asked.data.password, token }
+}
+
+/** The value, or the first of a batch of calls. */
+function firstOf(text: string): unknown {
+  try {
+    const value: unknown = JSON.parse(text)
+    return typeof value === 'object' && value !== null && '0' in value ? value[0] : value
+  } catch {
+    return null
+  }
+}
+
+function ignore(): void {}

@@ -1,0 +1,93 @@
+/**
+ * Requests that are answered elsewhere: at home, or in another process of this node. They are admitted here first, by the code that admits
+ * those which are answered here, and handed on in the place of the work. Who answers checks them again.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { shares } from '@holdfast/api/contract/budgets'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { findCaller } from '../api/trpc-context.ts'
+import type { HttpDependencies } from '../dependencies.ts'
+import { countForPerson } from '../limits/open-connections.ts'
+import { readBody } from '../request.ts'
+import { whenOver } from '../server/answers.ts'
+
+/** The budgets and the pipe wait for the end of one answer; Node takes more than ten of them for a leak. */
+const mostListeners = 20
+
+export interface Exchange {
+  request: IncomingMessage
+  response: ServerResponse
+}
+
+export interface Routed extends Exchange {
+  /** The request's path without query. */
+  path: string
+  /** Null: it is answered here. */
+  onward: Onward | null
+}
+
+/** A request that was admitted. */
+export interface Admitted extends Exchange {
+  /** Without a session: the whole body, which is within its bound. Null: somebody with a session sends it, and it is still to be read. */
+  openBody: Buffer | null
+  /** Who sends it; null: nobody with a session. */
+  personId: string | null
+}
+
+/** Who answers a request that is not answered here. */
+export interface Onward {
+  /** @returns why nobody answers; null: the request is answered; undefined: it is to be answered here after all */
+  handOn(admitted: Admitted): Promise<HoldfastError | null | undefined>
+  /** Whether credentials that are refused here are to be judged there. */
+  judges(refusal: HoldfastError): boolean
+}
+
+/** Who answers a path; null: this process. An error: nobody can. */
+export function onwardOf(
+  { home, others }: Pick<HttpDependencies, 'home' | 'others'>,
+  path: string,
+): Onward | HoldfastError | null {
+  return others?.of(path) ?? (home?.answers(path) ? home : null)
+}
+
+/**
+ * Hands on a request that was counted. Of a stranger nothing leaves before the body is here: its length may not have been told.
+ * @returns whether that was all; false: it is to be answered here after all
+ * @throws HoldfastError why it is not answered
+ */
+export async function handOn(onward: Onward, exchange: Exchange, caller: Caller | null): Promise<boolean> {
+  const openBody = caller === null ? await openBodyOf(exchange.request) : null
+  if (exchange.response.closed) return true
+  exchange.response.setMaxListeners(mostListeners)
+  const refusal = await onward.handOn({ ...exchange, openBody, personId: caller?.personId ?? null })
+  if (refusal) throw refusal
+  return refusal === null
+}
+
+/**
+ * Admits and hands on a request for a file or a backup.
+ * @throws HoldfastError why it is not answered
+ */
+export async function handOnTransfer(
+  dependencies: HttpDependencies,
+  onward: Onward,
+  exchange: Exchange,
+): Promise<void> {
+  const { caller, refusal } = await findCaller(dependencies, exchange.request)
+  if (caller !== null) {
+    countForPerson(exchange.request.socket, caller.personId)
+    whenOver(exchange.response, dependencies.budgets.hold('transfers', caller.personId))
+  } else if (refusal === null) throw new HoldfastError('unauthenticated', 'Sign in first.')
+  else if (!onward.judges(refusal)) throw refusal
+  await handOn(onward, exchange, caller)
+}
+
+/** @throws HoldfastError `too-large` */
+async function openBodyOf(request: IncomingMessage): Promise<Buffer> {
+  const maxBytes = shares.openBodyBytes.atOnce
+  const tooLarge = () =>
+    new HoldfastError('too-large', `An unauthenticated request is limited to ${maxBytes} bytes.`)
+  if (Number(request.headers['content-length']) > maxBytes) throw tooLarge()
+  return await readBody(request, { maxBytes, tooLarge })
+}

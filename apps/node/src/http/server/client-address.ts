@@ -1,0 +1,110 @@
+/**
+ * The address of a client behind a proxy. One that hands on TCP says it before everything else, one that speaks HTTP in
+ * `X-Forwarded-For`. Listed proxies are believed, and relays of the facility by their proof.
+ */
+import type { IncomingMessage } from 'node:http'
+import { isIP, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { isLoopback, Networks } from '../../platform/networks.ts'
+import {
+  addressIn,
+  headerBytes,
+  helloBytes,
+  isOfRelay,
+  mostHeaderBytes,
+  plainAddress,
+} from './proxy-header.ts'
+import { readStart } from './read-start.ts'
+
+/** Addresses that a proxy told, by the TCP socket. */
+const told = new WeakMap<object, string>()
+/** Those that were told before the first byte: from there on the client itself speaks. */
+const handedOn = new WeakMap<object, string>()
+
+/** Sockets of the other processes of this node, which say for whom they ask. */
+const ofThisNode = new WeakSet<object>()
+
+/** Believes what comes over a socket that only this node's processes can open. */
+export const believe = (socket: Socket): void => void ofThisNode.add(socket)
+
+/** A TLS socket keeps the one below it here. */
+export const below = (socket: object): object => (socket as { _parent?: Socket })._parent ?? socket
+
+/** Says whose a connection is that came within another one. */
+export const tellAddress = (connection: Duplex, address: string): void => void told.set(connection, address)
+
+/** The client's address; IPv4 in its own notation also on a dual-stack socket. */
+export function clientAddress(socket: Socket): string {
+  return told.get(below(socket)) ?? plainAddress(socket.remoteAddress ?? '')
+}
+
+export interface ProxiesOptions {
+  /** Proxies that are believed: addresses, and networks as `10.0.0.0/8`. */
+  trusted: readonly string[]
+  /** Thumbprints of the keys of the facility's relays. These hand on connections, and no requests. */
+  relayKeys: () => readonly string[]
+  /** Counts a connection of this address until it has said whose it is; null: there are too many of them. */
+  holdSilent: (address: string) => (() => void) | null
+}
+
+export class Proxies {
+  readonly #o: ProxiesOptions
+  readonly #trusted: Networks
+  readonly #any: boolean
+
+  constructor(options: ProxiesOptions) {
+    this.#o = options
+    this.#any = options.trusted.length > 0
+    this.#trusted = new Networks(options.trusted)
+  }
+
+  /**
+   * Reads what a proxy says before it hands on the connection, and then lets the socket go on as if nothing had been there. Who is not
+   * believed is taken at the address that the connection comes from.
+   */
+  accept(socket: Socket, timeoutMs: number, goOn: () => void): void {
+    const isListed = this.#trusts(socket.remoteAddress)
+    const keys = isListed ? [] : this.#o.relayKeys()
+    if (!isListed && keys.length === 0) return void goOn()
+    const heard = isListed ? ignore : this.#o.holdSilent(clientAddress(socket))
+    if (heard === null) return void goOn()
+    socket.once('close', heard)
+    const isEnough = (said: Buffer) => {
+      const end = headerBytes(said)
+      if (end === 0 || end > mostHeaderBytes) return true
+      return said.length >= end && (isListed || said.length >= end + helloBytes(said.subarray(end)))
+    }
+    readStart(socket, { timeoutMs, isEnough }, (said) => {
+      heard()
+      const end = headerBytes(said)
+      if (end > mostHeaderBytes) return void socket.destroy()
+      const [header, rest] = [said.subarray(0, end), said.subarray(end)]
+      if (isListed || isOfRelay(header, rest, keys)) handOn(socket, addressIn(header))
+      if (rest.length > 0) socket.unshift(rest)
+      goOn()
+    })
+  }
+
+  /** Takes the address that the nearest proxy in front names: each adds the one it was asked by at the end. */
+  heard({ headers, socket }: IncomingMessage): void {
+    const forwarded = String(headers['x-forwarded-for'] ?? '')
+    if (ofThisNode.has(socket)) return void told.set(socket, decodeURIComponent(forwarded))
+    if (!this.#trusts(handedOn.get(below(socket)) ?? socket.remoteAddress)) return
+    const chain = forwarded.split(',')
+    const client = chain.map((each) => plainAddress(each.trim())).findLast((each) => !this.#trusts(each))
+    if (client !== undefined && isIP(client) !== 0 && !isLoopback(client)) told.set(below(socket), client)
+  }
+
+  #trusts(address: string | undefined): boolean {
+    return this.#any && address !== undefined && this.#trusted.has(plainAddress(address))
+  }
+}
+
+function handOn(socket: Socket, address: string | null): void {
+  // One that names this machine itself would get what only this machine may have.
+  if (address === null || isLoopback(address)) return
+  told.set(socket, address)
+  handedOn.set(socket, address)
+}
+
+function ignore(): void {}

@@ -1,0 +1,111 @@
+/**
+ * What a proxy says of a connection before it hands it on: the PROXY protocol, versions 1 (section 2.1) and 2 (section 2.2).
+ *
+ * A relay of the facility adds a proof, which covers the header and the client's first TLS record. That record has the client's part of the key
+ * exchange: who repeats both from elsewhere is taken for that client, and cannot go on.
+ */
+import { isIP, isIPv4, SocketAddress } from 'node:net'
+import { isProven, type Prove, proofBytes } from '../../trust/relay-proof.ts'
+
+const signature = Buffer.from('0d0a0d0a000d0a515549540a', 'hex')
+const headBytes = 16
+/** Addresses, ports and what a proxy may add to them. */
+export const mostHeaderBytes = 2048
+/** Address families with TCP over IPv4 and IPv6, and the bytes of an address. */
+const families = { 17: 4, 33: 16 } as const
+/** Of the types that are left to applications, with the length of its value. */
+const proofTlv = Buffer.from([0xe0, 0, proofBytes])
+
+const textSignature = Buffer.from('PROXY ')
+/** The longest version 1 line, including CRLF. */
+const mostTextBytes = 107
+const textLine = /^PROXY TCP([46]) ([\da-fA-F.:]+) \S+ \d{1,5} \d{1,5}\r\n$/
+
+const recordHeadBytes = 5
+const mostRecordBytes = recordHeadBytes + 2 ** 14
+const handshakeRecord = 22
+
+export interface HandedOn {
+  from: string
+  to: string
+  fromPort: number
+  toPort: number
+}
+
+/** Bytes of the header that a connection begins with. More than were said: it may be one; 0: it is none. */
+export function headerBytes(said: Buffer): number {
+  if (mayStartWith(said, signature))
+    return said.length < headBytes ? headBytes : headBytes + said.readUInt16BE(14)
+  if (!mayStartWith(said, textSignature)) return 0
+  const lineEnd = said.subarray(0, mostTextBytes).indexOf('\r\n')
+  if (lineEnd >= 0) return lineEnd + 2
+  return said.length < mostTextBytes ? said.length + 1 : Number.POSITIVE_INFINITY
+}
+
+function mayStartWith(said: Buffer, start: Buffer): boolean {
+  const known = Math.min(said.length, start.length)
+  return start.subarray(0, known).equals(said.subarray(0, known))
+}
+
+/** Bytes of the TLS record that a client begins with. More than were said: it may be one; 0: it is none. */
+export function helloBytes(said: Buffer): number {
+  if (said.length > 0 && said[0] !== handshakeRecord) return 0
+  if (said.length < recordHeadBytes) return recordHeadBytes
+  const bytes = recordHeadBytes + said.readUInt16BE(3)
+  return bytes > mostRecordBytes ? 0 : bytes
+}
+
+/** The header of a relay. @param said what the client has said, with its first TLS record */
+export function provenHeader({ from, to, ...ports }: HandedOn, said: Buffer, prove: Prove): Buffer {
+  const numbers = Buffer.alloc(4)
+  numbers.writeUInt16BE(ports.fromPort)
+  numbers.writeUInt16BE(ports.toPort, 2)
+  const body = Buffer.concat([bytesOf(from), bytesOf(to), numbers, proofTlv])
+  const family = isIPv4(from) ? 0x11 : 0x21
+  const header = Buffer.concat([signature, Buffer.from([0x21, family, 0, body.length + proofBytes]), body])
+  return Buffer.concat([header, prove(Buffer.concat([header, said.subarray(0, helloBytes(said))]))])
+}
+
+/** Whether a header is of a relay with one of these keys, and of the connection that goes on with `said`. */
+export function isOfRelay(header: Buffer, said: Buffer, keys: readonly string[]): boolean {
+  const hello = said.subarray(0, helloBytes(said))
+  const proven = header.subarray(0, -proofBytes)
+  if (hello.length === 0 || !proven.subarray(-proofTlv.length).equals(proofTlv)) return false
+  return isProven(Buffer.concat([proven, hello]), header.subarray(-proofBytes), keys)
+}
+
+/** The client's address; null: the header names none. */
+export function addressIn(header: Buffer): string | null {
+  if (header[0] === textSignature[0]) return addressInText(header.toString('latin1'))
+  const bytes = families[header[13] as keyof typeof families]
+  if (header[12] !== 0x21 || bytes === undefined || header.length < headBytes + bytes) return null
+  const address = header.subarray(headBytes, headBytes + bytes)
+  if (bytes === 4) return address.join('.')
+  const groups = Array.from({ length: 8 }, (_, i) => address.readUInt16BE(i * 2).toString(16)).join(':')
+  return plainAddress(new SocketAddress({ address: groups, family: 'ipv6' }).address)
+}
+
+function addressInText(line: string): string | null {
+  const [, version, address = ''] = textLine.exec(line) ?? []
+  if (isIP(address) !== Number(version)) return null
+  return version === '4' ? address : plainAddress(new SocketAddress({ address, family: 'ipv6' }).address)
+}
+
+const mappedPrefix = '::ffff:'
+
+/** IPv4 in its own notation also on a dual-stack socket. */
+export const plainAddress = (address: string): string =>
+  address.startsWith(mappedPrefix) ? address.slice(mappedPrefix.length) : address
+
+/** An address as its 4 or 16 bytes. */
+function bytesOf(address: string): Buffer {
+  if (isIPv4(address)) return Buffer.from(address.split('.').map(Number))
+  const [head = '', tail] = (address.split('%')[0] ?? '').split('::')
+  const groups = (text: string) => text.split(':').filter(Boolean)
+  const [before, after] = [groups(head), groups(tail ?? '')]
+  const zeros = Array.from({ length: Math.max(0, 8 - before.length - after.length) }, () => '0')
+  const bytes = Buffer.alloc(16)
+  for (const [i, group] of [...before, ...zeros, ...after].slice(0, 8).entries())
+    bytes.writeUInt16BE(Number.parseInt(group, 16) || 0, i * 2)
+  return bytes
+}

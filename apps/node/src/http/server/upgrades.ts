@@ -1,0 +1,181 @@
+/** WebSocket upgrades (RFC 6455): the client protocol and tRPC subscriptions. */
+import type { IncomingMessage } from 'node:http'
+import type { Duplex } from 'node:stream'
+import { shares } from '@holdfast/api/contract/budgets'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
+import { type WebSocket, WebSocketServer } from 'ws'
+import { edgePath } from '../../edge/link/protocol.ts'
+import { guardSocket } from '../../platform/socket-guard.ts'
+import { credentialsOf, findCaller } from '../api/trpc-context.ts'
+import { TrpcSockets } from '../api/trpc-socket.ts'
+import type { HttpDependencies } from '../dependencies.ts'
+import { httpBounds } from '../limits/bounds.ts'
+import { countForPerson } from '../limits/open-connections.ts'
+import { cookieToken, originOf, pathOf, provenance } from '../request.ts'
+import { answerRaw } from './answers.ts'
+import { isForeign } from './other-pages.ts'
+
+export const clientPath = '/client/v1'
+export const trpcSocketPath = '/trpc'
+
+/** Close code when the node itself failed (RFC 6455, section 7.4.1). */
+const internalErrorCode = 1011
+
+/** A broken frame or a lost line; ws closes the socket by itself, and the listener keeps the process alive. */
+function ignoreError(): void {}
+
+type Accept = (socket: WebSocket, request: IncomingMessage) => void
+
+/** Every WebSocket is taken by this: one without a listener for errors lets anybody end the process with a broken frame. */
+const safely =
+  (accept: Accept): Accept =>
+  (socket, request) => {
+    socket.on('error', ignoreError)
+    guardSocket(socket, request.socket)
+    accept(socket, request)
+  }
+
+/** Within the client protocol, because clients do not see the answer to a refused upgrade. */
+const refuse =
+  ({ code, message }: HoldfastError): Accept =>
+  (socket) => {
+    socket.send(JSON.stringify({ t: 'error', code, message, fatal: true } satisfies ServerFrame))
+    socket.close(closeCodes.shuttingDown)
+  }
+
+export class Upgrades {
+  readonly #dependencies: HttpDependencies
+  readonly #clients = new WebSocketServer({
+    noServer: true,
+    maxFragments: httpBounds.messageFragments,
+    perMessageDeflate: false,
+    // The gateway raises it to that of the protocol when the client has signed in.
+    maxPayload: shares.openBodyBytes.atOnce,
+    skipUTF8Validation: false,
+  })
+  readonly #watchers = new WebSocketServer({
+    noServer: true,
+    maxFragments: httpBounds.messageFragments,
+    perMessageDeflate: false,
+    maxPayload: httpBounds.trpcMessageBytes,
+    skipUTF8Validation: false,
+  })
+  readonly #edges = new WebSocketServer({
+    noServer: true,
+    maxFragments: httpBounds.messageFragments,
+    // One line carries what many clients would: its compression remembers all that it has said.
+    perMessageDeflate: true,
+    // More as soon as it has shown whose it is.
+    maxPayload: shares.openBodyBytes.atOnce,
+  })
+  readonly trpc: TrpcSockets
+  #stopping = false
+
+  constructor(dependencies: HttpDependencies) {
+    this.#dependencies = dependencies
+    this.trpc = new TrpcSockets(dependencies, this.#watchers)
+  }
+
+  get clientCount(): number {
+    return this.#clients.clients.size
+  }
+
+  get trpcCount(): number {
+    return this.#watchers.clients.size
+  }
+
+  /** Handles the server's `upgrade` event. */
+  handle(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const path = pathOf(request)
+    const { acceptEdge, others } = this.#dependencies
+    const closed = this.#dependencies.closed()
+    if (this.#stopping) {
+      answerRaw(socket, 503, 'The node is stopping.')
+    } else if (path === edgePath && acceptEdge !== undefined && closed === null) {
+      const accept: Accept = (line) => acceptEdge(line, originOf(request), request.socket)
+      this.#edges.handleUpgrade(request, socket, head, safely(accept))
+    } else if (path !== clientPath && path !== trpcSocketPath) {
+      answerRaw(socket, 404, 'No WebSocket endpoint at this path.')
+    } else if (
+      path === clientPath ? isForeign(this.#dependencies, request) : provenance(request) === 'foreign'
+    ) {
+      answerRaw(socket, 403, 'Connections from this origin are not allowed.')
+    } else if (path === clientPath && others?.hasMessages) {
+      void others.upgrade(request, socket, head).then((away) => {
+        if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
+      })
+    } else if (path === clientPath) {
+      // The gateway says by itself why it lets nobody in: a browser shows no page the answer to a refused upgrade.
+      this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
+    } else if (closed !== null) {
+      answerRaw(socket, 503, closed)
+    } else {
+      void this.#upgradeTrpc(request, socket, head)
+    }
+  }
+
+  /** Tells every WebSocket that the node stops, and takes no more of them. */
+  goAway(code: number): void {
+    this.#stopping = true
+    this.trpc.stop()
+    for (const server of [this.#clients, this.#watchers, this.#edges]) {
+      for (const socket of server.clients) socket.close(code, 'the node is stopping')
+    }
+  }
+
+  readonly #acceptClient: Accept = (socket, request) => {
+    const { remote, userAgent } = originOf(request)
+    // A cookie speaks only for a browser, and a browser always names the origin of a WebSocket.
+    const fromOwnPage = request.headers.origin !== undefined && provenance(request) === 'own'
+    try {
+      this.#dependencies.acceptClient(socket, {
+        remote,
+        userAgent,
+        cookieToken: fromOwnPage ? cookieToken(request) : null,
+        signedIn: countForPerson.bind(null, request.socket),
+      })
+    } catch (error) {
+      this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be accepted')
+      socket.close(internalErrorCode)
+    }
+  }
+
+  async #upgradeTrpc(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+    socket.on('error', ignoreError)
+    try {
+      const credentials = credentialsOf(request)
+      if (request.headers.origin === undefined || credentials === null || !credentials.viaCookie) {
+        answerRaw(socket, 401, 'Subscriptions need the session cookie and the Origin of this node.')
+        return
+      }
+      const { caller, refusal } = await findCaller(this.#dependencies, request)
+      if (socket.destroyed) return
+      if (caller === null) answerRaw(socket, 401, refusal?.message ?? 'Sign in first.')
+      else if (this.#stopping) answerRaw(socket, 503, 'The node is stopping.')
+      else {
+        socket.once('close', this.trpc.hold(caller))
+        countForPerson(socket, caller.personId)
+        const { home } = this.#dependencies
+        if (home === undefined) this.#acceptTrpc(request, socket, head, caller)
+        else home.upgrade(request, socket, head, caller.personId)
+      }
+    } catch (error) {
+      if (error instanceof HoldfastError) {
+        answerRaw(socket, errorStatus[error.code], error.message)
+        return
+      }
+      this.#dependencies.logger.error({ err: error }, 'a WebSocket upgrade failed')
+      answerRaw(socket, 500, 'Internal error. See the node log.')
+    }
+  }
+
+  #acceptTrpc(request: IncomingMessage, socket: Duplex, head: Buffer, caller: Caller): void {
+    const credentials = credentialsOf(request)
+    if (credentials === null) return
+    socket.removeListener('error', ignoreError)
+    const accept: Accept = (webSocket) => this.trpc.accept(webSocket, request, caller, credentials)
+    this.#watchers.handleUpgrade(request, socket, head, safely(accept))
+  }
+}

@@ -1,0 +1,123 @@
+import { createHash } from 'node:crypto'
+import { readdir, readFile, stat } from 'node:fs/promises'
+import { extname, join, relative, sep } from 'node:path'
+import { httpBounds } from '../limits/bounds.ts'
+import { pagePolicy } from './csp.ts'
+
+/** Encodings in order of preference, with the ending of a file that was compressed at build time. */
+export const encodings = [
+  ['br', '.br'],
+  ['gzip', '.gz'],
+] as const
+export type Encoding = (typeof encodings)[number][0]
+
+/** What is sent: the file itself or a compressed copy of it. */
+export interface UiBytes {
+  /** Absolute path on disk. */
+  path: string
+  /** Of a page: its policy holds hashes of exactly these bytes. Other files stay on disk. */
+  body: Buffer | null
+}
+
+export interface UiFile {
+  plain: UiBytes
+  compressed: Partial<Record<Encoding, UiBytes>>
+  contentType: string
+  cacheControl: string
+  etag: string
+  /** Content-Security-Policy of a page; null for everything else. */
+  policy: string | null
+}
+
+/** Every file of the admin UI by the URL paths that lead to it. */
+export type UiFiles = ReadonlyMap<string, UiFile>
+
+const contentTypes: Record<string, string> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.mjs': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.json': 'application/json',
+  '.map': 'application/json',
+  '.webmanifest': 'application/manifest+json',
+  '.txt': 'text/plain; charset=utf-8',
+  '.svg': 'image/svg+xml',
+  '.png': 'image/png',
+  '.jpg': 'image/jpeg',
+  '.webp': 'image/webp',
+  '.ico': 'image/x-icon',
+  '.woff': 'font/woff',
+  '.woff2': 'font/woff2',
+}
+/** Names under these paths carry a hash of their content. */
+const hashedPrefixes = ['/_next/static/', '/manual/assets/']
+/** The manual's pages are large and seldom read, so they stay on disk. */
+const manualPrefix = '/manual/'
+const cacheForever = 'public, max-age=31536000, immutable'
+const cacheWithCheck = 'no-cache'
+
+/**
+ * Lists a Next export once, at start. Only what is listed is ever served, so no URL can lead out of the folder.
+ * A rebuilt UI needs a restart of the node.
+ *
+ * @throws Error when the folder cannot be read or is no UI build
+ */
+export async function loadUiFiles(folder: string): Promise<UiFiles> {
+  const found = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((e) => e.isFile())
+  if (found.length > httpBounds.uiFiles) {
+    throw new Error(`${folder} contains ${found.length} files, too many for a build of the admin UI.`)
+  }
+  const paths = found.map((entry) => join(entry.parentPath, entry.name)).toSorted()
+  const present = new Set(paths)
+  const files = new Map<string, UiFile>()
+  for (const path of paths) {
+    const isCopy = encodings.some(([, end]) => path.endsWith(end) && present.has(path.slice(0, -end.length)))
+    if (isCopy) continue
+    const url = `/${relative(folder, path).split(sep).join('/')}`
+    const file = await loadFile(path, url, present)
+    for (const alias of urlsOf(url)) {
+      // `/devices` is devices.html before it is devices/index.html.
+      if (alias === url || !files.has(alias)) files.set(alias, file)
+    }
+  }
+  return files
+}
+
+async function loadFile(path: string, url: string, present: ReadonlySet<string>): Promise<UiFile> {
+  const info = await stat(path)
+  if (info.size > httpBounds.uiFileBytes) throw new Error(`${path} is over ${httpBounds.uiFileBytes} bytes.`)
+  const isPage = url.endsWith('.html')
+  const isHashed = hashedPrefixes.some((prefix) => url.startsWith(prefix))
+  const isInMemory = isPage && !url.startsWith(manualPrefix)
+  const content = isHashed ? null : await readFile(path)
+  const compressed: UiFile['compressed'] = {}
+  for (const [encoding, end] of encodings) {
+    const copy = path + end
+    if (present.has(copy))
+      compressed[encoding] = { path: copy, body: isInMemory ? await readFile(copy) : null }
+  }
+  return {
+    plain: { path, body: isInMemory ? content : null },
+    compressed,
+    contentType: contentTypes[extname(path)] ?? 'application/octet-stream',
+    cacheControl: isHashed ? cacheForever : cacheWithCheck,
+    // By the content, because an installation gives all files one time. A hashed name says it already.
+    etag: createHash('sha256')
+      .update(content ?? url)
+      .digest('base64url')
+      .slice(0, 22),
+    policy: isPage && content ? pagePolicy(content.toString('utf8')) : null,
+  }
+}
+
+/** The file's own URL and, for a page, its clean ones. */
+function urlsOf(url: string): string[] {
+  if (!url.endsWith('.html')) return [url]
+  const clean = url.slice(0, -'.html'.length)
+  if (clean === '/index') return [url, '/']
+  if (clean.endsWith('/index')) {
+    const folder = clean.slice(0, -'/index'.length)
+    return [url, `${folder}/`, folder]
+  }
+  return [url, clean, `${clean}/`]
+}

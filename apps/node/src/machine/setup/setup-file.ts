@@ -1,0 +1,114 @@
+/**
+ * Set-up without a person: one JSON object from a credential of the hypervisor, or from a stick whose file is signed.
+ * It makes a facility, or has the node join one with the code of an invitation. The owner's recovery codes are not
+ * kept: the owner makes new ones after signing in.
+ */
+
+import { addressSchema, joinCodeSchema } from '@holdfast/api/contract/cluster'
+import { domainSchema, publicNamesSchema } from '@holdfast/api/contract/domain'
+import { cardSettingsSchema, machineLimits } from '@holdfast/api/contract/machine'
+import { displayNameSchema, nameSchema } from '@holdfast/api/contract/names'
+import * as z from 'zod'
+import { unicodeText } from '../../platform/unicode-text.ts'
+import { defaultPolicy } from '../../state/facility-settings.ts'
+import { checkPassword } from '../../trust/password-rules.ts'
+import { addressFault, gatewayFault, isAddress } from '../network/addresses.ts'
+import { syntaxErrorLine } from './json-error-line.ts'
+
+/** A password is longer than a name and shorter than a page. */
+const maxPasswordChars = 1024
+export const maxSetupBytes = 64 * 1024
+
+/** Address of this machine; without it DHCP gives one. */
+const networkSchema = z
+  .strictObject({
+    address: z.string().superRefine((text, context) => say(context, addressFault(text))),
+    gateway: z.string().optional(),
+    /** Name or MAC address; without it, every card gets the address. */
+    card: z.string().min(1).max(64).optional(),
+    vlan: cardSettingsSchema.shape.vlan.optional(),
+    dns: cardSettingsSchema.shape.dns.optional(),
+    ntp: z
+      .array(z.string().refine(isAddress, 'it must be an IP address, such as 10.0.0.2'))
+      .max(machineLimits.timeServers)
+      .default([]),
+  })
+  .superRefine(({ address, gateway, card, vlan, dns }, context) => {
+    if (card === undefined && (vlan ?? dns) !== undefined) say(context, 'vlan and dns need a card', 'card')
+    if (addressFault(address) !== null) return
+    if (gateway !== undefined) say(context, gatewayFault(gateway, address), 'gateway')
+  })
+
+function say(context: z.RefinementCtx, fault: string | null, ...path: string[]): void {
+  if (fault !== null) context.addIssue({ code: 'custom', message: fault.replace(/\.$/, ''), path })
+}
+
+const facilitySchema = z
+  .strictObject({
+    facility: displayNameSchema,
+    domain: domainSchema.optional(),
+    publicNames: publicNamesSchema.default([]),
+    nodeName: nameSchema,
+    owner: nameSchema,
+    displayName: displayNameSchema.optional(),
+    password: z.string().min(1).max(maxPasswordChars),
+    network: networkSchema.optional(),
+  })
+  .superRefine((value, context) => say(context, passwordFault(value), 'password'))
+export type FacilitySetup = z.infer<typeof facilitySchema>
+
+export const joinSchema = z.strictObject({
+  /** What `holdfast cluster invite` or `holdfast edge invite` printed. */
+  join: joinCodeSchema,
+  nodeName: nameSchema,
+  /** Where the other nodes reach this one; its first address on the LAN without it. */
+  address: addressSchema.optional(),
+  network: networkSchema.optional(),
+})
+export type JoinSetup = z.infer<typeof joinSchema>
+
+export type SetupFile = FacilitySetup | JoinSetup
+
+/** As the set-up itself would say it, but before anything was changed. */
+function passwordFault(value: z.output<typeof facilitySchema>): string | null {
+  const { password, owner, displayName = owner, facility, nodeName } = value
+  try {
+    const names = [owner, displayName, facility, nodeName]
+    checkPassword(password, { minLength: defaultPolicy.passwordMinLength, notEqualTo: names })
+    return null
+  } catch (error) {
+    return (error as Error).message
+  }
+}
+
+/** @throws SetupFileError in one line that names what is wrong and where it came from */
+export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
+  let value: unknown
+  let text = ''
+  try {
+    text = unicodeText(bytes, origin)
+    value = JSON.parse(text)
+  } catch {
+    const place =
+      text.trim() === ''
+        ? ''
+        : ` at line ${syntaxErrorLine(text)} (comments and trailing commas are not allowed)`
+    throw new SetupFileError(
+      `The set-up in ${origin} is not valid JSON${place}; it needs facility, nodeName, owner and password, or join and nodeName.`,
+    )
+  }
+  const joins = typeof value === 'object' && value !== null && 'join' in value
+  const parsed = (joins ? joinSchema : facilitySchema).safeParse(value)
+  if (parsed.success) return parsed.data
+  const issue = parsed.error.issues[0]
+  throw new SetupFileError(
+    `The set-up in ${origin} is not valid at ${issue?.path.join('.') || 'the top level'}: ${issue?.message}.`,
+  )
+}
+
+export class SetupFileError extends Error {
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.name = 'SetupFileError'
+  }
+}

@@ -1,0 +1,373 @@
+import { writtenDigest } from '@holdfast/api/client/signed'
+import { refusalOf } from '@holdfast/api/contract/access'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
+import { priorities } from '@holdfast/api/contract/names'
+import { unknownWriter, type Voice, type Writer } from '../../../edge/link/protocol.ts'
+import { targetOf } from '../../../edge/outbox/queued-writes.ts'
+import type { Log } from '../../../log/log.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { LeftMessage } from '../../../state/apply/set-aside.ts'
+import { asCommand } from '../../../state/command-shape.ts'
+import { type Command, commandTypes } from '../../../state/commands.ts'
+import { mayRead } from '../../../state/conversation.ts'
+import type { DeviceRecord, Directory, SessionRecord } from '../../../state/directory.ts'
+import type { MarkRow } from '../../../state/effects.ts'
+import { allNodesKnow } from '../../../state/present-rules.ts'
+import type { SessionGuard } from '../../auth/session-guard.ts'
+import type { Conversations, Participant, Settled } from '../../messages/conversations.ts'
+
+type WrittenFrame = Extract<ClientFrame, { t: 'send' | 'edit' | 'delete' }>
+
+/** Between two tries to propose an entry that is refused for now. */
+const againMs = 100
+/** An entry that can be neither stored nor set aside stays at its site, which says it again after so long. */
+const putOffMs = 3_600_000
+const dayMs = 86_400_000
+
+/** Whether home may take the same entry later: nothing of it is decided. */
+export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
+
+export interface SpeakersOptions {
+  /** Number of the edge node. */
+  edge: number
+  remote: string
+  log: Pick<Log, 'admit'>
+  clock: Pick<Clock, 'now'>
+  directory: Directory
+  sessions: SessionGuard
+  conversations: Conversations
+  /** Whether the edge gets a channel. */
+  has: (channelNo: number) => boolean
+  /** A channel's head at the edge node when the link opened or the courier file was written. */
+  firstHead?: (channelNo: number) => number | undefined
+  /** Whether somebody has ever signed in at the edge. */
+  wasThere: (personId: string) => boolean
+  /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
+  isRemoved?: true
+  /** It keeps nothing, so its people have to be told of a full disk. */
+  isGateway?: boolean
+  /** Records that a session was shown at the edge, which gets the session then. */
+  noteShown: (sessionId: string) => Promise<void>
+  /** Ends a session of somebody who has signed out at the edge. */
+  endSession: (session: SessionRecord) => Promise<void>
+  /** Whether somebody has got back the entry with this id, whatever they did with it. */
+  wasSetAside: (personId: string, id: string) => boolean
+  /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
+  nameAt?: (channelNo: number, seq: number) => string | undefined
+  /** An entry is of somebody whom this state does not have, as after a restore. */
+  onUnknown?: () => void
+  /** Keeps a message that was refused for its sender. */
+  setAside: (message: LeftMessage) => Promise<void>
+}
+
+export interface WaitedEntry {
+  writtenAt: number | null
+  proof: string | null
+  writer: Writer | null
+}
+
+interface Saying {
+  settled: Settled
+  isOpen: () => boolean
+  meanwhile?: () => Promise<void>
+}
+
+interface Speaker {
+  participant: Participant
+  /** What was shown of them at the edge, and whether it still holds. */
+  proofs: Map<string, () => boolean>
+  /** Devices among these, of sessions that only the edge knows: they have signed each entry. */
+  devices: Set<string>
+}
+
+/**
+ * For whom an edge node may speak. It is never believed: of each person it has to show what only their own client can have told it,
+ * and what they write passes the checks that a client here would meet.
+ */
+export class Speakers {
+  readonly #o: SpeakersOptions
+  readonly #speakers = new Map<number, Speaker>()
+
+  constructor(options: SpeakersOptions) {
+    this.#o = options
+  }
+
+  /** @throws HoldfastError why nobody can speak by what was shown */
+  async show({ tokenHash, proof, nonce }: Omit<Voice, 'personNo'>): Promise<void> {
+    const { sessions, noteShown, remote } = this.#o
+    let session: SessionRecord
+    try {
+      session = await sessions.find(tokenHash)
+    } catch (error) {
+      if (proof === null || !(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
+      this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
+      return
+    }
+    await noteShown(session.id)
+    // The edge asks for the session first, to check the proof of its device.
+    if (session.deviceId !== null && proof === null) return
+    const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
+    const open = { ...caller, talks: true }
+    this.#believe(caller.personId, caller.sessionId, () => sessions.judge(open) === null)
+  }
+
+  /** Somebody has signed out at the edge while its line was cut: it knows the hash of their token from nobody else. */
+  async end(tokenHash: string): Promise<void> {
+    const session = this.#o.directory.sessionsByHash.get(tokenHash)
+    if (session !== undefined) await this.#o.endSession(session)
+  }
+
+  #believeDevice({ id, personId }: DeviceRecord): void {
+    const { people, devices } = this.#o.directory
+    const changedAt = people.get(personId)?.updatedAt
+    const isGood = () =>
+      devices.get(id)?.status === 'approved' && people.get(personId)?.updatedAt === changedAt
+    this.#believe(personId, id, isGood).devices.add(id)
+  }
+
+  #believe(personId: string, by: string, isGood: () => boolean): Speaker {
+    const personNo = this.#o.directory.people.get(personId)?.no ?? 0
+    const { edge, isGateway } = this.#o
+    // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
+    const lane = isGateway ? undefined : `edge ${edge}`
+    const speaker = this.#speakers.get(personNo) ?? {
+      participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
+      proofs: new Map(),
+      devices: new Set(),
+    }
+    speaker.proofs.set(by, isGood)
+    this.#speakers.set(personNo, speaker)
+    return speaker
+  }
+
+  /** Whether an entry that is refused so stays undecided. */
+  waitsFor(error: HoldfastError): boolean {
+    return this.#o.isGateway ? isTransient(error.code) : isForNow(error)
+  }
+
+  /** Ids of the sessions that are in use at the edge. */
+  *open(): Iterable<string> {
+    for (const { proofs } of this.#speakers.values()) yield* proofs.keys()
+  }
+
+  /** Ends to speak for people who may not any more. */
+  revalidate(): void {
+    for (const [no, { proofs }] of this.#speakers) {
+      for (const [id, isGood] of proofs) if (!isGood()) proofs.delete(id)
+      if (proofs.size === 0) this.#speakers.delete(no)
+    }
+  }
+
+  mark(marks: readonly MarkRow[]): void {
+    const { directory, conversations, has } = this.#o
+    for (const [channelNo, personNo, delivered, read] of marks) {
+      const speaker = this.#speakers.get(personNo)
+      const channel = directory.channelsByNo.get(channelNo)
+      if (speaker && channel && mayRead(channel, personNo) && has(channelNo))
+        conversations.mark(speaker.participant, { channel: channel.id, delivered, read })
+    }
+  }
+
+  /**
+   * Proposes what somebody wrote; `settled` is called once. Resolves when the next one may be proposed: while this one is refused only
+   * for now, it waits, so that nothing overtakes it.
+   * @param writtenAt when it has waited for the line, ms since 1970
+   * @param proof of the device of who wrote it
+   * @param isOpen whether the line is still there
+   * @param meanwhile does what need not wait for it
+   */
+  async say(value: unknown, { settled, isOpen, meanwhile, ...waited }: WaitedEntry & Saying): Promise<void> {
+    const command = asCommand(value)
+    if (command === null || !isWritten(command))
+      return settled(
+        new HoldfastError('bad-request', 'An edge node may forward only messages, edits and deletions.'),
+        { seq: 0 },
+        0,
+      )
+    const refused = (error: HoldfastError) => this.#refuse(command, { ...waited, settled }, error)
+    while (isOpen()) {
+      try {
+        await this.#demandWriter(command, waited)
+        const decided = Promise.withResolvers<void>()
+        this.#propose(command, waited, (error, stored, at) => {
+          if (error === null || this.waitsFor(error)) settled(error, stored, at)
+          else void refused(error)
+          decided.resolve()
+        })
+        // A message with files enters the log only after they are replicated; the rest of the queue must not overtake it.
+        if (waited.writtenAt !== null && command[0] === commandTypes.message && command[7])
+          await decided.promise
+        return
+      } catch (error) {
+        if (!(error instanceof HoldfastError)) throw error
+        if (!this.waitsFor(error)) return await refused(error)
+        await meanwhile?.()
+        await new Promise((resolve) => setTimeout(resolve, againMs))
+      }
+    }
+  }
+
+  /**
+   * An entry counts by the session in which it was written, not by another one of its person: that one may have been a thief's. A session that
+   * the edge opened by itself proves nothing but the device, which therefore signs each entry.
+   * @throws HoldfastError
+   */
+  async #demandWriter(command: WrittenCommand, { proof, writer }: WaitedEntry): Promise<void> {
+    const { directory, sessions } = this.#o
+    const [, channelNo, personNo] = command
+    const [person, channel] = [directory.peopleByNo.get(personNo), directory.channelsByNo.get(channelNo)]
+    if (
+      writer !== null &&
+      (writer.session === null || writer.person !== person?.id || writer.channel !== channel?.id)
+    )
+      throw new HoldfastError(
+        'conflict',
+        "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
+      )
+    if (person === undefined || channel === undefined) return
+    const speaker = this.#speakers.get(personNo)
+    const session = writer?.session ?? null
+    const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
+    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return
+    // The site has let them in by the password that it knew.
+    if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
+      const nonce = await writtenDigest(frameOf(command, channel.id))
+      const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
+      if (device?.personId === person.id) return this.#believeDevice(device)
+    }
+    if (isOpen) throw notHeard()
+    throw new HoldfastError(
+      'forbidden',
+      'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
+    )
+  }
+
+  async #isOpen(sessionId: string): Promise<boolean> {
+    const { directory, sessions } = this.#o
+    const session = directory.sessions.get(sessionId)
+    return session !== undefined && (await sessions.find(session.tokenHash).catch(() => null)) !== null
+  }
+
+  /** @throws HoldfastError */
+  #propose(command: WrittenCommand, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
+    const { directory, conversations, log, clock, has, wasSetAside } = this.#o
+    const [, channelNo, personNo, id] = command
+    const speaker = this.#speakers.get(personNo)
+    const person = directory.peopleByNo.get(personNo)
+    if (speaker === undefined || person === undefined) throw notHeard()
+    if (this.#o.isRemoved)
+      throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
+    if (writtenAt !== null && wasSetAside(person.id, id))
+      throw new HoldfastError('conflict', 'This message was already returned to its sender as undelivered.')
+    const channel = directory.channelsByNo.get(channelNo)
+    if (channel === undefined || !has(channelNo))
+      throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
+    // It may have been stored and removed since, and nothing would show that it comes twice.
+    if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
+      throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
+    const target = targetOf(command)
+    const isKept = target !== null && target >= channel.floor
+    if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
+      throw new HoldfastError(
+        'conflict',
+        'The core was rolled back to a state without the message that this one refers to.',
+      )
+    const frame = frameOf(command, channel.id)
+    const refusal = refusalOf(`frame.${frame.t}`, {
+      role: person.role,
+      ...(person.can && { can: person.can }),
+    })
+    if (refusal !== null) throw refusal
+    const { participant } = speaker
+    log.admit(participant.lane ?? person.id)
+    const seen = frame.t === 'edit' && writtenAt !== null ? this.#seenBy(writer, channelNo) : undefined
+    if (frame.t === 'edit') conversations.edit(participant, { ...frame, seen }, settled)
+    else if (frame.t === 'delete') conversations.delete(participant, frame, settled)
+    else conversations.send(participant, { ...frame, ...(writtenAt !== null && { writtenAt }) }, settled)
+  }
+
+  /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
+  #seenBy(writer: Writer | null, channelNo: number): number | undefined {
+    const { directory, firstHead, nameAt } = this.#o
+    if (!allNodesKnow(directory, '0.3.0')) return undefined
+    if (writer?.revision === undefined) return firstHead?.(channelNo)
+    const { seq, name } = writer.revision
+    // After a rollback, the sequence may belong to another entry.
+    return name === undefined || name === nameAt?.(channelNo, seq) ? seq : 0
+  }
+
+  /** What has waited for the line and is refused is kept for its sender: of an edit its text. */
+  async #refuse(
+    command: WrittenCommand,
+    { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
+    refusal: HoldfastError,
+  ): Promise<void> {
+    const { directory, conversations, has, wasThere, setAside } = this.#o
+    const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
+    const [, channelNo, personNo, id] = command
+    const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
+    if (from === undefined) this.#o.onUnknown?.()
+    if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
+    if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
+    if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
+    const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
+    // The sender sees its name: an edge node must not learn by that which channels there are.
+    const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : ''
+    // Only the answer may have been lost.
+    const sent = conversations.sentBefore(channel, from.no, id, command[0])
+    if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
+    if (command[0] === commandTypes.delete) return answer(refusal)
+    const text =
+      command[0] === commandTypes.message
+        ? {
+            body: command[4],
+            priority: command[5],
+            reason: refusal.message + (command[7] ? withoutFiles : ''),
+          }
+        : {
+            body: command[5],
+            priority: 0,
+            reason: `It was to replace message ${command[4]}. ${refusal.message}`,
+          }
+    try {
+      // Nothing is kept that no client could have sent.
+      frameOf(command, named?.id ?? writer?.channel ?? '')
+    } catch {
+      return answer(refusal)
+    }
+    answer(await setAside({ from: from.id, channel, id, at, ...text }).then(() => refusal, putOff))
+  }
+}
+
+const withoutFiles = ' Only its text is kept; send its files again.'
+
+const putOff = ({ code, message }: HoldfastError) =>
+  new HoldfastError(code, message, { retryAfterMs: putOffMs })
+
+/** Who is not known has not said it: the edge keeps it until they sign in again. */
+const notHeard = () => new HoldfastError('unauthenticated', 'This session has ended; sign in again.')
+
+type WrittenCommand = Extract<Command, { 0: 0 | 1 | 2 }>
+const isWritten = (command: Command): command is WrittenCommand => command[0] <= commandTypes.delete
+
+/** What a client that is connected here would send. @throws HoldfastError `bad-request` */
+function frameOf(command: WrittenCommand, channel: string): WrittenFrame {
+  const id = command[3]
+  const parsed =
+    command[0] === commandTypes.message
+      ? clientFrames.send.safeParse({
+          t: 'send',
+          channel,
+          id,
+          body: command[4],
+          priority: priorities[command[5]],
+          ...(command[6] !== null && { reply: command[6] }),
+          ...(command[7] != null && { files: command[7] }),
+        })
+      : command[0] === commandTypes.edit
+        ? clientFrames.edit.safeParse({ t: 'edit', channel, id, seq: command[4], body: command[5] })
+        : clientFrames.delete.safeParse({ t: 'delete', channel, id, seq: command[4] })
+  if (parsed.success) return parsed.data
+  throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
+}
