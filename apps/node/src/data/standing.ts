@@ -1,17 +1,17 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
-import type { FollowLog, LineState } from '../edge/edge-log.ts'
+import type { EdgeLog, LinkState } from '../edge/edge-log.ts'
 import type { BesideLog } from '../log/beside/beside-log.ts'
 import type { PeerLinks } from '../peer/peer-links.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { Holds } from './holds.ts'
 
 /** Home, as an edge node knows it. */
-export type Home = Pick<FollowLog, 'find' | 'hourBytes' | 'isOwn' | 'pending' | 'proven' | 'sign' | 'state'>
+export type Home = Pick<EdgeLog, 'find' | 'hourBytes' | 'isOwn' | 'pending' | 'proven' | 'sign' | 'state'>
 
 /** What people are told of the line home. */
-export function homeLine({ isLive, since, waiting, refused }: LineState): HomeLine {
+export function homeLine({ isLive, since, waiting, refused }: LinkState): HomeLine {
   return {
     isConnected: isLive,
     ...(since !== null && { since }),
@@ -78,7 +78,7 @@ export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing =>
 })
 
 /** A node that follows others, and takes what people write also while its line is cut. */
-export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>): Standing => ({
+export const edgeStanding = (home: Home & Pick<EdgeLog, 'peers'>): Standing => ({
   mode: 'cluster',
   isGateway: false,
   leads: () => false,
@@ -96,7 +96,7 @@ export const edgeStanding = (home: Home & Pick<FollowLog, 'peers'>): Standing =>
 const gatewayGraceMs = 3000
 
 /** An edge node that keeps nothing. */
-export function gatewayStanding(home: Home & Pick<FollowLog, 'peers'>, clock: Pick<Clock, 'now'>): Standing {
+export function gatewayStanding(home: Home & Pick<EdgeLog, 'peers'>, clock: Pick<Clock, 'now'>): Standing {
   const why = (graceMs: number) => {
     const { isLive, since, refused } = home.state
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused

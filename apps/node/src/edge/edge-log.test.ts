@@ -16,8 +16,8 @@ import { createLogger } from '../platform/logger.ts'
 import { createAuthority, createKeyPair, issueNodeCertificate } from '../trust/ca.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { edgeUnit } from '../trust/edge-mark.ts'
-import { FollowLog } from './edge-log.ts'
-import { HomeLine } from './link/core-link.ts'
+import { EdgeLog } from './edge-log.ts'
+import { CoreLink } from './link/core-link.ts'
 
 const nowMs = Date.now()
 const nowhere = 'https://127.0.0.1:1'
@@ -42,7 +42,7 @@ async function site(folder: string, urls: string[], authorities = '') {
   const databaseFile = join(folder, 'cluster.db')
   const [clock, logger] = [new TestClock(), createLogger({ level: 'silent' })]
   const told = Promise.withResolvers<void>()
-  const log = new FollowLog({
+  const log = new EdgeLog({
     ...{ databaseFile, outboxFile: join(folder, 'outbox.db'), keepsEntries: true, logger },
     ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
     clock: new FacilityTime({ clock, logger }),
@@ -93,7 +93,7 @@ test('regression: an edge node that cannot read what it has ends the line, not t
   const { url, authority, sockets } = await startHome()
   sockets.removeAllListeners('connection').on('connection', (socket) => socket.send('{"t":"known"}'))
   const cut = Promise.withResolvers<void>()
-  const line = new HomeLine({
+  const line = new CoreLink({
     ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
     ...{ urls: () => [url], authorities: () => authority.certificate },
     ...{ onState: () => {}, onTold: () => {}, onRefused: () => {}, onCut: cut.resolve },

@@ -10,33 +10,33 @@ import { threadUrl } from '../platform/thread-url.ts'
 import type { SessionPayload } from '../state/apply/auth.ts'
 import { type Command, commandTypes } from '../state/commands.ts'
 import type { Effect, MarkRow, PendingEffect } from '../state/effects.ts'
-import { CarriedFrames } from './courier/courier-frames.ts'
-import type { FollowCalls } from './edge-thread-calls.ts'
-import { HomeLine, type HomeLineOptions } from './link/core-link.ts'
-import { LinePeers } from './link/link-peers.ts'
-import type { LineStream } from './link/link-stream.ts'
+import { CourierFrames } from './courier/courier-frames.ts'
+import type { EdgeThreadCalls } from './edge-thread-calls.ts'
+import { CoreLink, type CoreLinkOptions } from './link/core-link.ts'
+import { LinkPeers } from './link/link-peers.ts'
+import type { LinkStream } from './link/link-stream.ts'
 import type { Meter, StreamAbout } from './link/link-streams.ts'
-import { type Answer, type EdgeFrame, isRefusal, type StateFrame, type Voice } from './link/protocol.ts'
-import type { Signed } from './outbox/outbox.ts'
 import {
-  type Answered,
-  failureOf,
-  type Waited,
-  WaitingEntries,
-  type Written,
-} from './outbox/queued-writes.ts'
+  type Answer,
+  type EdgeFrame,
+  isRefusal,
+  type SessionProof,
+  type StateFrame,
+} from './link/protocol.ts'
+import type { Signed } from './outbox/outbox.ts'
+import { type Answered, failureOf, QueuedWrites, type Waited, type Written } from './outbox/queued-writes.ts'
 import { unreturnedText } from './outbox/undelivered-file.ts'
 import { countFilesOfEdits, type EntryShares } from './outbox/write-quota.ts'
-import { NewEntries } from './outbox/write-router.ts'
-import { SiteSessions } from './sessions/offline-sessions.ts'
+import { WriteRouter } from './outbox/write-router.ts'
+import { OfflineSessions } from './sessions/offline-sessions.ts'
 
 /** How often it is looked whether people can still sign in here. */
 const watchMs = 60_000
 /** Sessions of one person that this edge can show; of more than that, the newest. */
 const voicesPerPerson = 5
 
-export interface FollowLogOptions
-  extends Pick<HomeLineOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities'> {
+export interface EdgeLogOptions
+  extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities'> {
   databaseFile: string
   outboxFile: string
   /** Whether it takes entries while the line is cut. */
@@ -51,7 +51,7 @@ export interface FollowLogOptions
 }
 
 /** How an edge is connected. */
-export interface LineState {
+export interface LinkState {
   isLive: boolean
   /** Since when, ms since 1970; null: never since the start. */
   since: number | null
@@ -66,18 +66,18 @@ export interface LineState {
  * The log of an edge, which orders nothing: what home has committed comes as rows, and what is written here goes home. While the
  * line is cut, entries wait in an outbox on the disk, and go home in their order when it is back.
  */
-export class FollowLog implements Log {
+export class EdgeLog implements Log {
   index = 0
   readonly revision = 0
   readonly chain = ''
   readonly stages = new StageTimes()
-  readonly peers = new LinePeers((kind, payload) => {
+  readonly peers = new LinkPeers((kind, payload) => {
     if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
   })
-  readonly carried: CarriedFrames
-  readonly #o: FollowLogOptions
-  readonly #store: ThreadCalls<FollowCalls>
-  readonly #line: HomeLine
+  readonly carried: CourierFrames
+  readonly #o: EdgeLogOptions
+  readonly #store: ThreadCalls<EdgeThreadCalls>
+  readonly #line: CoreLink
   #listener: (commit: Commit) => void = () => {}
   readonly #questions = new Map<number, Answered>()
   #lastQuestion = 0
@@ -91,18 +91,18 @@ export class FollowLog implements Log {
   #watch: NodeJS.Timeout | null = null
   #isStopping = false
   /** What proves who speaks here, by the person's number; the newest last. */
-  readonly #voices = new Map<number, Voice[]>()
-  readonly #sessions: SiteSessions
+  readonly #voices = new Map<number, SessionProof[]>()
+  readonly #sessions: OfflineSessions
   /** Hashes of the tokens that this line has shown. */
   readonly #shown = new Set<string>()
   /** How each of them has connected since a person or a setting changed last. */
   readonly #admitted = new Set<string>()
-  readonly #waiting: WaitingEntries
-  readonly #new: NewEntries
+  readonly #waiting: QueuedWrites
+  readonly #new: WriteRouter
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
 
-  constructor(options: FollowLogOptions) {
+  constructor(options: EdgeLogOptions) {
     this.#o = options
     const { databaseFile, outboxFile, edgeId, logger, clock, shares } = options
     this.#store = new ThreadCalls({
@@ -112,14 +112,14 @@ export class FollowLog implements Log {
       logger,
     })
     const tell = (effects: Effect[], at: number) => this.#tell(effects, { at })
-    this.#sessions = new SiteSessions({
+    this.#sessions = new OfflineSessions({
       store: this.#store,
       clock,
       tell,
       line: () => this.state,
       ask: (frame) => this.#ask(frame),
     })
-    this.#waiting = new WaitingEntries({
+    this.#waiting = new QueuedWrites({
       store: this.#store,
       clock,
       logger,
@@ -132,14 +132,14 @@ export class FollowLog implements Log {
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
       tell,
     })
-    this.carried = new CarriedFrames({
+    this.carried = new CourierFrames({
       store: this.#store,
       waiting: this.#waiting,
       voices: this.#voices,
       isLive: () => this.#isLive,
       take: async (frames) => tell(await this.#take(frames), clock.now()),
     })
-    this.#line = new HomeLine({
+    this.#line = new CoreLink({
       ...options,
       clock,
       place: () => this.#store.ask('place', null),
@@ -148,7 +148,7 @@ export class FollowLog implements Log {
       onCut: () => this.#cut(),
       onRefused: (reason) => this.#refuse(reason),
     })
-    this.#new = new NewEntries({
+    this.#new = new WriteRouter({
       waiting: options.keepsEntries ? this.#waiting : null,
       shares,
       usage: this.#line.usage,
@@ -160,7 +160,7 @@ export class FollowLog implements Log {
     })
   }
 
-  get state(): LineState {
+  get state(): LinkState {
     return {
       isLive: this.#isLive,
       since: this.#since,
@@ -264,7 +264,7 @@ export class FollowLog implements Log {
    * A connection to home within the line; null while it is cut.
    * @throws HoldfastError `busy` when the line has carried what it may in an hour
    */
-  stream(about: StreamAbout, meter?: Meter): LineStream | null {
+  stream(about: StreamAbout, meter?: Meter): LinkStream | null {
     if (this.#line.usage.isUsedUp(about.isFile ? 'files' : 'text')) throw usedUp()
     return this.#isLive ? this.#line.stream(about, meter) : null
   }
@@ -297,7 +297,7 @@ export class FollowLog implements Log {
    * Somebody has signed in here, so this edge can speak for them. Home hears a session again when it comes with another device, which
    * it is to end with, and after a change for which home may have stopped to believe it. Not each time: that would fill a narrow line.
    */
-  proven(voice: Voice, deviceId: string | null): void {
+  proven(voice: SessionProof, deviceId: string | null): void {
     this.#learn(voice)
     if (!this.#isLive) return
     const how = `${voice.tokenHash} ${voice.proof !== null} ${deviceId}`
@@ -323,7 +323,7 @@ export class FollowLog implements Log {
     void this.#store.ask('keepPassword', password).catch(() => {})
   }
 
-  #learn(voice: Voice): void {
+  #learn(voice: SessionProof): void {
     const others = (this.#voices.get(voice.personNo) ?? []).filter(
       ({ tokenHash }) => tokenHash !== voice.tokenHash,
     )

@@ -1,7 +1,7 @@
 import type { SessionPayload } from '../state/apply/auth.ts'
 import type { MarkRow, MovedMark } from '../state/effects.ts'
-import type { Place, StateFrame, Voice } from './link/protocol.ts'
-import type { Kept, NewEntry, Signed, Skipped, WaitingCount, WaitingEntry } from './outbox/outbox.ts'
+import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
+import type { Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
 
 export interface FollowData {
@@ -14,8 +14,8 @@ export interface FollowData {
 export interface KeptState {
   at: number
   index: number
-  waiting: WaitingCount[]
-  voices: Voice[]
+  waiting: QueuedCount[]
+  voices: SessionProof[]
   /** Ids of the sessions that this site has opened by itself. */
   own: string[]
   /** Why home does not accept this edge any more; null: it does. */
@@ -23,29 +23,32 @@ export interface KeptState {
 }
 
 /** Questions to the thread that writes, answered in their order. */
-export type FollowCalls = {
+export type EdgeThreadCalls = {
   open: { question: null; answer: KeptState }
   place: { question: null; answer: Place }
   refuse: { question: string | null; answer: null }
   /** When home had the state that is here. */
   at: { question: null; answer: number }
   /** `requeued` counts the entries that wait again, because home has lost them; `unreturned` counts those kept in a file. */
-  store: { question: StateFrame[]; answer: Followed & { requeued: WaitingCount[]; unreturned: number } }
+  store: { question: StateFrame[]; answer: Followed & { requeued: QueuedCount[]; unreturned: number } }
   keep: {
-    question: { entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]; voices: Voice[] }
+    question: {
+      entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined })[]
+      voices: SessionProof[]
+    }
     answer: Kept[]
   }
   sign: { question: Signed; answer: null }
   waiting: {
     question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }
-    answer: WaitingEntry[]
+    answer: QueuedWrite[]
   }
   peopleAbove: { question: number; answer: number[] }
   /** The newest entries that have not come back from home either. */
-  unstored: { question: number; answer: WaitingEntry[] }
+  unstored: { question: number; answer: QueuedWrite[] }
   /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */
   unreturned: { question: number[]; answer: number }
-  answered: { question: number[]; answer: WaitingEntry[] }
+  answered: { question: number[]; answer: QueuedWrite[] }
   /** By the id of a courier's file. */
   carry: { question: string; answer: null }
   wasCarried: { question: string; answer: boolean }

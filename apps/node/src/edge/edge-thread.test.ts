@@ -7,15 +7,15 @@ import { threadUrl } from '../platform/thread-url.ts'
 import { messageKey } from '../state/keys.ts'
 import { idOf, TestMachine } from '../state/machine-fixture.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
-import { CarriedFrames } from './courier/courier-frames.ts'
-import type { FollowCalls } from './edge-thread-calls.ts'
+import { CourierFrames } from './courier/courier-frames.ts'
+import type { EdgeThreadCalls } from './edge-thread-calls.ts'
 import { columns, entryNameSql, type StateFrame, unknownWriter, unreturnedFile } from './link/protocol.ts'
-import type { WaitingEntry } from './outbox/outbox.ts'
-import { WaitingEntries, type WaitingEntriesOptions } from './outbox/queued-writes.ts'
+import type { QueuedWrite } from './outbox/outbox.ts'
+import { QueuedWrites, type QueuedWritesOptions } from './outbox/queued-writes.ts'
 
 async function startStore() {
   const machine = new TestMachine().setUp().populate()
-  const store = new ThreadCalls<FollowCalls>({
+  const store = new ThreadCalls<EdgeThreadCalls>({
     url: threadUrl('edge-thread', import.meta.url),
     name: 'follow',
     data: { databaseFile: machine.file, outboxFile: join(dirname(machine.file), 'outbox.db'), edgeId: 'e_1' },
@@ -41,7 +41,7 @@ test('regression: a courier carries a sign-out behind what was written, and home
   const entry = { personNo: 2, channelNo: 1, clientId: 'last', command: '[]', at: 1, isUrgent: false }
   await store.ask('keep', { entries: [{ ...entry, sessionId }], voices: [] })
   await store.ask('endSession', sessionId)
-  const { frames } = await new CarriedFrames({
+  const { frames } = await new CourierFrames({
     ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
     waiting: { has: () => true, decide: async () => 0 },
   }).toHome('f_1')
@@ -60,11 +60,11 @@ test('regression: what waits names the entry that it is about, and is kept in a 
   const command = JSON.stringify([1, 1, 2, 'edit', 1, 'changed'])
   const entry = { personNo: 2, channelNo: 1, clientId: 'edit', command, at: 1, isUrgent: false }
   await store.ask('keep', { entries: [{ ...entry, sessionId: idOf('s', 1) }], voices: [] })
-  const [{ n, writer }] = (await store.ask('waiting', { after: 0, limit: 1 })) as [WaitingEntry]
+  const [{ n, writer }] = (await store.ask('waiting', { after: 0, limit: 1 })) as [QueuedWrite]
   expect(JSON.parse(writer ?? '').about).toBe(db.prepare(entryNameSql).pluck().get(messageKey(1, 1)))
-  const waiting = new WaitingEntries({
+  const waiting = new QueuedWrites({
     ...{ store, clock: new TestClock(), logger: createLogger({ level: 'silent' }), tell: () => {} },
-  } as unknown as WaitingEntriesOptions)
+  } as unknown as QueuedWritesOptions)
   await waiting.decide([[n, 'conflict', unknownWriter, null]])
   expect(readFileSync(join(dirname(db.name), unreturnedFile), 'utf8')).toContain('"text":"changed"')
 })
@@ -72,7 +72,7 @@ test('regression: what waits names the entry that it is about, and is kept in a 
 test('regression: the answer to the file of a copy of this node decides about no entry here', async () => {
   const { store } = await startStore()
   const decide = async (answers: readonly unknown[]) => answers.length
-  const carried = new CarriedFrames({
+  const carried = new CourierFrames({
     ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
     waiting: { has: () => true, decide },
   })

@@ -3,12 +3,12 @@ import { dirname } from 'node:path'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
 import { answerCalls } from '../platform/thread-calls.ts'
-import type { FollowCalls, FollowData } from './edge-thread-calls.ts'
+import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
 import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
-import { Outbox, type WaitingCount } from './outbox/outbox.ts'
+import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
-import { FollowedState } from './replica/replica.ts'
+import { Replica } from './replica/replica.ts'
 
 /** Messages that go back to their senders after a restore, the newest: nobody posts more again one by one. */
 const mostUndone = 10_000
@@ -17,13 +17,13 @@ const { databaseFile, outboxFile, edgeId } = workerData as FollowData
 // What a power cut takes of it is asked for again, because the index goes back with the rows.
 const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMAL' })
 const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
-const state = new FollowedState(stateDb)
+const state = new Replica(stateDb)
 const outbox = new Outbox(outboxDb)
 
 /** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
 let hasGap = true
 
-function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
+function store(frames: StateFrame[]): EdgeThreadCalls['store']['answer'] {
   if (hasGap) throw new Error('earlier data from the core was not stored')
   hasGap = true
   // On the disk before the state loses them.
@@ -32,7 +32,7 @@ function store(frames: StateFrame[]): FollowCalls['store']['answer'] {
   const kept = undone.length === 0 ? [] : outbox.keep(undone, [], () => null)
   const requeued = undone
     .filter((_, i) => kept[i] === 'new')
-    .map(({ personNo, channelNo }): WaitingCount => [personNo, channelNo, 1])
+    .map(({ personNo, channelNo }): QueuedCount => [personNo, channelNo, 1])
   const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
   keepUnreturned(dirname(outboxFile), state, unreturned)
   const followed = state.store(frames.map(withoutSignedOut))
@@ -49,7 +49,7 @@ function withoutSignedOut(frame: StateFrame): StateFrame {
   return { ...frame, records: frame.records.filter(isKept) }
 }
 
-answerCalls<FollowCalls>({
+answerCalls<EdgeThreadCalls>({
   answers: {
     open: () => ({
       at: state.at,

@@ -3,13 +3,13 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
 import { type Home, homeLine } from '../data/standing.ts'
-import type { LineState } from '../edge/edge-log.ts'
+import type { LinkState } from '../edge/edge-log.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'
 import type { Connection } from './connection.ts'
 
-export function lineNotice(state: LineState): ServerFrame {
+export function lineNotice(state: LinkState): ServerFrame {
   const about = { code: 'home', home: homeLine(state) } as const
   return state.isLive
     ? { t: 'notice', level: 'info', message: 'The link to the core is restored.', ...about }

@@ -4,7 +4,7 @@ import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { NewEntries } from '../edge/outbox/write-router.ts'
+import { WriteRouter } from '../edge/outbox/write-router.ts'
 import { systemClock } from '../platform/clock.ts'
 import type { Conversations } from '../services/messages/conversations.ts'
 import type { Directory } from '../state/directory.ts'
@@ -24,7 +24,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const cancelled = new Set<number>()
   let [isBusy, count] = [false, 0]
   // A gateway that is busy has room for urgent messages.
-  const toHome = new NewEntries({
+  const toHome = new WriteRouter({
     ...{
       waiting: null,
       clock: systemClock,

@@ -10,7 +10,7 @@ import type { TimeSlices } from '../platform/time-slices.ts'
 import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
-import type { HomeRequests } from './proxy/core-requests.ts'
+import type { CoreRequests } from './proxy/core-requests.ts'
 import type { ServiceRequests } from './proxy/service-requests.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
 
@@ -118,7 +118,7 @@ export interface HttpDependencies {
   /** Thumbprints of the keys of the facility's relays. */
   relayKeys: () => readonly string[]
   /** At an edge node: home, which answers what this node does not. */
-  home?: HomeRequests
+  home?: CoreRequests
   /** The other processes of this node, which answer for services that this one lacks. */
   others?: ServiceRequests
   readiness(): Readiness

@@ -3,12 +3,12 @@ import { makeAuthority } from '../data/authority.ts'
 import type { HomePlace } from '../data/home-place.ts'
 import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { edgeCourier } from '../edge/courier/edge-courier.ts'
-import { FollowLog } from '../edge/edge-log.ts'
+import { EdgeLog } from '../edge/edge-log.ts'
 import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { linePart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
-import { HomeRequests } from '../http/proxy/core-requests.ts'
+import { CoreRequests } from '../http/proxy/core-requests.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { shareAlerts } from '../services/alerts/node-alerts.ts'
@@ -48,7 +48,7 @@ export async function edge(
   const isGateway = config.gatewayCodeFile !== null
   const authorities = (): string => trust.authorities()
   const idOf = (personNo: number): string => core.directory.peopleByNo.get(personNo)?.id ?? ''
-  const log: FollowLog = new FollowLog({
+  const log: EdgeLog = new EdgeLog({
     clock,
     logger,
     version,
@@ -74,7 +74,7 @@ export async function edge(
   shared.nodeCalls.identifyAsEdge(edgeId)
   shareAlerts(shared)
   const line = linePart(shared)
-  const requests = new HomeRequests({
+  const requests = new CoreRequests({
     connect: (about, meter) => log.stream(about, meter),
     shares: shared.lineShares,
     isOpen: () => log.state.isLive,

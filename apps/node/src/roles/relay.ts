@@ -1,9 +1,9 @@
 import { Parts } from '../data/part.ts'
-import { RelayLine } from '../edge/link/relay-link.ts'
+import { RelayLink } from '../edge/link/relay-link.ts'
 import { PassThrough } from '../http/proxy/pass-through.ts'
 import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { version } from '../platform/version.ts'
-import { RelayHome, type RelayPlace } from '../services/enrolment/relay-core.ts'
+import { RelayCore, type RelayPlace } from '../services/enrolment/relay-core.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
@@ -16,9 +16,9 @@ export async function relay(
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
   const { edgeId } = place
-  const home = new RelayHome(host, place)
+  const home = new RelayCore(host, place)
   const { urls, authorities, members } = home
-  const line = new RelayLine({
+  const line = new RelayLink({
     clock,
     logger,
     version,

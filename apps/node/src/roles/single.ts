@@ -24,7 +24,7 @@ import { ConnectionRecorder } from '../services/devices/connection-recorder.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { OfflineAlerts } from '../services/devices/offline-alerts.ts'
 import { Announced } from '../services/discovery/announced.ts'
-import { homeCourier } from '../services/edges/courier/core-courier.ts'
+import { coreCourier } from '../services/edges/courier/core-courier.ts'
 import { edgesParts } from '../services/edges/edges-parts.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
@@ -112,7 +112,7 @@ export function single({
     presencePart(shared),
     shared.marks,
     accessPart(shared),
-    localPart(core, homeCourier(core, edges)),
+    localPart(core, coreCourier(core, edges)),
     signInPart(shared),
     new FactorDuties(shared),
     peoplePart(shared),

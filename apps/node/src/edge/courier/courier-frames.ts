@@ -1,7 +1,7 @@
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
-import type { FollowCalls } from '../edge-thread-calls.ts'
-import type { EdgeFrame, StateFrame, Voice } from '../link/protocol.ts'
-import { type WaitingEntries, waitedOf } from '../outbox/queued-writes.ts'
+import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
+import type { EdgeFrame, SessionProof, StateFrame } from '../link/protocol.ts'
+import { type QueuedWrites, waitedOf } from '../outbox/queued-writes.ts'
 import type { CourierHeader } from './courier-file.ts'
 
 /** Entries in one frame. */
@@ -9,20 +9,20 @@ const carriedAtOnce = 20
 
 type Since = CourierHeader['since']
 
-export interface CarriedFramesOptions {
-  store: Pick<ThreadCalls<FollowCalls>, 'ask'>
-  waiting: Pick<WaitingEntries, 'has' | 'decide'>
-  voices: ReadonlyMap<number, readonly Voice[]>
+export interface CourierFramesOptions {
+  store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
+  waiting: Pick<QueuedWrites, 'has' | 'decide'>
+  voices: ReadonlyMap<number, readonly SessionProof[]>
   isLive: () => boolean
   /** Stores frames that belong together, and tells of them. */
   take: (frames: StateFrame[]) => Promise<void>
 }
 
 /** What an edge node gives to a courier, and takes from one. */
-export class CarriedFrames {
-  readonly #o: CarriedFramesOptions
+export class CourierFrames {
+  readonly #o: CourierFramesOptions
 
-  constructor(options: CarriedFramesOptions) {
+  constructor(options: CourierFramesOptions) {
     this.#o = options
   }
 

@@ -3,7 +3,7 @@ import type { CourierApi } from '@holdfast/api/contract/local'
 import { newId } from '../../platform/random.ts'
 import { readCourierKey } from '../../trust/edge-key.ts'
 import { notRoot, takeProof } from '../../trust/local-proof.ts'
-import type { FollowLog } from '../edge-log.ts'
+import type { EdgeLog } from '../edge-log.ts'
 import type { StateFrame } from '../link/protocol.ts'
 import { courierFile, openCourier, writeCourier } from './courier-file.ts'
 
@@ -15,7 +15,7 @@ export function edgeCourier({
 }: {
   dataDir: string
   edgeId: string
-  log: FollowLog
+  log: EdgeLog
 }): CourierApi {
   const file = courierFile(dataDir)
   const demand = (proof: string) => {

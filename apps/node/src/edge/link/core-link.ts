@@ -7,14 +7,14 @@ import { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
-import { LineSilence } from './link-silence.ts'
-import type { LineStream } from './link-stream.ts'
-import { LineStreams, type Meter, type StreamAbout } from './link-streams.ts'
-import { LineUsage } from './link-usage.ts'
-import { PacedLine } from './paced-link.ts'
-import { edgePath, type HomeFrame, type Place, type StateFrame, type TellFrame } from './protocol.ts'
-import { SaidQueue } from './send-queue.ts'
-import { KnownNode } from './tls-resumption.ts'
+import { LinkSilence } from './link-silence.ts'
+import type { LinkStream } from './link-stream.ts'
+import { LinkStreams, type Meter, type StreamAbout } from './link-streams.ts'
+import { LinkUsage } from './link-usage.ts'
+import { PacedLink } from './paced-link.ts'
+import { type CoreFrame, edgePath, type Place, type StateFrame, type TellFrame } from './protocol.ts'
+import { SendQueue } from './send-queue.ts'
+import { TlsResumption } from './tls-resumption.ts'
 
 export const lineBounds = {
   /** A line without any sign of life for so long is cut. */
@@ -30,7 +30,7 @@ export const lineBounds = {
   frameBytes: 64 * 1024 * 1024,
 } as const
 
-export interface HomeLineOptions {
+export interface CoreLinkOptions {
   edgeId: string
   key: DeviceKey
   version: string
@@ -49,19 +49,19 @@ export interface HomeLineOptions {
 }
 
 /** The edge's end of the line: it dials until a node at home answers, again and again. */
-export class HomeLine {
+export class CoreLink {
   /** What leaves when there is room. What is said into a line that is being cut, is said again on the next one. */
-  readonly said = new SaidQueue(() => this.#paced?.wake())
-  readonly silence = new LineSilence({ received: () => this.#wire?.bytesRead ?? 0, ping: () => this.#ping() })
-  readonly #o: HomeLineOptions
+  readonly said = new SendQueue(() => this.#paced?.wake())
+  readonly silence = new LinkSilence({ received: () => this.#wire?.bytesRead ?? 0, ping: () => this.#ping() })
+  readonly #o: CoreLinkOptions
   #wire: { readonly bytesRead: number } | null = null
   /** Home has them, and says on each line what differs from the usual. */
   #settings: LineSettings = lineSettings.parse({})
-  readonly usage: LineUsage
-  readonly #known = new KnownNode()
+  readonly usage: LinkUsage
+  readonly #known = new TlsResumption()
   #socket: WebSocket | null = null
-  #paced: PacedLine | null = null
-  #streams: LineStreams | null = null
+  #paced: PacedLink | null = null
+  #streams: LinkStreams | null = null
   #heardAt = 0
   #tries = 0
   /** Place among the addresses from which the tries are counted. */
@@ -70,9 +70,9 @@ export class HomeLine {
   #pinger: NodeJS.Timeout | null = null
   #isStopped = false
 
-  constructor(options: HomeLineOptions) {
+  constructor(options: CoreLinkOptions) {
     this.#o = options
-    this.usage = new LineUsage(options.clock, () => this.#settings)
+    this.usage = new LinkUsage(options.clock, () => this.#settings)
   }
 
   /** Address of the node that it is connected to, or dials. */
@@ -92,7 +92,7 @@ export class HomeLine {
   }
 
   /** A connection to home within the line; null while there is none. */
-  stream(about: StreamAbout, meter?: Meter): LineStream | null {
+  stream(about: StreamAbout, meter?: Meter): LinkStream | null {
     return this.#streams?.open(about, meter) ?? null
   }
 
@@ -127,14 +127,14 @@ export class HomeLine {
     this.#socket = socket
     this.#heardAt = this.#o.clock.monotonic()
     let problem = ''
-    const streams = new LineStreams({ wake: () => this.#paced?.wake() })
+    const streams = new LinkStreams({ wake: () => this.#paced?.wake() })
     socket.once('upgrade', ({ socket: wire }) => {
       const { clock } = this.#o
       this.#settings = lineSettings.parse({})
       const sources = [this.said, streams]
       this.#streams = streams
       this.#wire = wire
-      this.#paced = new PacedLine({
+      this.#paced = new PacedLink({
         socket,
         wire,
         sources,
@@ -145,7 +145,7 @@ export class HomeLine {
     })
     socket.on('message', (data, isBinary) => {
       this.#heard()
-      if (!isBinary) this.#receive(socket, JSON.parse(String(data)) as HomeFrame)
+      if (!isBinary) this.#receive(socket, JSON.parse(String(data)) as CoreFrame)
       else if (!streams.receive(data as Buffer)) socket.terminate()
     })
     socket.on('pong', () => this.#heard())
@@ -175,7 +175,7 @@ export class HomeLine {
     })
   }
 
-  #receive(socket: WebSocket, frame: HomeFrame): void {
+  #receive(socket: WebSocket, frame: CoreFrame): void {
     const cut = () => socket.terminate()
     if (frame.t === 'hello') this.#follow(socket, frame.nonce, frame.at).catch(cut)
     else if (frame.t === 'known') this.#tellPlace(socket).catch(cut)

@@ -4,7 +4,7 @@ type Listener = (payload: unknown, fromNodeId: string) => void
 const homeId = 'home'
 
 /** At an edge node: home, as the one other node with which it shares who is there and who types. */
-export class LinePeers {
+export class LinkPeers {
   readonly #say: (kind: string, payload: unknown) => void
   readonly #listeners = new Map<string, Listener>()
   readonly #stale = new Set<(nodeId: string) => void>()

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { LineSilence } from './link-silence.ts'
+import { LinkSilence } from './link-silence.ts'
 
 test('nobody is told of a line that answers, however long home takes; all in their order of one that does not', () => {
   vi.useFakeTimers()
@@ -8,7 +8,7 @@ test('nobody is told of a line that answers, however long home takes; all in the
   const pong = () => {
     if (line.isThere) line.received += 1
   }
-  const silence = new LineSilence({ received: () => line.received, ping: () => setTimeout(pong, 1400) })
+  const silence = new LinkSilence({ received: () => line.received, ping: () => setTimeout(pong, 1400) })
   const told: string[] = []
   const [, end] = ['first', 'answered', 'last'].map((name) => silence.wait(() => told.push(name)))
   vi.advanceTimersByTime(60_000)

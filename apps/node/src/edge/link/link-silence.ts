@@ -14,7 +14,7 @@ export interface LineSilenceOptions {
  * Tells those who wait for home that nothing comes from there, long before the line counts as cut. The line stays: one that only lost some
  * packets goes on, with the files that cross it.
  */
-export class LineSilence {
+export class LinkSilence {
   readonly #o: LineSilenceOptions
   readonly #waiting = new Set<() => void>()
   #timer: NodeJS.Timeout | null = null

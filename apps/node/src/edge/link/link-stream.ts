@@ -15,7 +15,7 @@ export interface LineStreamOptions {
 }
 
 /** One end of a stream within the line. What is written waits here until the line asks for it. */
-export class LineStream extends Duplex {
+export class LinkStream extends Duplex {
   /** By which others see that it goes on. */
   bytesWritten = 0
   readonly #o: LineStreamOptions

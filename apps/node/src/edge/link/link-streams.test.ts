@@ -2,12 +2,12 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, request } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import type { LineStream } from './link-stream.ts'
-import { LineStreams, type StreamAbout } from './link-streams.ts'
+import type { LinkStream } from './link-stream.ts'
+import { LinkStreams, type StreamAbout } from './link-streams.ts'
 
 /** Both ends of a line; frames leave one by one, in random small pieces. */
-function bothEnds(opened: (stream: LineStream, about: StreamAbout) => void) {
-  const carry = (from: LineStreams, to: LineStreams) => {
+function bothEnds(opened: (stream: LinkStream, about: StreamAbout) => void) {
+  const carry = (from: LinkStreams, to: LinkStreams) => {
     const room = () => 1 + Math.floor(Math.random() * 50_000)
     for (const kind of ['text', 'files'] as const)
       for (let frame = from.next(kind, room()); frame !== null; frame = from.next(kind, room()))
@@ -23,15 +23,15 @@ function bothEnds(opened: (stream: LineStream, about: StreamAbout) => void) {
       carry(home, edge)
     })
   }
-  const edge: LineStreams = new LineStreams({ wake })
-  const home: LineStreams = new LineStreams({ wake, opened })
+  const edge: LinkStreams = new LinkStreams({ wake })
+  const home: LinkStreams = new LinkStreams({ wake, opened })
   return { edge, home }
 }
 
 const about = { from: '10.0.0.5', isFile: true }
 const big = Buffer.alloc(3_000_000, 'holdfast')
 
-async function ask(edge: LineStreams, body: Buffer, path = '/'): Promise<IncomingMessage> {
+async function ask(edge: LinkStreams, body: Buffer, path = '/'): Promise<IncomingMessage> {
   const asked = request({
     ...{ method: 'POST', path, createConnection: () => edge.open(about) },
     headers: { connection: 'close' },
@@ -56,7 +56,7 @@ test('HTTP goes through a line, both ways and many at once, however large', asyn
 
 test('who does not read holds up nobody else, and costs no more than what is ahead of them', async () => {
   const server = createServer((_, answer) => answer.end(big))
-  const streams: LineStream[] = []
+  const streams: LinkStream[] = []
   const { edge } = bothEnds((stream) => {
     streams.push(stream)
     server.emit('connection', stream)
@@ -79,7 +79,7 @@ test('a connection that is upgraded goes on in both directions, also after nothi
     createConnection: () => edge.open(about),
     headers: { connection: 'upgrade', upgrade: 'echo' },
   }).end()
-  const [, line] = (await once(asked, 'upgrade')) as [IncomingMessage, LineStream]
+  const [, line] = (await once(asked, 'upgrade')) as [IncomingMessage, LinkStream]
   line.write(Buffer.alloc(0))
   line.write('hello')
   expect(String((await once(line, 'data'))[0])).toBe('hello')
@@ -102,9 +102,9 @@ test('a line that is cut ends what went through it, at both ends', async () => {
 
 test('regression: a client behind an edge node is known by an address and by nothing else that the edge node says', () => {
   const told: string[] = []
-  const home = new LineStreams({ wake() {}, opened: (_, { from }) => told.push(from) })
+  const home = new LinkStreams({ wake() {}, opened: (_, { from }) => told.push(from) })
   const says = (from: unknown) => {
-    const edge = new LineStreams({ wake() {} })
+    const edge = new LinkStreams({ wake() {} })
     edge.open({ from, isFile: false } as StreamAbout)
     home.receive(edge.next('text', 1000) as Buffer)
     home.cut()
@@ -114,8 +114,8 @@ test('regression: a client behind an edge node is known by an address and by not
 })
 
 test('regression: an edge node that opens streams without end, and takes no answer, loses its line', () => {
-  const home = new LineStreams({ wake() {}, opened: (stream) => stream.destroy() })
-  const edge = new LineStreams({ wake() {} })
+  const home = new LinkStreams({ wake() {}, opened: (stream) => stream.destroy() })
+  const edge = new LinkStreams({ wake() {} })
   edge.open(about)
   const frame = edge.next('files', 1000) as Buffer
   let opened = 0
@@ -125,7 +125,7 @@ test('regression: an edge node that opens streams without end, and takes no answ
 })
 
 test('regression: what opens and closes the stream of a file does not count as text', () => {
-  const edge = new LineStreams({ wake() {} })
+  const edge = new LinkStreams({ wake() {} })
   edge.open(about).destroy()
   expect(edge.next('text', 1000)).toBeNull()
   expect([edge.next('files', 1000), edge.next('files', 1000)]).not.toContain(null)
@@ -137,8 +137,8 @@ test('home sends no more than the holder of a stream may have, whatever the edge
     left -= bytes
     return holder !== 'p_1' || left >= 0
   }
-  const home = new LineStreams({ wake() {}, meterOf, opened: (stream) => stream.end(big) })
-  const edge = new LineStreams({ wake() {} })
+  const home = new LinkStreams({ wake() {}, meterOf, opened: (stream) => stream.end(big) })
+  const edge = new LinkStreams({ wake() {} })
   edge.open({ from: '', isFile: false, holder: 'p_1' })
   home.receive(edge.next('text', 1000) as Buffer)
   let sent = 0

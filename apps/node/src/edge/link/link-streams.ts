@@ -12,8 +12,8 @@
  */
 import { isIP } from 'node:net'
 import type { LineClass } from '@holdfast/api/contract/edges'
-import { LineStream } from './link-stream.ts'
-import type { LineSource } from './paced-link.ts'
+import { LinkStream } from './link-stream.ts'
+import type { LinkSource } from './paced-link.ts'
 
 const types = { open: 0, data: 1, end: 2, close: 3, taken: 4 } as const
 const headBytes = 5
@@ -41,31 +41,31 @@ export type Meter = (bytes: number) => boolean
 type StreamClass = 'text' | 'files'
 const classOf = ({ isFile }: StreamAbout): StreamClass => (isFile ? 'files' : 'text')
 
-export interface LineStreamsOptions {
+export interface LinkStreamsOptions {
   /** There is something to send. */
   wake: () => void
   /** The other end has opened a stream; absent where only this end does. */
-  opened?: (stream: LineStream, about: StreamAbout) => void
+  opened?: (stream: LinkStream, about: StreamAbout) => void
   /** What counts a stream that the other end has opened. */
   meterOf?: (holder: string) => Meter
 }
 
 /** All streams of one line; they end with it. */
-export class LineStreams implements LineSource {
-  readonly #o: LineStreamsOptions
-  readonly #streams = new Map<number, LineStream>()
-  readonly #meters = new WeakMap<LineStream, Meter>()
+export class LinkStreams implements LinkSource {
+  readonly #o: LinkStreamsOptions
+  readonly #streams = new Map<number, LinkStream>()
+  readonly #meters = new WeakMap<LinkStream, Meter>()
   /** Short frames, which go before the data of their class. */
   readonly #said: Record<StreamClass, Buffer[]> = { text: [], files: [] }
   /** Numbers of the streams with data, those that waited longest first. */
   readonly #ready = { text: new Set<number>(), files: new Set<number>() }
   #last = 0
 
-  constructor(options: LineStreamsOptions) {
+  constructor(options: LinkStreamsOptions) {
     this.#o = options
   }
 
-  open(about: StreamAbout, meter?: Meter): LineStream {
+  open(about: StreamAbout, meter?: Meter): LinkStream {
     this.#last += 1
     this.#say(classOf(about), frame(types.open, this.#last, Buffer.from(JSON.stringify(about))))
     return this.#add(this.#last, about, meter)
@@ -89,7 +89,7 @@ export class LineStreams implements LineSource {
     return null
   }
 
-  #carries(stream: LineStream, bytes: number): boolean {
+  #carries(stream: LinkStream, bytes: number): boolean {
     if (this.#meters.get(stream)?.(frameBytes + bytes) !== false) return true
     stream.destroy()
     return false
@@ -145,13 +145,13 @@ export class LineStreams implements LineSource {
     opened(this.#add(no, about, meter), about)
   }
 
-  #add(no: number, about: StreamAbout, meter: Meter | undefined): LineStream {
+  #add(no: number, about: StreamAbout, meter: Meter | undefined): LinkStream {
     const kind = classOf(about)
     const ready = this.#ready[kind]
     const say = (type: number, payload?: Uint8Array) => {
       if (this.#streams.has(no)) this.#say(kind, frame(type, no, payload))
     }
-    const stream = new LineStream({
+    const stream = new LinkStream({
       ready: () => {
         ready.add(no)
         this.#o.wake()

@@ -8,7 +8,7 @@ type Bytes = Record<LineClass, number>
 const none = (): Bytes => ({ urgent: 0, text: 0, marks: 0, files: 0 })
 
 /** What this end has sent within the last hour, by class, and what an administrator allows it. It outlives a line that is cut. */
-export class LineUsage {
+export class LinkUsage {
   readonly #clock: Pick<Clock, 'monotonic'>
   readonly #settings: () => LineSettings
   #minutes: { minute: number; bytes: Bytes }[] = []

@@ -14,7 +14,7 @@ const mostBytes = 4 * 1024 * 1024
  * overtakes what they have. So the other end says now and then that everything up to a place has come, and the time which that took
  * makes the window smaller or larger.
  */
-export class LineWindow {
+export class LinkWindow {
   readonly #clock: Pick<Clock, 'monotonic'>
   /** What the line carries in `queueMs`, as far as anybody knows. */
   readonly #known: () => number

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events'
 import { type LineClass, type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { expect, test } from 'vitest'
-import { LineUsage } from './link-usage.ts'
-import { type LineSocket, PacedLine } from './paced-link.ts'
+import { LinkUsage } from './link-usage.ts'
+import { type LineSocket, PacedLink } from './paced-link.ts'
 
 /** A line in time of its own: what was written into it stands behind everything before. */
 class SlowLine extends EventEmitter implements LineSocket {
@@ -70,14 +70,14 @@ function talk(line: SlowLine, settings: Partial<LineSettings> = {}) {
   let isPaused = false
   const clock = { monotonic: () => line.now }
   const all = lineSettings.parse(settings)
-  const usage = new LineUsage(clock, () => all)
+  const usage = new LinkUsage(clock, () => all)
   const next = (kind: LineClass, room: number) => {
     if (kind === 'files' && !isPaused) return kind.padEnd(Math.min(room, 65_536))
     if (said[0] !== kind) return null
     said.shift()
     return kind.padEnd(150)
   }
-  const paced = new PacedLine({
+  const paced = new PacedLink({
     ...{ socket: line, wire: line, sources: [{ next }], usage, clock },
     settings: () => all,
   })

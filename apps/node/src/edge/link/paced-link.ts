@@ -1,7 +1,7 @@
 import { type LineClass, type LineSettings, lineClasses } from '@holdfast/api/contract/edges'
 import type { Clock } from '../../platform/clock.ts'
-import type { LineUsage } from './link-usage.ts'
-import { LineWindow } from './link-window.ts'
+import type { LinkUsage } from './link-usage.ts'
+import { LinkWindow } from './link-window.ts'
 
 /** How often it is looked whether a class that had used up its hour may send again. */
 const heldBackMs = 5_000
@@ -17,18 +17,18 @@ export interface LineSocket {
 }
 
 /** Has something to say, and is asked for it when it can leave. */
-export interface LineSource {
+export interface LinkSource {
   /** The next frame of a class, of about `room` bytes at most; null: there is none. */
   next(kind: LineClass, room: number): string | Uint8Array | null
 }
 
-export interface PacedLineOptions {
+export interface PacedLinkOptions {
   socket: LineSocket
   /** Counts what was written into the connection. */
   wire: { readonly bytesWritten: number }
   /** In the order in which they are asked for the same class. */
-  sources: readonly LineSource[]
-  usage: LineUsage
+  sources: readonly LinkSource[]
+  usage: LinkUsage
   settings: () => LineSettings
   clock: Pick<Clock, 'monotonic'>
 }
@@ -37,18 +37,18 @@ export interface PacedLineOptions {
  * Sends what one end of the line has to say, the most urgent first. Frames are made when they can leave, and only as much is under
  * way as the line carries in a moment.
  */
-export class PacedLine {
-  readonly #o: PacedLineOptions
-  readonly #window: LineWindow
+export class PacedLink {
+  readonly #o: PacedLinkOptions
+  readonly #window: LinkWindow
   #isSending = false
   #isDue = false
   #isOpen = true
   #later: NodeJS.Timeout | null = null
 
-  constructor(options: PacedLineOptions) {
+  constructor(options: PacedLinkOptions) {
     this.#o = options
     const { socket, clock, settings } = options
-    this.#window = new LineWindow(clock, () => settings().kbits)
+    this.#window = new LinkWindow(clock, () => settings().kbits)
     socket.on('pong', (data) => {
       // Others keep the line open, or measure it. What waits for a share of the hour is looked at again with each.
       if (String(data) === arrived) this.#window.answered()

@@ -93,15 +93,15 @@ export const columns = {
   former_edge: ['id', 'no', 'name', 'removedAt', 'trustedAt', 'lostAt'],
   set_aside: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
 } as const
-export type FollowedKind = keyof typeof columns
+export type ReplicatedKind = keyof typeof columns
 
 export type WireRecord =
-  | [kind: Exclude<FollowedKind, 'channel'>, values: unknown[]]
+  | [kind: Exclude<ReplicatedKind, 'channel'>, values: unknown[]]
   /** With the lists of channel-lists.ts, in their order. */
   | [kind: 'channel', values: unknown[], ...lists: unknown[][]]
   /** A channel of the edge that it does not get any more. */
   | [kind: 'left', channelNo: number]
-  | [kind: 'gone', of: FollowedKind, id: string]
+  | [kind: 'gone', of: ReplicatedKind, id: string]
 
 /**
  * Sender's number, client id, time after that of the frame, text, kind, priority, target, revision, files as JSON, when it was
@@ -167,7 +167,7 @@ export interface LineFrame {
   t: 'line'
   settings: LineSettings
 }
-export type HomeFrame = HelloFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
+export type CoreFrame = HelloFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
 
 /** What an edge has. */
 export interface Place {
@@ -196,7 +196,7 @@ export const entryNameSql = "SELECT sender || ' ' || clientId AS name FROM messa
 export const mostStale = 1000
 
 /** What proves that somebody has signed in at the edge: it knows the hash of their token from nowhere else. */
-export interface Voice {
+export interface SessionProof {
   personNo: number
   /** SHA-256 of the session's token, hex. */
   tokenHash: string
@@ -220,7 +220,7 @@ export interface Writer {
 }
 
 /** A command 0 to 2 of the log; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */
-export type Said<Command = unknown> = [
+export type Forwarded<Command = unknown> = [
   n: number,
   command: Command,
   writtenAt: number | null,
@@ -231,10 +231,10 @@ export type Said<Command = unknown> = [
 export type EdgeFrame =
   | { t: 'follow'; edge: string; version: string; proof: string }
   | { t: 'place'; place: Place }
-  | ({ t: 'show'; n: number } & Omit<Voice, 'personNo'>)
+  | ({ t: 'show'; n: number } & Omit<SessionProof, 'personNo'>)
   /** Who had the token has signed out while the line was cut. */
   | { t: 'end'; n: number; tokenHash: string }
-  | { t: 'say'; said: Said[] }
+  | { t: 'say'; said: Forwarded[] }
   | { t: 'marks'; marks: MarkRow[] }
   | TellFrame
   /** Answered with an EdgeCertificate. */

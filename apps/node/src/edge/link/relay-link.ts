@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { HomeLine, type HomeLineOptions } from './core-link.ts'
-import { LinePeers } from './link-peers.ts'
+import { CoreLink, type CoreLinkOptions } from './core-link.ts'
+import { LinkPeers } from './link-peers.ts'
 
 /** Home tells a relay under this kind where its nodes are. */
 export const homeKind = 'home'
@@ -22,27 +22,27 @@ export const homeNodesSchema = z.object({
 })
 export type HomeNodes = z.output<typeof homeNodesSchema>
 
-export interface RelayLineOptions
-  extends Pick<HomeLineOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities' | 'clock' | 'logger'> {
+export interface RelayLinkOptions
+  extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities' | 'clock' | 'logger'> {
   onNodes: (nodes: HomeNodes) => void
 }
 
 /** A relay's line home. It has nothing of the state, and asks for nothing of it. */
-export class RelayLine {
+export class RelayLink {
   readonly name = 'line'
-  readonly peers = new LinePeers((kind, payload) => {
+  readonly peers = new LinkPeers((kind, payload) => {
     if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
   })
-  readonly #line: HomeLine
+  readonly #line: CoreLink
   #isLive = false
   #refused: string | null = null
 
-  constructor({ onNodes, ...options }: RelayLineOptions) {
+  constructor({ onNodes, ...options }: RelayLinkOptions) {
     this.peers.on(homeKind, (payload) => {
       const nodes = homeNodesSchema.safeParse(payload).data
       if (nodes !== undefined) onNodes(nodes)
     })
-    this.#line = new HomeLine({
+    this.#line = new CoreLink({
       ...options,
       place: async () => ({ index: 0, version: '', branch: '', heads: [] }),
       onState: () => {

@@ -5,7 +5,7 @@ import { openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { Outbox } from '../outbox/outbox.ts'
 import { isUrgent, type Written } from '../outbox/queued-writes.ts'
-import { SaidQueue } from './send-queue.ts'
+import { SendQueue } from './send-queue.ts'
 
 const message = (personNo: number, body: string, priority = 0, channelNo = 1): Written => [
   ...([0, channelNo, personNo, body, body, priority, null] as const),
@@ -23,7 +23,7 @@ const written = [
 const inOrder = ['a', 'b', 'c', 'd', 'elsewhere', 'e', 'f']
 
 test('an urgent entry leaves first, with the earlier entries of its channel', () => {
-  const queue = new SaidQueue(() => {})
+  const queue = new SendQueue(() => {})
   for (const [n, entry] of written.entries()) queue.say([n, entry, null])
   const bodies: string[] = []
   for (const kind of ['urgent', 'text'] as const)

@@ -1,22 +1,22 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
 import type { MarkRow } from '../../state/effects.ts'
 import { isUrgent, type Written } from '../outbox/queued-writes.ts'
-import type { LineSource } from './paced-link.ts'
-import type { EdgeFrame, Said, TellFrame } from './protocol.ts'
+import type { LinkSource } from './paced-link.ts'
+import type { EdgeFrame, Forwarded, TellFrame } from './protocol.ts'
 
 /** Entries in one frame, at most: so many of the largest texts are within what home takes. */
 const saidAtOnce = 20
 /** Signs of presence that wait; nobody misses what is left out. */
 const mostTold = 100
 
-export type SaidEntry = Said<Written>
+export type ForwardedEntry = Forwarded<Written>
 
 /** What an edge node has to say to home, until there is room on the line. */
-export class SaidQueue implements LineSource {
+export class SendQueue implements LinkSource {
   /** Questions, and what proves who speaks: before all words. */
   #asked: EdgeFrame[] = []
-  #urgent: SaidEntry[] = []
-  #said: SaidEntry[] = []
+  #urgent: ForwardedEntry[] = []
+  #said: ForwardedEntry[] = []
   /** The highest marks, by channel and person. */
   readonly #marks = new Map<string, MarkRow>()
   #told: TellFrame[] = []
@@ -33,14 +33,14 @@ export class SaidQueue implements LineSource {
   }
 
   /** An urgent entry takes the earlier entries of its channel along, so the channel keeps its order. */
-  say(said: SaidEntry): void {
+  say(said: ForwardedEntry): void {
     const [, entry] = said
     this.#wake()
     if (!isUrgent(entry)) {
       this.#said.push(said)
       return
     }
-    const isInChannel = ([, { 1: channelNo }]: SaidEntry) => channelNo === entry[1]
+    const isInChannel = ([, { 1: channelNo }]: ForwardedEntry) => channelNo === entry[1]
     if (this.#said.some(isInChannel)) {
       this.#urgent.push(...this.#said.filter(isInChannel))
       this.#said = this.#said.filter((each) => !isInChannel(each))
@@ -94,7 +94,7 @@ export class SaidQueue implements LineSource {
 }
 
 /** At least one, even if it has no room: it would never have. */
-function take(queue: SaidEntry[], room: number): SaidEntry[] {
+function take(queue: ForwardedEntry[], room: number): ForwardedEntry[] {
   let [count, length] = [0, 0]
   for (const said of queue) {
     length += JSON.stringify(said).length

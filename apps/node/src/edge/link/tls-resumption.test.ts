@@ -8,7 +8,7 @@ import {
   issueNodeCertificate,
   type KeyedCertificate,
 } from '../../trust/ca.ts'
-import { KnownNode } from './tls-resumption.ts'
+import { TlsResumption } from './tls-resumption.ts'
 
 const host = '127.0.0.1'
 const nowMs = Date.now()
@@ -32,7 +32,7 @@ test('the next connection to a node needs no certificate, unless node or authori
   const [authority, other] = [await makeAuthority(), await makeAuthority()]
   const node = await startNode(authority)
   const { port } = node.address() as AddressInfo
-  const known = new KnownNode()
+  const known = new TlsResumption()
   /** Whether the node showed no certificate; null: the connection was too weak, and ended. */
   const dial = async (authorities = authority.certificate) => {
     const place = { url: `https://${host}:${port}`, authorities }

@@ -13,7 +13,7 @@ interface Place {
  * What the last handshake with a node left (RFC 8446, section 2.2): for a day the next one needs no certificates, and a fifth of the bytes. It
  * proves only that the same node answers. Whose line it is, the edge node proves on each, and one that was removed cannot.
  */
-export class KnownNode {
+export class TlsResumption {
   #known: (Place & { session: Buffer }) | null = null
 
   /** For a connection to a node. Under another authority it has to show its certificate again. */

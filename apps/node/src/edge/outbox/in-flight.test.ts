@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { patienceMs, UnderWay } from './in-flight.ts'
+import { InFlight, patienceMs } from './in-flight.ts'
 
 test('an entry held behind those of its channel comes after them, and waits for no other channel', () => {
-  const underWay = new UnderWay(() => () => {})
+  const underWay = new InFlight(() => () => {})
   const kept: string[] = []
   const [first, second, others] = [1, 1, 2].map((no) =>
     underWay.add(() => {}, { personNo: no, channelNo: no, bytes: 10 }),
@@ -18,7 +18,7 @@ test('an entry held behind those of its channel comes after them, and waits for 
 test('regression: entries that home does not answer, although it is not silent, are given up together and in their order', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const underWay = new UnderWay(() => () => {})
+  const underWay = new InFlight(() => () => {})
   const givenUp: string[] = []
   const add = (id: string) => {
     const end = underWay.add(

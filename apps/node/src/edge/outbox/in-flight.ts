@@ -12,7 +12,7 @@ interface InChannel {
  * Entries on their way home whose senders have no answer yet. When home is silent, or answers everything but them, they go into the outbox:
  * all at once and in their order, since later ones follow them there.
  */
-export class UnderWay {
+export class InFlight {
   readonly #all = new Set<() => void>()
   readonly #channels = new Map<number, InChannel>()
   /** By person number. */

@@ -1,6 +1,6 @@
 import type Database from 'better-sqlite3'
 import type { MarkRow } from '../../state/effects.ts'
-import type { Voice } from '../link/protocol.ts'
+import type { SessionProof } from '../link/protocol.ts'
 import { frameBytes } from './write-quota.ts'
 
 /** Changes whenever the tables do. */
@@ -20,10 +20,10 @@ export interface Skipped {
 }
 const none: Skipped = { people: [], channels: [] }
 
-export type WaitingCount = [personNo: number, channelNo: number, entries: number]
+export type QueuedCount = [personNo: number, channelNo: number, entries: number]
 
 /** An entry that waits for the line. */
-export interface WaitingEntry {
+export interface QueuedWrite {
   /** Its place: entries leave in this order. */
   n: number
   personNo: number
@@ -48,7 +48,7 @@ export interface Signed {
 /** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
 export type Kept = 'new' | 'known' | { seq: number; at: number }
 
-export type NewEntry = Omit<WaitingEntry, 'n' | 'proof' | 'urgentBy'> & {
+export type NewEntry = Omit<QueuedWrite, 'n' | 'proof' | 'urgentBy'> & {
   clientId: string
   isUrgent: boolean
 }
@@ -82,7 +82,7 @@ export class Outbox {
    */
   keep(
     entries: readonly NewEntry[],
-    voices: readonly Voice[],
+    voices: readonly SessionProof[],
     placeOf: (entry: NewEntry) => Exclude<Kept, string> | null,
   ): Kept[] {
     // Numbers follow the time: a copy of this node, or an earlier state of it, must not take a courier's answer for one to its own entries.
@@ -109,16 +109,16 @@ export class Outbox {
   }
 
   /** The oldest entries after a number. */
-  after(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
+  after(n: number, limit: number, { people, channels } = none): QueuedWrite[] {
     return this.#db
       .prepare(`SELECT ${entryColumns} FROM waiting WHERE n > ? AND ${notSkipped} ORDER BY n LIMIT ?`)
-      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as QueuedWrite[]
   }
 
   /** As `after`, but only urgent entries and the earlier entries of their channels. */
-  urgentAfter(n: number, limit: number, { people, channels } = none): WaitingEntry[] {
+  urgentAfter(n: number, limit: number, { people, channels } = none): QueuedWrite[] {
     const lastSql = 'SELECT personNo, channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 GROUP BY 1, 2'
-    const last = this.#db.prepare(lastSql).all() as Pick<WaitingEntry, 'personNo' | 'channelNo' | 'n'>[]
+    const last = this.#db.prepare(lastSql).all() as Pick<QueuedWrite, 'personNo' | 'channelNo' | 'n'>[]
     // A full outbox is not looked through for nothing.
     if (last.length === 0) return []
     const rows = this.#db
@@ -126,7 +126,7 @@ export class Outbox {
         `WITH last AS MATERIALIZED (${lastSql}) SELECT ${entryColumns} FROM waiting w WHERE n > ? AND ${notSkipped} AND
            n <= (SELECT max(n) FROM last WHERE last.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
       )
-      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as WaitingEntry[]
+      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as QueuedWrite[]
     return rows.map((row) => ({
       ...row,
       urgentBy: last.filter((u) => u.channelNo === row.channelNo && u.n >= row.n).map((u) => u.personNo),
@@ -143,14 +143,14 @@ export class Outbox {
       .all(frameBytes, bytes) as number[]
   }
 
-  newest(limit: number): (WaitingEntry & NewEntry)[] {
+  newest(limit: number): (QueuedWrite & NewEntry)[] {
     return this.#db
       .prepare('SELECT * FROM (SELECT * FROM waiting ORDER BY n DESC LIMIT ?) ORDER BY n')
-      .all(limit) as (WaitingEntry & NewEntry)[]
+      .all(limit) as (QueuedWrite & NewEntry)[]
   }
 
   /** Entries of the people with these ids. @param numbers only those among these */
-  ofPeople(personIds: readonly string[], numbers?: readonly number[]): (WaitingEntry & NewEntry)[] {
+  ofPeople(personIds: readonly string[], numbers?: readonly number[]): (QueuedWrite & NewEntry)[] {
     if (personIds.length === 0) return []
     const listed = 'IN (SELECT value FROM json_each(?))'
     const lists = numbers ? [personIds, numbers] : [personIds]
@@ -158,19 +158,19 @@ export class Outbox {
       .prepare(
         `SELECT * FROM waiting WHERE writer ->> 'person' ${listed} ${numbers ? `AND n ${listed}` : ''} ORDER BY n`,
       )
-      .all(...lists.map((list) => JSON.stringify(list))) as (WaitingEntry & NewEntry)[]
+      .all(...lists.map((list) => JSON.stringify(list))) as (QueuedWrite & NewEntry)[]
   }
 
-  counts(): WaitingCount[] {
+  counts(): QueuedCount[] {
     const sql = 'SELECT personNo, channelNo, count(*) FROM waiting GROUP BY 1, 2'
-    return this.#db.prepare(sql).raw().all() as WaitingCount[]
+    return this.#db.prepare(sql).raw().all() as QueuedCount[]
   }
 
   /** Removes entries that home has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
-  answered(entries: readonly number[]): WaitingEntry[] {
+  answered(entries: readonly number[]): QueuedWrite[] {
     const remove = this.#db.prepare(`DELETE FROM waiting WHERE n = ? RETURNING ${entryColumns}`)
     return this.#db.transaction(() => {
-      const removed = entries.flatMap((n) => remove.all(n) as WaitingEntry[])
+      const removed = entries.flatMap((n) => remove.all(n) as QueuedWrite[])
       this.#db.exec('DELETE FROM voice WHERE personNo NOT IN (SELECT personNo FROM waiting)')
       return removed
     })()
@@ -187,12 +187,12 @@ export class Outbox {
     return this.#db.prepare('SELECT 1 FROM carried WHERE id = ?').get(fileId) !== undefined
   }
 
-  voices(): Voice[] {
-    return this.#db.prepare('SELECT personNo, tokenHash, proof, nonce FROM voice').all() as Voice[]
+  voices(): SessionProof[] {
+    return this.#db.prepare('SELECT personNo, tokenHash, proof, nonce FROM voice').all() as SessionProof[]
   }
 
   /** Somebody has signed out here. */
-  ended({ tokenHash, personNo }: Pick<Voice, 'tokenHash' | 'personNo'>): void {
+  ended({ tokenHash, personNo }: Pick<SessionProof, 'tokenHash' | 'personNo'>): void {
     this.#db
       .prepare('INSERT OR REPLACE INTO ended (tokenHash, personNo) VALUES (?, ?)')
       .run(tokenHash, personNo)
@@ -235,7 +235,7 @@ export class Outbox {
     return this.#db.prepare(sql).raw().all() as [number, number][]
   }
 
-  #keepVoice({ personNo, tokenHash, proof, nonce }: Voice): void {
+  #keepVoice({ personNo, tokenHash, proof, nonce }: SessionProof): void {
     this.#db
       .prepare('INSERT OR REPLACE INTO voice (personNo, tokenHash, proof, nonce) VALUES (?, ?, ?, ?)')
       .run(personNo, tokenHash, proof, nonce)

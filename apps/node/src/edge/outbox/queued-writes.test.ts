@@ -5,7 +5,7 @@ import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import type { MessageCommand } from '../../state/commands.ts'
 import { Outbox } from './outbox.ts'
-import { WaitingEntries, type WaitingEntriesOptions } from './queued-writes.ts'
+import { QueuedWrites, type QueuedWritesOptions } from './queued-writes.ts'
 
 const written = 300
 
@@ -24,7 +24,7 @@ async function site(
   }))
   outbox.keep(entries, [], () => null)
   const said: string[] = []
-  const waiting: WaitingEntries = new WaitingEntries({
+  const waiting: QueuedWrites = new QueuedWrites({
     store: {
       ask: async (name: string, question: never) => {
         if (name === 'answered') return outbox.answered(question)
@@ -36,7 +36,7 @@ async function site(
         }
         return isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit)
       },
-    } as unknown as WaitingEntriesOptions['store'],
+    } as unknown as QueuedWritesOptions['store'],
     clock: systemClock,
     logger: createLogger({ level: 'silent' }),
     onFailure: () => {},

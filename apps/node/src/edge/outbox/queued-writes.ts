@@ -12,18 +12,18 @@ import {
   type MessageCommand,
 } from '../../state/commands.ts'
 import type { Effect, PendingEffect } from '../../state/effects.ts'
-import type { FollowCalls } from '../edge-thread-calls.ts'
+import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import {
   type Answer,
   isMute,
   isRefusal,
   isUndecided,
   putOffMs,
+  type SessionProof,
   unknownWriter,
-  type Voice,
   type Writer,
 } from '../link/protocol.ts'
-import type { Kept, Signed, Skipped, WaitingCount, WaitingEntry } from './outbox.ts'
+import type { Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
 import { unreturnedText } from './undelivered-file.ts'
 import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './write-quota.ts'
 
@@ -38,7 +38,7 @@ export type Answered = (answer: Answer | null) => void
 
 /** What goes home with an entry that has waited. */
 export type Waited = [at: number, proof: string | null, writer: Writer | null]
-export const waitedOf = ({ at, proof, writer }: WaitingEntry): Waited => [
+export const waitedOf = ({ at, proof, writer }: QueuedWrite): Waited => [
   at,
   proof,
   JSON.parse(writer ?? 'null'),
@@ -63,8 +63,8 @@ interface Pass {
 }
 const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, skipped: { people: [], channels: [] } })
 
-export interface WaitingEntriesOptions {
-  store: Pick<ThreadCalls<FollowCalls>, 'ask'>
+export interface QueuedWritesOptions {
+  store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
   clock: Clock
   logger: Logger
   /** Something could not be kept. */
@@ -76,14 +76,14 @@ export interface WaitingEntriesOptions {
   /** The line has carried what it may in an hour: only urgent ones go home. */
   isTextUsedUp: () => boolean
   /** What proves who speaks. */
-  voicesOf: (personNo: number) => readonly Voice[]
+  voicesOf: (personNo: number) => readonly SessionProof[]
   say: (entry: Written, waited: Waited, answered: Answered) => void
   tell: (effects: Effect[], at: number) => void
 }
 
 /** What was written here and has not come home: kept on the disk, and sent in its order when the line is back. */
-export class WaitingEntries {
-  readonly #o: WaitingEntriesOptions
+export class QueuedWrites {
+  readonly #o: QueuedWritesOptions
   /** Queued entries by author number, then by channel number. */
   readonly #counts = new Map<number, Map<number, number>>()
   /**
@@ -101,12 +101,12 @@ export class WaitingEntries {
   #isDueAgain = false
   #atOnce = 100
 
-  constructor(options: WaitingEntriesOptions) {
+  constructor(options: QueuedWritesOptions) {
     this.#o = options
   }
 
   /** So many more are in the outbox. */
-  found(counts: readonly WaitingCount[]): void {
+  found(counts: readonly QueuedCount[]): void {
     for (const count of counts) this.#count(...count)
   }
 
@@ -259,7 +259,7 @@ export class WaitingEntries {
   }
 
   /** Says as many of these as may go now, and moves the pass on. */
-  #sayNext(rows: readonly WaitingEntry[], pass: Pass): Promise<Answer | null>[] {
+  #sayNext(rows: readonly QueuedWrite[], pass: Pass): Promise<Answer | null>[] {
     const { shares, hourBytes, clock } = this.#o
     const { people, channels } = pass.skipped
     const now = clock.monotonic()
@@ -291,7 +291,7 @@ export class WaitingEntries {
    * The author's quota that an entry counts against; null: it must wait. Another author's urgent entry takes it along even over
    * quota, so that no urgent entry waits for somebody else's quota.
    */
-  #quotaOf({ personNo, urgentBy }: WaitingEntry): 'urgent' | 'normal' | null {
+  #quotaOf({ personNo, urgentBy }: QueuedWrite): 'urgent' | 'normal' | null {
     if (urgentBy === undefined) return this.#hasQuota(personNo, false) ? 'normal' : null
     if (urgentBy.includes(personNo) && this.#hasQuota(personNo, true)) return 'urgent'
     const authors = this.#flooding.has(personNo) ? urgentBy.filter((no) => no === personNo) : urgentBy
@@ -336,7 +336,7 @@ export class WaitingEntries {
   }
 
   /** The answer under the number of the entry; null: the line was cut before. */
-  #sayAgain({ n, personNo }: WaitingEntry, entry: Written, waited: Waited): Promise<Answer | null> {
+  #sayAgain({ n, personNo }: QueuedWrite, entry: Written, waited: Waited): Promise<Answer | null> {
     return new Promise((resolve) => {
       this.#o.say(entry, waited, (answer) => {
         if (answer === null) return resolve(null)

@@ -3,7 +3,7 @@ import type { RowReader } from '../../state/authors.ts'
 import { commandTypes } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
 import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
-import type { NewEntry, WaitingEntry } from './outbox.ts'
+import type { NewEntry, QueuedWrite } from './outbox.ts'
 import { targetOf, type Written } from './queued-writes.ts'
 
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
@@ -50,7 +50,7 @@ function revisionOf(state: RowReader, channelNo: number, target: number): Writer
 }
 
 /** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */
-export function asShown(state: RowReader, entry: WaitingEntry): WaitingEntry {
+export function asShown(state: RowReader, entry: QueuedWrite): QueuedWrite {
   if (entry.writer === null) return entry
   const { person, channel } = JSON.parse(entry.writer) as Writer
   const [type, channelNo, personNo, ...rest] = JSON.parse(entry.command) as [

@@ -7,13 +7,13 @@ import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
-import type { FollowCalls } from '../edge-thread-calls.ts'
+import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { Answer } from '../link/protocol.ts'
-import { SaidQueue } from '../link/send-queue.ts'
+import { SendQueue } from '../link/send-queue.ts'
 import { Outbox } from './outbox.ts'
-import { type Answered, WaitingEntries, type WaitingEntriesOptions, type Written } from './queued-writes.ts'
+import { type Answered, QueuedWrites, type QueuedWritesOptions, type Written } from './queued-writes.ts'
 import type { EntryShares } from './write-quota.ts'
-import { NewEntries } from './write-router.ts'
+import { WriteRouter } from './write-router.ts'
 
 const people = [1, 2, 3]
 const logger = createLogger({ level: 'silent' })
@@ -37,12 +37,12 @@ class Site {
   readonly #left = new Map<string, number>()
   readonly #silence = new Set<() => void>()
   readonly #disk: (() => void)[] = []
-  readonly #said = new SaidQueue(() => {})
+  readonly #said = new SendQueue(() => {})
   readonly #questions = new Map<number, Answered>()
   #answers: Answer[] = []
   #asked = 0
-  #waiting!: WaitingEntries
-  #new!: NewEntries
+  #waiting!: QueuedWrites
+  #new!: WriteRouter
 
   constructor() {
     this.#start()
@@ -63,16 +63,16 @@ class Site {
       new Promise((resolve) => this.#disk.push(() => resolve(this.#onDisk(name, question))))
     const both = { shares, clock: systemClock, isLive: () => this.isLive }
     const isUsedUp = () => this.isBounded && this.isUsedUp
-    this.#waiting = new WaitingEntries({
+    this.#waiting = new QueuedWrites({
       ...{ ...both, logger, onFailure: () => {}, voicesOf: () => [] },
       tell: (effects) =>
         this.shown.push(...effects.flatMap((each) => (each.e === 'pending' ? each.clientId : []))),
-      store: { ask } as unknown as WaitingEntriesOptions['store'],
+      store: { ask } as unknown as QueuedWritesOptions['store'],
       hourBytes: () => (this.isBounded ? this.hourBytes : null),
       isTextUsedUp: isUsedUp,
       say: (entry, _, answered) => say(entry, answered),
     })
-    this.#new = new NewEntries({
+    this.#new = new WriteRouter({
       ...{ ...both, say, waiting: this.#waiting, closed: () => null },
       usage: { allowedBytes: () => (this.isBounded ? 1 : null), isUsedUp },
       whenSilent: (onSilence) => {
@@ -173,11 +173,11 @@ class Site {
     if (name === 'answered') return outbox.answered(question)
     if (name === 'peopleAbove') return outbox.peopleAbove(question)
     if (name === 'keep') {
-      const { entries } = question as FollowCalls['keep']['question']
+      const { entries } = question as EdgeThreadCalls['keep']['question']
       const whole = entries.map((entry) => ({ ...entry, writer: null }))
       return outbox.keep(whole, [], () => null)
     }
-    const { after, limit, isUrgent, skipped } = question as FollowCalls['waiting']['question']
+    const { after, limit, isUrgent, skipped } = question as EdgeThreadCalls['waiting']['question']
     return isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped)
   }
 }
@@ -216,7 +216,7 @@ test('regression: an urgent entry that is kept while others go home takes the ea
 
 test('regression: at a gateway an urgent entry beyond its share counts as another message', () => {
   const taken: boolean[] = []
-  const entries = new NewEntries({
+  const entries = new WriteRouter({
     ...{ waiting: null, clock: systemClock, isLive: () => true, closed: () => null },
     ...{ say: () => {}, whenSilent: () => () => {} },
     usage: { allowedBytes: () => 1, isUsedUp: () => false },

@@ -1,23 +1,17 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { noChanges } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
-import type { LineUsage } from '../link/link-usage.ts'
+import type { LinkUsage } from '../link/link-usage.ts'
 import { type Answer, isRefusal } from '../link/protocol.ts'
-import { UnderWay } from './in-flight.ts'
-import {
-  type Answered,
-  isUrgent,
-  type Unanswered,
-  type WaitingEntries,
-  type Written,
-} from './queued-writes.ts'
+import { InFlight } from './in-flight.ts'
+import { type Answered, isUrgent, type QueuedWrites, type Unanswered, type Written } from './queued-writes.ts'
 import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './write-quota.ts'
 
-export interface NewEntriesOptions {
+export interface WriteRouterOptions {
   /** Null: this node keeps nothing. */
-  waiting: Pick<WaitingEntries, 'precedes' | 'keep'> | null
+  waiting: Pick<QueuedWrites, 'precedes' | 'keep'> | null
   shares: EntryShares
-  usage: Pick<LineUsage, 'allowedBytes' | 'isUsedUp'>
+  usage: Pick<LinkUsage, 'allowedBytes' | 'isUsedUp'>
   clock: Pick<Clock, 'now'>
   isLive: () => boolean
   /** Why this node takes nothing any more; null: it does. */
@@ -27,13 +21,13 @@ export interface NewEntriesOptions {
 }
 
 /** Where an entry goes that is written at an edge node: home at once, or into the outbox. No entry overtakes a queued entry of its channel. */
-export class NewEntries {
-  readonly #o: NewEntriesOptions
-  readonly #underWay: UnderWay
+export class WriteRouter {
+  readonly #o: WriteRouterOptions
+  readonly #underWay: InFlight
 
-  constructor(options: NewEntriesOptions) {
+  constructor(options: WriteRouterOptions) {
     this.#o = options
-    this.#underWay = new UnderWay(options.whenSilent)
+    this.#underWay = new InFlight(options.whenSilent)
   }
 
   write(written: Unanswered): void {

@@ -1,21 +1,21 @@
 import type { Effect } from '../../state/effects.ts'
-import { columns, type FollowedKind } from '../link/protocol.ts'
+import { columns, type ReplicatedKind } from '../link/protocol.ts'
 
 /** What a transaction has changed. */
 export class Changed {
   /** The kinds in the order in which memory can read them. */
-  readonly #ids = new Map<FollowedKind | 'branch', Set<string>>(
-    [...(Object.keys(columns) as FollowedKind[]), 'branch' as const].map((kind) => [kind, new Set()]),
+  readonly #ids = new Map<ReplicatedKind | 'branch', Set<string>>(
+    [...(Object.keys(columns) as ReplicatedKind[]), 'branch' as const].map((kind) => [kind, new Set()]),
   )
   readonly more: Effect[] = []
   /** Messages have become stale. */
   hasStale = false
 
-  note(kind: FollowedKind | 'branch', id: string): void {
+  note(kind: ReplicatedKind | 'branch', id: string): void {
     this.#ids.get(kind)?.add(id)
   }
 
-  noteAll(kind: FollowedKind, rows: readonly { id: string }[]): void {
+  noteAll(kind: ReplicatedKind, rows: readonly { id: string }[]): void {
     for (const { id } of rows) this.note(kind, id)
   }
 

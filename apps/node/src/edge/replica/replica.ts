@@ -10,8 +10,8 @@ import { messageKey, seqOf } from '../../state/keys.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import {
   columns,
-  type FollowedKind,
   type Place,
+  type ReplicatedKind,
   type StateFrame,
   type WireBranches,
   type WireEntries,
@@ -26,7 +26,7 @@ import { WantedEntries } from './wanted-entries.ts'
 /** Kinds whose records can be gone; people and channels only when home is set back. */
 const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
 /** What no two records of a kind have at the same time. */
-const unique: { readonly [Kind in FollowedKind]?: string } = {
+const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   node: 'name',
   person: 'name',
   device: 'thumbprint',
@@ -50,7 +50,7 @@ export interface Followed {
  * The state of home as an edge has it: rows are stored as they come, and nothing is decided here. The database has the schema of
  * home's, so that whatever reads it works at both.
  */
-export class FollowedState implements RowReader {
+export class Replica implements RowReader {
   readonly #db: Database.Database
   readonly #statements = new Map<string, Database.Statement>()
   readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
@@ -325,7 +325,7 @@ export class FollowedState implements RowReader {
   }
 
   /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */
-  #makeRoom(kind: FollowedKind, id: string, values: readonly unknown[]): void {
+  #makeRoom(kind: ReplicatedKind, id: string, values: readonly unknown[]): void {
     const column = unique[kind]
     if (column === undefined) return
     const names: readonly string[] = columns[kind]
@@ -477,7 +477,7 @@ export class FollowedState implements RowReader {
 const number = (value: string | number | null | undefined): number | null =>
   value == null ? null : Number(value)
 
-const upsert = (table: FollowedKind, names: readonly string[]): string =>
+const upsert = (table: ReplicatedKind, names: readonly string[]): string =>
   `INSERT INTO "${table}" (${names.map((name) => `"${name}"`).join(', ')}) VALUES (${names.map(() => '?').join(', ')})
    ON CONFLICT (${keySql(table)}) DO UPDATE SET ${names.map((name) => `"${name}" = ${newValue(table, name)}`).join(', ')}`
 

@@ -2,8 +2,8 @@ import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import type { SessionPayload } from '../../state/apply/auth.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
-import { FollowedState } from '../replica/replica.ts'
-import { SiteSessions, type SiteSessionsOptions } from './offline-sessions.ts'
+import { Replica } from '../replica/replica.ts'
+import { OfflineSessions, type OfflineSessionsOptions } from './offline-sessions.ts'
 
 // The fixture: person 1 is the owner; anna is person 2, with device 1.
 const [owner, anna, deviceId] = [idOf('p', 1), idOf('p', 2), idOf('d', 1)]
@@ -14,14 +14,14 @@ test('a site keeps passwords of members alone, and lets them in until its time w
     id: deviceId,
     certificate: { pem: 'pem', serial: '01', expiresAt: 1e15 },
   })
-  const state = new FollowedState(machine.db)
+  const state = new Replica(machine.db)
   state.forgetPasswords()
   for (const personId of [owner, anna]) state.keepPassword({ personId, hash: 'hash' })
   let now = limits.siteSignInMs - 1
   const ask = async (name: string, question: { session: SessionPayload }) =>
     name === 'openSession' ? state.openSession(question.session, now) : state.forgetPasswords()
-  const sessions = new SiteSessions({
-    store: { ask } as SiteSessionsOptions['store'],
+  const sessions = new OfflineSessions({
+    store: { ask } as OfflineSessionsOptions['store'],
     clock: { now: () => now, monotonic: () => now },
     ...{ line: () => ({ isLive: false, since: 0 }), tell: () => {}, ask: async () => null },
   })

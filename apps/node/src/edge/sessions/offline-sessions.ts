@@ -5,11 +5,11 @@ import type { Clock } from '../../platform/clock.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import type { SessionPayload } from '../../state/apply/auth.ts'
 import type { Effect } from '../../state/effects.ts'
-import type { FollowCalls } from '../edge-thread-calls.ts'
+import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import { type Answer, type EdgeFrame, isRefusal } from '../link/protocol.ts'
 
-export interface SiteSessionsOptions {
-  store: Pick<ThreadCalls<FollowCalls>, 'ask'>
+export interface OfflineSessionsOptions {
+  store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
   clock: Clock
   /** How the line to home is, and since when. */
   line: () => { isLive: boolean; since: number | null }
@@ -22,11 +22,11 @@ export interface SiteSessionsOptions {
  * Signing in and out at a site while its line is cut. Sessions that it opens by itself are good there alone, and until the line is back; of
  * others home hears then that they have ended.
  */
-export class SiteSessions {
-  readonly #o: SiteSessionsOptions
+export class OfflineSessions {
+  readonly #o: OfflineSessionsOptions
   readonly #ids = new Set<string>()
 
-  constructor(options: SiteSessionsOptions) {
+  constructor(options: OfflineSessionsOptions) {
     this.#o = options
   }
 

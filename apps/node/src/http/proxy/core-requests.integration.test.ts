@@ -8,17 +8,17 @@ import { createLogger } from '../../platform/logger.ts'
 import { Budgets } from '../../services/budgets/budgets.ts'
 import { LineShares } from '../../services/budgets/line-shares.ts'
 import { startHttp, testToken } from '../http-fixture.ts'
-import { HomeRequests, type HomeRequestsOptions } from './core-requests.ts'
+import { CoreRequests, type CoreRequestsOptions } from './core-requests.ts'
 
 const headers = { authorization: `Bearer ${testToken}` }
 /** The headers of a browser with a session. */
 const signedIn = `Host: localhost\r\nOrigin: https://localhost\r\nCookie: __Host-holdfast=${testToken}`
 
 /** What hands requests on over a line without a bound. */
-function homeAt(connect: HomeRequestsOptions['connect']): HomeRequests {
+function homeAt(connect: CoreRequestsOptions['connect']): CoreRequests {
   const logger = createLogger({ level: 'silent' })
   const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
-  return new HomeRequests({
+  return new CoreRequests({
     connect,
     shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
     isOpen: () => true,
@@ -28,7 +28,7 @@ function homeAt(connect: HomeRequestsOptions['connect']): HomeRequests {
 }
 
 /** The same, to a home that answers so. */
-async function homeThat(answers: RequestListener): Promise<HomeRequests> {
+async function homeThat(answers: RequestListener): Promise<CoreRequests> {
   const answering = createServer(answers)
   await once(answering.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void answering.close().closeAllConnections())

@@ -43,7 +43,7 @@ interface Sent {
   question: (() => string) | null
 }
 
-export interface HomeRequestsOptions {
+export interface CoreRequestsOptions {
   shares: LineShares
   /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
   connect: (about: StreamAbout, meter?: Meter) => Duplex | null
@@ -55,11 +55,11 @@ export interface HomeRequestsOptions {
   onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
 }
 
-export class HomeRequests implements Onward {
-  readonly #o: HomeRequestsOptions
+export class CoreRequests implements Onward {
+  readonly #o: CoreRequestsOptions
   readonly #uploading = new WeakSet<Duplex>()
 
-  constructor(options: HomeRequestsOptions) {
+  constructor(options: CoreRequestsOptions) {
     this.#o = options
   }
 

@@ -14,7 +14,7 @@ import { LineShares, underWay } from '../../services/budgets/line-shares.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { browser, startHttp, testConfig, testToken, upgradeStatus } from '../http-fixture.ts'
-import { HomeRequests } from './core-requests.ts'
+import { CoreRequests } from './core-requests.ts'
 import { ServiceRequests } from './service-requests.ts'
 
 const json = { 'content-type': 'application/json' }
@@ -39,7 +39,7 @@ async function start(to: 'home' | 'another process', overrides: Partial<HttpDepe
   await once(answering.listen(socketPath), 'listening')
   const logger = createLogger({ level: 'silent' })
   const budgets = new Budgets({ clock: new TestClock(), logger, factorOf: () => 1 })
-  const home = new HomeRequests({
+  const home = new CoreRequests({
     connect: () => connect(socketPath),
     shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
     isOpen: () => true,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { WebSocket } from 'ws'
-import { LinePeers } from '../../edge/link/link-peers.ts'
+import { LinkPeers } from '../../edge/link/link-peers.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { FacilityTime } from '../facility-time.ts'
@@ -64,7 +64,7 @@ export class BesideLog implements Log {
   readonly revision = 0
   readonly stages = new StageTimes()
   /** The process that owns the log, with which this one shares who is there. */
-  readonly peers = new LinePeers((kind, payload) => this.#say({ t: 'tell', kind, payload }))
+  readonly peers = new LinkPeers((kind, payload) => this.#say({ t: 'tell', kind, payload }))
   readonly #socket: WebSocket
   readonly #clock: FacilityTime
   readonly #onGone: () => void

@@ -1,5 +1,5 @@
 import type { Authority } from '../../data/authority.ts'
-import type { FollowLog } from '../../edge/edge-log.ts'
+import type { EdgeLog } from '../../edge/edge-log.ts'
 import { hashToken } from '../../trust/tokens.ts'
 
 export interface SignedIn {
@@ -15,7 +15,7 @@ export interface SignedIn {
  */
 export async function keepSignIn(
   { directory, passwords }: Pick<Authority, 'directory' | 'passwords'>,
-  site: Pick<FollowLog, 'find' | 'keepPassword'>,
+  site: Pick<EdgeLog, 'find' | 'keepPassword'>,
   { personId, password, token }: SignedIn,
 ): Promise<void> {
   // The line may be cut before the session is first used.

@@ -3,7 +3,7 @@ import { hostOf } from '@holdfast/api/contract/domain'
 import { type EdgeCertify, edgeNames } from '@holdfast/api/contract/edges'
 import type { Authority } from '../../data/authority.ts'
 import type { HomePlace } from '../../data/home-place.ts'
-import type { FollowLog } from '../../edge/edge-log.ts'
+import type { EdgeLog } from '../../edge/edge-log.ts'
 import { caChangeOf, knownNames } from '../../state/ca-change.ts'
 import { allNodesKnow } from '../../state/present-rules.ts'
 import { createKeyPair } from '../../trust/ca.ts'
@@ -24,17 +24,13 @@ export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNam
 /** The certificate with which an edge node serves its clients: home issues it, and the next one before it ends. */
 export class EdgeTrust {
   readonly #core: Pick<Authority, 'folder' | 'directory'>
-  readonly #log: Pick<FollowLog, 'certify'>
+  readonly #log: Pick<EdgeLog, 'certify'>
   readonly #home: HomePlace
   /** What home has answered to since the start: it leaves out names that are taken. */
   #asked = ''
   #wasOverlap = false
 
-  constructor(
-    core: Pick<Authority, 'folder' | 'directory'>,
-    log: Pick<FollowLog, 'certify'>,
-    home: HomePlace,
-  ) {
+  constructor(core: Pick<Authority, 'folder' | 'directory'>, log: Pick<EdgeLog, 'certify'>, home: HomePlace) {
     this.#core = core
     this.#log = log
     this.#home = home

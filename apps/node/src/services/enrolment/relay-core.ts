@@ -8,7 +8,7 @@ import { writePrivately } from '../../trust/private-files.ts'
 export type RelayPlace = HomePlace & { relay: HomeNodes }
 
 /** What a relay knows of home, and keeps for its next start: where the nodes are, and by which CA it knows them. */
-export class RelayHome {
+export class RelayCore {
   readonly name = 'home'
   readonly #host: Pick<Host, 'folder' | 'values' | 'logger'>
   #place: RelayPlace

@@ -2,7 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Part } from '../../data/part.ts'
-import type { FollowLog } from '../../edge/edge-log.ts'
+import type { EdgeLog } from '../../edge/edge-log.ts'
 import type { Logger } from '../../platform/logger.ts'
 import {
   type Call,
@@ -90,7 +90,7 @@ export class EdgeCalls {
 /** The edge node's end. List it after the parts that define operations. */
 export function edgeCallsPart(
   { nodeCalls, logger }: { nodeCalls: Pick<NodeCalls, 'answer'>; logger: Logger },
-  log: Pick<FollowLog, 'peers' | 'replier'>,
+  log: Pick<EdgeLog, 'peers' | 'replier'>,
 ): Part {
   let isRunning = false
   log.peers.on(callKind, (payload) => {

@@ -1,7 +1,7 @@
 /** Clients that gateways and other processes serve for a node: these tell it, and its overview counts them. */
 import * as z from 'zod'
 import type { Part } from '../../data/part.ts'
-import type { LinePeers } from '../../edge/link/link-peers.ts'
+import type { LinkPeers } from '../../edge/link/link-peers.ts'
 import type { Clock } from '../../platform/clock.ts'
 
 export const loadKind = 'load'
@@ -14,7 +14,7 @@ const loadSchema = z.object({ connections: z.uint32(), deliveries: z.uint32(), m
 type Load = z.output<typeof loadSchema>
 
 /** Tells while there is something to tell. @param totals with the counts since the start */
-export function loadTeller(node: Pick<LinePeers, 'send'>, totals: () => Load): Part {
+export function loadTeller(node: Pick<LinkPeers, 'send'>, totals: () => Load): Part {
   let timer: NodeJS.Timeout | undefined
   let last: Load = { connections: 0, deliveries: 0, messages: 0 }
   const tell = () => {

@@ -16,7 +16,7 @@ import {
 } from '../../log/beside/protocol.ts'
 import type { Commit } from '../../log/log.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { watchLine } from '../edges/link/link-watch.ts'
+import { watchLink } from '../edges/link/link-watch.ts'
 import { ProcessLink, type ProcessLinkOptions } from './process-link.ts'
 
 /** So long requests wait for a process that starts with this one or at its word, and for one that died, looking so often. */
@@ -150,7 +150,7 @@ export class Processes implements Part {
       this.#hearing(socket, (message) => link.heard(message)),
     )
     // One that hangs is missing, too.
-    watchLine(socket, this.#o.clock)
+    watchLink(socket, this.#o.clock)
     socket.once('close', (code) => {
       this.#links.delete(socket)
       this.#expect(services, backWithinMs[code] ?? 0)

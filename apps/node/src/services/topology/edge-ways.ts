@@ -1,5 +1,5 @@
 import type { Part } from '../../data/part.ts'
-import type { LinePeers } from '../../edge/link/link-peers.ts'
+import type { LinkPeers } from '../../edge/link/link-peers.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { type Addressed, PathTests, type Way, waysToMembers } from './path-tests.ts'
@@ -10,7 +10,7 @@ export interface EdgeWaysOptions {
   kind: 'edge' | 'relay'
   /** The line home. */
   line: {
-    peers: Pick<LinePeers, 'send' | 'on' | 'onStale'>
+    peers: Pick<LinkPeers, 'send' | 'on' | 'onStale'>
     state: { isLive: boolean; url: string; waiting: number }
   }
   /** The nodes at home. */

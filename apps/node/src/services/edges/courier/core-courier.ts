@@ -8,7 +8,7 @@ import { notRoot, takeProof } from '../../../trust/local-proof.ts'
 import type { Edges } from '../registry/edges.ts'
 
 /** Home's part of a courier: takes in the file of an edge node, and puts the answer in its place. */
-export function homeCourier(
+export function coreCourier(
   { folder, logger, disk }: Pick<Authority, 'folder' | 'logger' | 'disk'>,
   edges: Edges,
 ): CourierApi {

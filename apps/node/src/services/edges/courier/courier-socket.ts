@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { EdgeFrame, HomeFrame, Place, StateFrame } from '../../../edge/link/protocol.ts'
-import type { EdgeLine, EdgeSocket } from '../link/edge-link.ts'
+import type { CoreFrame, EdgeFrame, Place, StateFrame } from '../../../edge/link/protocol.ts'
+import type { EdgeLink, EdgeSocket } from '../link/edge-link.ts'
 
 /** Frames that wait for the file. */
 const mostFrames = 8
@@ -10,13 +10,13 @@ const mostFrames = 8
 const lastQuestion = -1
 
 /** Takes the place of an edge node's socket, for frames that somebody carries in a file. */
-export class CarriedSocket extends EventEmitter implements EdgeSocket {
+export class CourierSocket extends EventEmitter implements EdgeSocket {
   /** It carries as much as comes. */
   readonly bytesWritten = 0
   readonly frames = new PassThrough({ objectMode: true, highWaterMark: mostFrames })
 
   send(text: string | Uint8Array, _options: object, sent: () => void): void {
-    const frame = JSON.parse(String(text)) as HomeFrame
+    const frame = JSON.parse(String(text)) as CoreFrame
     if (frame.t === 'state') this.frames.write(frame, () => sent())
     else sent()
   }
@@ -41,7 +41,7 @@ export class CarriedSocket extends EventEmitter implements EdgeSocket {
 
 /** Does what the edge node says, and yields what it lacks up to `index` at least, with the answers. */
 export async function* carry(
-  { line, socket }: { line: EdgeLine; socket: CarriedSocket },
+  { line, socket }: { line: EdgeLink; socket: CourierSocket },
   { place, said, index }: { place: Place; said: AsyncIterable<EdgeFrame>; index: number },
 ): AsyncGenerator<StateFrame> {
   let unanswered = 0

@@ -5,8 +5,8 @@ import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations } from '../../messages/conversations.ts'
-import { Speakers } from '../inbound/forwarded-writes.ts'
-import { takeLeft } from './removed-node.ts'
+import { ForwardedWrites } from '../inbound/forwarded-writes.ts'
+import { returnQueueOfRemoved } from './removed-node.ts'
 
 // The fixture: anna is person 2, and in channel 1 of two.
 const anna = idOf('p', 2)
@@ -28,7 +28,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
   }
   const setAside: LeftMessage[] = []
   const ended: string[] = []
-  const speakers = new Speakers({
+  const speakers = new ForwardedWrites({
     ...{ edge: 1, remote: 'courier', directory, log: { admit: () => {} } },
     ...{ has: () => false, isRemoved: true, noteShown: async () => {} },
     endSession: async ({ id }) => void ended.push(id),
@@ -60,7 +60,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     yield { t: 'end', n: 0, tokenHash: 't9' }
   }
   const answers: Answer[] = []
-  for await (const frame of takeLeft(speakers, said())) answers.push(...(frame.answers ?? []))
+  for await (const frame of returnQueueOfRemoved(speakers, said())) answers.push(...(frame.answers ?? []))
   expect(answers.map(([n, code]) => [n, code])).toEqual([
     [1, 'forbidden'],
     [2, 'unauthenticated'],

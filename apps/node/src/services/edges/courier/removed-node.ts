@@ -1,15 +1,15 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Answer, EdgeFrame, StateFrame } from '../../../edge/link/protocol.ts'
 import type { Settled } from '../../messages/conversations.ts'
-import { isForNow, type Speakers, type WaitedEntry } from '../inbound/forwarded-writes.ts'
+import { type ForwardedWrites, isForNow, type WaitedEntry } from '../inbound/forwarded-writes.ts'
 
 /**
  * What still waited at an edge node when it was removed, and was carried here: it is set aside for those who wrote it, who post it or not.
  * The edge node gets answers, and nothing new.
  * @throws HoldfastError when it cannot be kept now; taken in again, nothing is doubled
  */
-export async function* takeLeft(
-  speakers: Speakers,
+export async function* returnQueueOfRemoved(
+  speakers: ForwardedWrites,
   said: AsyncIterable<EdgeFrame>,
 ): AsyncGenerator<StateFrame> {
   for await (const frame of said) {
@@ -29,7 +29,7 @@ export async function* takeLeft(
 
 /** A refusal, unless the entry had come home before. */
 const answerTo = (
-  speakers: Speakers,
+  speakers: ForwardedWrites,
   { n, command }: { n: number; command: unknown },
   waited: WaitedEntry,
 ): Promise<Answer> =>

@@ -19,7 +19,7 @@ export interface LackingEntriesOptions {
 }
 
 /** How far one edge node has the channels that it gets, and whose entries go next. Channels are named by their numbers. */
-export class LackingEntries {
+export class ChannelCursors {
   readonly #o: LackingEntriesOptions
   /** The newest entry that it has of each. */
   readonly #heads = new Map<number, number>()

@@ -3,7 +3,7 @@ import type Database from 'better-sqlite3'
 import {
   columns,
   entryNameSql,
-  type FollowedKind,
+  type ReplicatedKind,
   type WireBranches,
   type WireEntries,
   type WireEntry,
@@ -33,11 +33,11 @@ const kinds = [
   'session',
   'channel',
   'set_aside',
-] as const satisfies FollowedKind[]
+] as const satisfies ReplicatedKind[]
 
 /** A record that changed; `messages` names rows of messages by their keys, `FIRST-LAST`. */
 export interface Change {
-  kind: FollowedKind | 'messages'
+  kind: ReplicatedKind | 'messages'
   id: string
 }
 
@@ -63,7 +63,7 @@ export class Feed {
   readonly #revision: Database.Statement
   readonly #urgent: Database.Statement
   readonly #through: Database.Statement
-  readonly #rows: { [Kind in FollowedKind]: Database.Statement }
+  readonly #rows: { [Kind in ReplicatedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
     this.#db = db
@@ -97,7 +97,7 @@ export class Feed {
     this.#through = db
       .prepare('SELECT key FROM message WHERE key > ? AND key <= ? AND edge = ? ORDER BY key DESC LIMIT 1')
       .pluck()
-    const row = (kind: FollowedKind) =>
+    const row = (kind: ReplicatedKind) =>
       db
         .prepare(
           `SELECT ${columns[kind].map((name) => `"${name}"`).join(', ')} FROM "${kind}" WHERE ${hasKeySql(kind)}`,
@@ -150,7 +150,7 @@ export class Feed {
   /** All records, and the entries that were changed: an edge may have them as they were. */
   everything(): Change[] {
     const { settings, nodes, people, channels } = this.#directory
-    const of = (kind: FollowedKind, ids: Iterable<string>) => [...ids].map((id) => ({ kind, id }))
+    const of = (kind: ReplicatedKind, ids: Iterable<string>) => [...ids].map((id) => ({ kind, id }))
     return [
       ...of('setting', settings.keys()),
       ...of('node', nodes.keys()),
@@ -183,7 +183,7 @@ export class Feed {
   }
 
   /** A record as it is now, or that it is gone; null: it does not leave home. */
-  record(kind: FollowedKind, id: string): WireRecord | null {
+  record(kind: ReplicatedKind, id: string): WireRecord | null {
     if (kind === 'setting' && !openSettings.has(id)) return null
     const values = this.#rows[kind].get(...keyOf(kind, id)) as unknown[] | undefined
     if (values === undefined) return ['gone', kind, id]

@@ -5,13 +5,13 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import type { StateFrame } from '../../../edge/link/protocol.ts'
-import { FollowedState } from '../../../edge/replica/replica.ts'
+import { Replica } from '../../../edge/replica/replica.ts'
 import { beginRun } from '../../../state/branches.ts'
 import { idOf, owner, TestMachine } from '../../../state/machine-fixture.ts'
 import type { Payer } from '../../budgets/line-shares.ts'
 import { placeSchema } from '../link/link-handshake.ts'
 import { Feed } from './feed.ts'
-import { Follower } from './replicator.ts'
+import { Replicator } from './replicator.ts'
 
 const edgeId = idOf('e', 1)
 /** By their numbers. Only Anna is of the site's group. */
@@ -26,7 +26,7 @@ const mostFrames = 2000
 class Site implements Disposable {
   readonly home = new TestMachine().setUp().populate()
   readonly edge = new TestMachine()
-  readonly state = new FollowedState(this.edge.db)
+  readonly state = new Replica(this.edge.db)
   isBounded = true
   isTextUsedUp = false
   room = 100_000
@@ -39,7 +39,7 @@ class Site implements Disposable {
   bytes = 0
   /** Questions of this line without an answer. */
   readonly asked = new Set<number>()
-  #follower: Follower | null = null
+  #follower: Replicator | null = null
   #parts: StateFrame[] = []
   #now = 10_000
 
@@ -124,10 +124,10 @@ class Site implements Disposable {
     return new Map(this.state.place().heads).get(no) ?? 0
   }
 
-  #connect(): Follower {
+  #connect(): Replicator {
     const { machine, db } = this.home
     const left = (payer: Payer) => this.shares.get(payer) ?? this.shares.get('others') ?? 0
-    this.#follower = new Follower({
+    this.#follower = new Replicator({
       ...{ edgeId, feed: new Feed(db, machine.directory), log: machine, directory: machine.directory },
       ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
       isTextUsedUp: () => this.isBounded && this.isTextUsedUp,
@@ -436,7 +436,7 @@ test('regression: a long past that waits for its share does not keep another one
   const takes = (payer: Payer) => {
     isUsedUp ||= payer === 'past'
   }
-  const follower = new Follower({
+  const follower = new Replicator({
     ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
     shares: { isBounded: () => true, isScarce: () => false, isOver: () => isUsedUp, takes },

@@ -1,17 +1,17 @@
 import { lineClasses } from '@holdfast/api/contract/edges'
 import type { Place, StateFrame } from '../../../edge/link/protocol.ts'
-import { FollowedState } from '../../../edge/replica/replica.ts'
+import { Replica } from '../../../edge/replica/replica.ts'
 import type { Effect } from '../../../state/effects.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { Feed } from './feed.ts'
-import { Follower } from './replicator.ts'
+import { Replicator } from './replicator.ts'
 
 export const edgeId = idOf('e', 1)
 
 /** An edge whose line can be cut between any two frames. */
 export class TestEdge implements Disposable {
   readonly machine = new TestMachine()
-  readonly state = new FollowedState(this.machine.db)
+  readonly state = new Replica(this.machine.db)
   home: TestMachine
   /** Bytes that a frame may take on the line. */
   room = 100_000
@@ -19,7 +19,7 @@ export class TestEdge implements Disposable {
   share: number | null = null
   /** Commits that the core's database has and its main thread has not heard of yet. */
   unheard = 0
-  #follower: Follower | null = null
+  #follower: Replicator | null = null
   #parts: StateFrame[] = []
 
   constructor(home: TestMachine) {
@@ -31,7 +31,7 @@ export class TestEdge implements Disposable {
     const { machine, db } = this.home
     if (this.#follower === null) {
       const heard = () => machine.index - this.unheard
-      this.#follower = new Follower({
+      this.#follower = new Replicator({
         edgeId,
         feed: new Feed(db, machine.directory),
         log: {
@@ -65,7 +65,7 @@ export class TestEdge implements Disposable {
     return false
   }
 
-  #next(follower: Follower): StateFrame | null {
+  #next(follower: Replicator): StateFrame | null {
     for (const kind of lineClasses) {
       const frame = follower.next(kind, this.room)
       if (frame !== null) return frame

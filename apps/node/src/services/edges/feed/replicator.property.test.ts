@@ -3,17 +3,17 @@ import type { LineClass } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
-import { columns, type FollowedKind } from '../../../edge/link/protocol.ts'
+import { columns, type ReplicatedKind } from '../../../edge/link/protocol.ts'
 import { beginRun } from '../../../state/branches.ts'
 import { sensibleCommand } from '../../../state/command-fixture.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { idOf, storedDirectory, TestMachine } from '../../../state/machine-fixture.ts'
 import { Feed } from './feed.ts'
-import { Follower } from './replicator.ts'
+import { Replicator } from './replicator.ts'
 import { edgeId, TestEdge } from './replicator-fixture.ts'
 
 const rows = ({ db }: TestMachine, sql: string) => db.prepare(sql).raw().all()
-const select = (kind: FollowedKind, except: readonly string[] = []) =>
+const select = (kind: ReplicatedKind, except: readonly string[] = []) =>
   `SELECT ${columns[kind]
     .filter((name) => !except.includes(name))
     .map((name) => `"${name}"`)
@@ -303,7 +303,7 @@ test('regression: on a narrow line channels take turns, and an urgent entry brin
     ...{ channels: null, days: null },
   })
   const { machine } = home
-  const follower = new Follower({
+  const follower = new Replicator({
     ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
   })
@@ -331,7 +331,7 @@ test('what is urgent leaves first, and the rest waits when its hour is used up',
   })
   const { machine } = home
   let isTextUsedUp = false
-  const follower = new Follower({
+  const follower = new Replicator({
     ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => isTextUsedUp },
   })

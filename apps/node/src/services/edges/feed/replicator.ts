@@ -17,7 +17,7 @@ import { keyOf } from '../../../state/record-key.ts'
 import type { DeliveryShares } from '../../budgets/line-shares.ts'
 import type { LostAtEdge } from '../../messages/lost-entries.ts'
 import { isInScope } from '../registry/scope.ts'
-import { LackingEntries } from './channel-cursors.ts'
+import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
@@ -42,7 +42,7 @@ type Beginning =
   /** Nothing of its past came on an earlier line. What is urgent behind `old` still is. */
   | { as: 'past'; old: number }
 
-export interface FollowerOptions {
+export interface ReplicatorOptions {
   edgeId: string
   feed: Feed
   log: Pick<Log, 'index'>
@@ -62,14 +62,14 @@ export interface FollowerOptions {
  * What one edge node lacks. It is read whenever a frame can leave, so changes gather on a slow line, and a live edge, one that
  * was cut off and a new one are served alike.
  */
-export class Follower {
+export class Replicator {
   /** The edge node's heads when the link opened, by channel number. */
   firstHeads: ReadonlyMap<number, number> = new Map()
-  readonly #o: FollowerOptions
+  readonly #o: ReplicatorOptions
   /** The site's users, who have a session there or can sign in during an outage; and the people whose devices it has. */
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
-  readonly #entries: LackingEntries
+  readonly #entries: ChannelCursors
   /** By the numbers of channels, until they begin. */
   readonly #beginnings = new Map<number, Beginning>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -92,9 +92,9 @@ export class Follower {
   #first: Pick<StateFrame, 'all' | 'branches' | 'back' | 'edgeNo' | 'records'> = {}
   #isLive = false
 
-  constructor(options: FollowerOptions) {
+  constructor(options: ReplicatorOptions) {
     this.#o = options
-    this.#entries = new LackingEntries({ ...options, edgeNo: this.edge?.no })
+    this.#entries = new ChannelCursors({ ...options, edgeNo: this.edge?.no })
   }
 
   /** Undefined once it was removed. */

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { FollowedState } from '../../../edge/replica/replica.ts'
+import { Replica } from '../../../edge/replica/replica.ts'
 import { beginRun } from '../../../state/branches.ts'
 import { idOf, storedDirectory, TestMachine } from '../../../state/machine-fixture.ts'
 import type { LostAtEdge } from '../../messages/lost-entries.ts'
 import { Feed } from './feed.ts'
-import { Follower } from './replicator.ts'
+import { Replicator } from './replicator.ts'
 
 const [edgeId, channel, dayMs] = [idOf('e', 1), idOf('c', 1), 86_400_000]
 
@@ -32,11 +32,11 @@ function facility() {
   earlier.db.close()
   writeFileSync(earlier.file, home.db.serialize())
   earlier.restart()
-  const state = new FollowedState(edge.db)
+  const state = new Replica(edge.db)
   /** @returns what home has learned to be lost */
   function follow({ db, machine: log }: TestMachine): LostAtEdge[] {
     const [{ directory }, lost] = [log, [] as LostAtEdge[]]
-    const follower = new Follower({
+    const follower = new Replicator({
       ...{
         edgeId,
         feed: new Feed(db, directory),

@@ -9,29 +9,32 @@ import { systemActor } from '../../../state/commands.ts'
 import type { EdgeRecord } from '../../../state/directory.ts'
 import { messageKey } from '../../../state/keys.ts'
 import type { Budgets } from '../../budgets/budgets.ts'
-import { Speakers, type SpeakersOptions } from './forwarded-writes.ts'
+import { ForwardedWrites, type ForwardedWritesOptions } from './forwarded-writes.ts'
 
-interface Home extends Pick<SpeakersOptions, 'directory' | 'log' | 'clock' | 'sessions' | 'conversations'> {
+interface Home
+  extends Pick<ForwardedWritesOptions, 'directory' | 'log' | 'clock' | 'sessions' | 'conversations'> {
   db: Database.Database
   proposer: Proposer
   budgets: Pick<Budgets, 'note'>
 }
 
 /** The speakers of one line or courier, with what they read from the state and write into it. */
-export function speakersAt(
+export function forwardedWritesFor(
   { db, directory, log, clock, sessions, conversations, proposer, budgets }: Home,
   edge: Pick<EdgeRecord, 'id' | 'no' | 'name'>,
   {
     remote,
     has = () => false,
     ...more
-  }: { remote: string } & Partial<Pick<SpeakersOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>>,
-): Speakers {
+  }: { remote: string } & Partial<
+    Pick<ForwardedWritesOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>
+  >,
+): ForwardedWrites {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
   const name = db.prepare<[number], string>(entryNameSql).pluck()
   let hasUnknown = false
-  return new Speakers({
+  return new ForwardedWrites({
     edge: edge.no,
     remote,
     log,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Settled } from '../../messages/conversations.ts'
-import { Speakers } from './forwarded-writes.ts'
+import { ForwardedWrites } from './forwarded-writes.ts'
 
 // The fixture: anna is person 2, with device 1, and in channel 1.
 const [anna, device] = [idOf('p', 2), idOf('d', 1)]
@@ -25,7 +25,7 @@ test.each([
     const conversations = {
       send: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
     }
-    const speakers = new Speakers({
+    const speakers = new ForwardedWrites({
       ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },
       sessions: sessions as unknown as SessionGuard,
       conversations: conversations as unknown as Conversations,
@@ -63,7 +63,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
   }
   const setAside: string[] = []
-  const speakers = new Speakers({
+  const speakers = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
     ...{
       has: (no) => no === 1,

@@ -3,7 +3,7 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
 import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
-import { unknownWriter, type Voice, type Writer } from '../../../edge/link/protocol.ts'
+import { type SessionProof, unknownWriter, type Writer } from '../../../edge/link/protocol.ts'
 import { targetOf } from '../../../edge/outbox/queued-writes.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -28,7 +28,7 @@ const dayMs = 86_400_000
 /** Whether home may take the same entry later: nothing of it is decided. */
 export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
 
-export interface SpeakersOptions {
+export interface ForwardedWritesOptions {
   /** Number of the edge node. */
   edge: number
   remote: string
@@ -85,16 +85,16 @@ interface Speaker {
  * For whom an edge node may speak. It is never believed: of each person it has to show what only their own client can have told it,
  * and what they write passes the checks that a client here would meet.
  */
-export class Speakers {
-  readonly #o: SpeakersOptions
+export class ForwardedWrites {
+  readonly #o: ForwardedWritesOptions
   readonly #speakers = new Map<number, Speaker>()
 
-  constructor(options: SpeakersOptions) {
+  constructor(options: ForwardedWritesOptions) {
     this.#o = options
   }
 
   /** @throws HoldfastError why nobody can speak by what was shown */
-  async show({ tokenHash, proof, nonce }: Omit<Voice, 'personNo'>): Promise<void> {
+  async show({ tokenHash, proof, nonce }: Omit<SessionProof, 'personNo'>): Promise<void> {
     const { sessions, noteShown, remote } = this.#o
     let session: SessionRecord
     try {

@@ -15,7 +15,7 @@ import type { SessionGuard } from '../../auth/session-guard.ts'
 import { Conversations, type ConversationsOptions } from '../../messages/conversations.ts'
 import { Feed } from '../feed/feed.ts'
 import { edgeId, TestEdge } from '../feed/replicator-fixture.ts'
-import { Speakers } from './forwarded-writes.ts'
+import { ForwardedWrites } from './forwarded-writes.ts'
 
 const [anna, ben] = [2, 3]
 /** Anna's message in channel 1. */
@@ -54,7 +54,7 @@ async function startSite() {
   }
   const undelivered: LeftMessage[] = []
   const feed = new Feed(core.db, directory)
-  const speakers = new Speakers({
+  const speakers = new ForwardedWrites({
     ...{ edge: directory.edges.get(edgeId)?.no ?? 0, remote: '', directory, log, conversations },
     ...{ clock: { now: () => 0 }, has: () => true, wasThere: () => true, wasSetAside: () => false },
     ...{ noteShown: async () => {}, endSession: async () => {} },

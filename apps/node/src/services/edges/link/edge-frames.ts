@@ -52,7 +52,7 @@ export const spoken = z.discriminatedUnion('t', [
 ])
 
 /** A frame of the edge node; null: it is none. */
-export function spokenIn(text: string): EdgeFrame | null {
+export function parseEdgeFrame(text: string): EdgeFrame | null {
   const frame = spoken.safeParse(parseJson(text))
   return frame.success ? (frame.data as EdgeFrame) : null
 }

@@ -2,8 +2,8 @@ import { shares } from '@holdfast/api/contract/budgets'
 import { lineSettings } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test } from 'vitest'
-import { LineStreams } from '../../../edge/link/link-streams.ts'
-import { LineUsage } from '../../../edge/link/link-usage.ts'
+import { LinkStreams } from '../../../edge/link/link-streams.ts'
+import { LinkUsage } from '../../../edge/link/link-usage.ts'
 import {
   type Answer,
   type EdgeFrame,
@@ -20,11 +20,11 @@ import { TestClock } from '../../../trust/clock-fixture.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import { Budgets } from '../../budgets/budgets.ts'
 import { Conversations, type ConversationsOptions } from '../../messages/conversations.ts'
-import { CarriedSocket, carry } from '../courier/courier-socket.ts'
+import { CourierSocket, carry } from '../courier/courier-socket.ts'
 import { Feed } from '../feed/feed.ts'
-import { Follower } from '../feed/replicator.ts'
-import { speakersAt } from '../inbound/forwarded-writes-for.ts'
-import { EdgeLine } from './edge-link.ts'
+import { Replicator } from '../feed/replicator.ts'
+import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
+import { EdgeLink } from './edge-link.ts'
 
 // The fixture: anna is person 2, with session 1. She may write into channel 1, and into channel 3 only as staff.
 const anna = { id: idOf('p', 2), name: 'anna', remote: '' }
@@ -63,16 +63,16 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     writtenAt: number | null = 5,
     writer: Writer | null = null,
   ): Promise<Answer[]> {
-    const [socket, settings] = [new CarriedSocket(), () => lineSettings.parse({})]
-    const follower = new Follower({
+    const [socket, settings] = [new CourierSocket(), () => lineSettings.parse({})]
+    const follower = new Replicator({
       ...{ edgeId: edge.id, feed: new Feed(db, directory), log, directory, clock, version: '1' },
       // Then answers do not wait for their entries.
       isTextUsedUp: () => true,
     })
-    const line = new EdgeLine({
+    const line = new EdgeLink({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
-      ...{ streams: new LineStreams({ wake: () => {} }), usage: new LineUsage(clock, settings) },
-      speakers: speakersAt(home, edge, { remote: '', has: () => true, isGateway }),
+      ...{ streams: new LinkStreams({ wake: () => {} }), usage: new LinkUsage(clock, settings) },
+      speakers: forwardedWritesFor(home, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }

@@ -7,16 +7,16 @@ import {
 } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
-import type { LineStreams } from '../../../edge/link/link-streams.ts'
-import type { LineUsage } from '../../../edge/link/link-usage.ts'
-import { type LineSocket, PacedLine } from '../../../edge/link/paced-link.ts'
-import type { Answer, EdgeFrame, HomeFrame, Place, TellFrame } from '../../../edge/link/protocol.ts'
+import type { LinkStreams } from '../../../edge/link/link-streams.ts'
+import type { LinkUsage } from '../../../edge/link/link-usage.ts'
+import { type LineSocket, PacedLink } from '../../../edge/link/paced-link.ts'
+import type { Answer, CoreFrame, EdgeFrame, Place, TellFrame } from '../../../edge/link/protocol.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Settled } from '../../messages/conversations.ts'
-import type { About, Follower } from '../feed/replicator.ts'
-import type { Speakers } from '../inbound/forwarded-writes.ts'
+import type { About, Replicator } from '../feed/replicator.ts'
+import type { ForwardedWrites } from '../inbound/forwarded-writes.ts'
 
 /** Frames of the edge that wait, before nothing more is read from its socket. */
 const mostIncoming = 100
@@ -31,27 +31,27 @@ export interface EdgeSocket extends LineSocket {
   close(code?: number, reason?: string): void
 }
 
-export interface EdgeLineOptions {
+export interface EdgeLinkOptions {
   socket: EdgeSocket
   /** Counts what was written into the connection. */
   wire: { readonly bytesWritten: number }
-  streams: LineStreams
-  usage: LineUsage
+  streams: LinkStreams
+  usage: LinkUsage
   settings: () => LineSettings
   clock: Pick<Clock, 'monotonic'>
-  follower: Follower
-  speakers: Speakers
+  follower: Replicator
+  speakers: ForwardedWrites
   log: Pick<Log, 'readIndex'>
   certify: (request: EdgeCertify) => Promise<EdgeCertificate>
   logger: Logger
 }
 
 /** Home's end of the line to one edge node: frames go out one after the other, and come in so. */
-export class EdgeLine {
-  readonly follower: Follower
-  readonly speakers: Speakers
-  readonly #o: EdgeLineOptions
-  readonly #paced: PacedLine
+export class EdgeLink {
+  readonly follower: Replicator
+  readonly speakers: ForwardedWrites
+  readonly #o: EdgeLinkOptions
+  readonly #paced: PacedLink
   /** What the edge node goes by until it hears something else. */
   #toldSettings = JSON.stringify(lineSettings.parse({}))
   readonly #told: TellFrame[] = []
@@ -59,13 +59,13 @@ export class EdgeLine {
   #isTaking = false
   #isOpen = true
 
-  constructor(options: EdgeLineOptions) {
+  constructor(options: EdgeLinkOptions) {
     this.#o = options
     this.follower = options.follower
     this.speakers = options.speakers
     const own = { next: (kind: LineClass) => text(this.#next(kind)) }
     const state = { next: (kind: LineClass, room: number) => text(this.#nextState(kind, room)) }
-    this.#paced = new PacedLine({ ...options, sources: [own, state, options.streams] })
+    this.#paced = new PacedLink({ ...options, sources: [own, state, options.streams] })
     options.socket.once('close', () => {
       this.#isOpen = false
       options.streams.cut()
@@ -88,7 +88,7 @@ export class EdgeLine {
     this.wake()
   }
 
-  #next(kind: LineClass): HomeFrame | null {
+  #next(kind: LineClass): CoreFrame | null {
     if (kind === 'marks') return this.#told.shift() ?? null
     const settings = this.#o.settings()
     const known = JSON.stringify(settings)
@@ -98,7 +98,7 @@ export class EdgeLine {
   }
 
   /** A line may outlast the database of a node that stops. */
-  #nextState(kind: LineClass, room: number): HomeFrame | null {
+  #nextState(kind: LineClass, room: number): CoreFrame | null {
     try {
       return this.#isOpen ? this.follower.next(kind, room) : null
     } catch (error) {
@@ -195,7 +195,7 @@ export class EdgeLine {
   }
 }
 
-const text = (frame: HomeFrame | null): string | null => (frame === null ? null : JSON.stringify(frame))
+const text = (frame: CoreFrame | null): string | null => (frame === null ? null : JSON.stringify(frame))
 
 /** The number of its channel; none other than an entry gets an answer with a place. */
 const channelOf = (command: unknown): number => (Array.isArray(command) ? Number(command[1]) : 0)

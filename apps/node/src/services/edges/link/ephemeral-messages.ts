@@ -7,7 +7,7 @@ import type { Presence } from '../../presence/presence.ts'
 import { presenceMessageSchema, typingKind, typingSchema } from '../../presence/presence-peers.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
-import type { Follower } from '../feed/replicator.ts'
+import type { Replicator } from '../feed/replicator.ts'
 import type { TypingPeers } from './typing-peers.ts'
 
 interface Hearers {
@@ -21,7 +21,7 @@ interface Hearers {
 /** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
 export function told(
   { presence, typing, topology, loads, edgeCalls }: Hearers,
-  { edge, follower }: { edge: EdgeRecord; follower: Follower },
+  { edge, follower }: { edge: EdgeRecord; follower: Replicator },
   { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
 ): void {
   if (kind === topologyKind) topology.heard(edge.id, payload)

@@ -4,7 +4,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
-import { edgePath, type HomeFrame, mostStale, type Place } from '../../../edge/link/protocol.ts'
+import { type CoreFrame, edgePath, mostStale, type Place } from '../../../edge/link/protocol.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { randomToken } from '../../../platform/random.ts'
@@ -53,7 +53,7 @@ export const notOurs = () =>
 /** The connection below a WebSocket, which counts its bytes. */
 export type Wire = { readonly bytesWritten: number }
 
-export interface KnownLine {
+export interface AuthenticatedLink {
   socket: WebSocket
   wire: Wire
   edge: EdgeRecord
@@ -62,7 +62,7 @@ export interface KnownLine {
   place: Place
 }
 
-export interface EdgeDoorOptions {
+export interface LinkHandshakeOptions {
   budgets: Pick<Budgets, 'hold'>
   directory: Directory
   dpop: DpopVerifier
@@ -70,16 +70,16 @@ export interface EdgeDoorOptions {
   clock: Clock
   logger: Logger
   /** Takes over a line that has shown whose it is. */
-  onKnown: (line: KnownLine) => Promise<void>
+  onKnown: (line: AuthenticatedLink) => Promise<void>
 }
 
 /** Where lines begin: 1. hello · 2. the edge node shows whose the line is, and may say little until then · 3. it says what it has. */
-export class EdgeDoor {
-  readonly #o: EdgeDoorOptions
+export class LinkHandshake {
+  readonly #o: LinkHandshakeOptions
   readonly #notes: RateLimiter
   #strangers = 0
 
-  constructor(options: EdgeDoorOptions) {
+  constructor(options: LinkHandshakeOptions) {
     this.#o = options
     this.#notes = new RateLimiter(noteEvery, options.clock)
   }
@@ -110,7 +110,11 @@ export class EdgeDoor {
   }
 
   /** @throws HoldfastError `forbidden` when it is none of the facility's, others when this node cannot say */
-  async #lead(socket: WebSocket, remote: string, known: () => void): Promise<Omit<KnownLine, 'wire'>> {
+  async #lead(
+    socket: WebSocket,
+    remote: string,
+    known: () => void,
+  ): Promise<Omit<AuthenticatedLink, 'wire'>> {
     const { dpop, directory, sessions, clock } = this.#o
     const nonce = randomToken(18)
     const first = followSchema.parse(await answerTo(socket, { t: 'hello', nonce, at: clock.now() }))
@@ -146,7 +150,7 @@ export class EdgeDoor {
   }
 }
 
-async function answerTo(socket: WebSocket, frame: HomeFrame): Promise<unknown> {
+async function answerTo(socket: WebSocket, frame: CoreFrame): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   socket.once('message', (data) => resolve(String(data)))
   socket.once('close', () => reject(new Error('the link was closed')))

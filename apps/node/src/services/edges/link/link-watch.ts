@@ -10,7 +10,7 @@ const pingMs = 10_000
  * Cuts a line that is silent, and measures its round trip by pings of WebSocket (RFC 6455, section 5.5.2).
  * @returns the newest round trip, ms; null: none yet
  */
-export function watchLine(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): () => number | null {
+export function watchLink(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): () => number | null {
   let heardAt = clock.monotonic()
   let delayMs: number | null = null
   const heard = () => {

@@ -1,19 +1,19 @@
 import { closeCodes } from '@holdfast/api/contract/frames'
 import type { WebSocket } from 'ws'
 import * as z from 'zod'
-import type { HomeFrame } from '../../../edge/link/protocol.ts'
+import type { CoreFrame } from '../../../edge/link/protocol.ts'
 import { type HomeNodes, homeKind } from '../../../edge/link/relay-link.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { parseJson } from '../../../platform/parse-json.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
-import { watchLine } from './link-watch.ts'
+import { watchLink } from './link-watch.ts'
 
 /** All that a relay says. */
 const toldSchema = z.object({ t: z.literal('tell'), kind: z.literal(topologyKind), payload: z.unknown() })
 
-export interface RelayLinesOptions {
+export interface RelayLinksOptions {
   directory: Directory
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   clock: Clock
@@ -22,11 +22,11 @@ export interface RelayLinesOptions {
 }
 
 /** Home's ends of the lines of relays. They hear where the nodes are, and nothing else of the state. */
-export class RelayLines {
-  readonly #o: RelayLinesOptions
+export class RelayLinks {
+  readonly #o: RelayLinksOptions
   readonly #sockets = new Map<string, WebSocket>()
 
-  constructor(options: RelayLinesOptions) {
+  constructor(options: RelayLinksOptions) {
     this.#o = options
   }
 
@@ -51,7 +51,7 @@ export class RelayLines {
     })
     topology.follow(id, {
       tell: (payload) => say(socket, { t: 'tell', kind: topologyKind, payload }),
-      delayMs: watchLine(socket, clock),
+      delayMs: watchLink(socket, clock),
       lacks: () => 0,
     })
     say(socket, { t: 'state', at: clock.now(), live: true })
@@ -86,4 +86,4 @@ export class RelayLines {
   }
 }
 
-const say = (socket: WebSocket, frame: HomeFrame): void => socket.send(JSON.stringify(frame), () => {})
+const say = (socket: WebSocket, frame: CoreFrame): void => socket.send(JSON.stringify(frame), () => {})

@@ -3,7 +3,7 @@ const withinMs = 60_000
 const mostLines = 5
 
 /** Finds edge nodes of which there is a copy: two machines with one key take the line from each other without an end. */
-export class CopyWatch {
+export class CloneWatch {
   readonly #replacedAt = new Map<string, number[]>()
 
   /** A line took the place of another one. @returns whether the edge node is two */

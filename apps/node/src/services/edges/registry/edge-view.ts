@@ -1,5 +1,5 @@
 import type { EdgeState, EdgeView } from '@holdfast/api/contract/edges'
-import type { LineUsage } from '../../../edge/link/link-usage.ts'
+import type { LinkUsage } from '../../../edge/link/link-usage.ts'
 import { trustedUntil } from '../../../state/apply/lost-edges.ts'
 import type { Directory, EdgeRecord } from '../../../state/directory.ts'
 
@@ -7,7 +7,7 @@ import type { Directory, EdgeRecord } from '../../../state/directory.ts'
 export function edgeView(
   record: EdgeRecord,
   directory: Directory,
-  { isOpen, usage }: { isOpen: boolean; usage: LineUsage | undefined },
+  { isOpen, usage }: { isOpen: boolean; usage: LinkUsage | undefined },
 ): EdgeView {
   const { channels, groups, key, node, metAt, no: _, awayAt: __, names: ___, ...edge } = record
   const state: EdgeState = key === null ? 'invited' : isOpen ? 'connected' : 'cut'

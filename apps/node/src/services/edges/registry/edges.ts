@@ -24,8 +24,8 @@ import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import { courierKey } from '../../../edge/courier/courier-file.ts'
-import { LineStreams } from '../../../edge/link/link-streams.ts'
-import { LineUsage } from '../../../edge/link/link-usage.ts'
+import { LinkStreams } from '../../../edge/link/link-streams.ts'
+import { LinkUsage } from '../../../edge/link/link-usage.ts'
 import type { EdgeFrame, StateFrame } from '../../../edge/link/protocol.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -51,26 +51,26 @@ import type { Presence } from '../../presence/presence.ts'
 import { presenceKind, typingSchema } from '../../presence/presence-peers.ts'
 import { topologyKind } from '../../topology/reports.ts'
 import type { Topology } from '../../topology/topology.ts'
-import { CarriedSocket, carry } from '../courier/courier-socket.ts'
-import { takeLeft } from '../courier/removed-node.ts'
+import { CourierSocket, carry } from '../courier/courier-socket.ts'
+import { returnQueueOfRemoved } from '../courier/removed-node.ts'
 import { Feed } from '../feed/feed.ts'
-import { Follower } from '../feed/replicator.ts'
-import { speakersAt } from '../inbound/forwarded-writes-for.ts'
-import { spoken, spokenIn } from '../link/edge-frames.ts'
-import { EdgeLine, type EdgeSocket } from '../link/edge-link.ts'
+import { Replicator } from '../feed/replicator.ts'
+import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
+import { parseEdgeFrame, spoken } from '../link/edge-frames.ts'
+import { EdgeLink, type EdgeSocket } from '../link/edge-link.ts'
 import { told } from '../link/ephemeral-messages.ts'
 import {
-  EdgeDoor,
-  type KnownLine,
+  type AuthenticatedLink,
+  LinkHandshake,
   notKnown,
   notOurs,
   placeSchema,
   type Wire,
 } from '../link/link-handshake.ts'
-import { leaveReadOnly, watchLine } from '../link/link-watch.ts'
-import { RelayLines } from '../link/relay-links.ts'
+import { leaveReadOnly, watchLink } from '../link/link-watch.ts'
+import { RelayLinks } from '../link/relay-links.ts'
 import type { TypingPeers } from '../link/typing-peers.ts'
-import { CopyWatch } from './clone-watch.ts'
+import { CloneWatch } from './clone-watch.ts'
 import { edgeCertificates } from './edge-certificate.ts'
 import { edgeView } from './edge-view.ts'
 import { costOf, scopeOf } from './scope.ts'
@@ -123,20 +123,20 @@ export class Edges implements Part, EdgesApi {
   readonly committed: Listeners
   readonly #o: EdgesOptions
   readonly #feed: Feed
-  readonly #lines = new Map<string, { line: EdgeLine; socket: EdgeSocket }>()
+  readonly #lines = new Map<string, { line: EdgeLink; socket: EdgeSocket }>()
   /** What was sent to each edge node lately. */
-  readonly #usage = new Map<string, LineUsage>()
-  readonly #copies = new CopyWatch()
-  readonly #relays: RelayLines
+  readonly #usage = new Map<string, LinkUsage>()
+  readonly #copies = new CloneWatch()
+  readonly #relays: RelayLinks
   /** Takes over an upgraded WebSocket, which has to show whose it is. */
-  readonly accept: EdgeDoor['accept']
+  readonly accept: LinkHandshake['accept']
 
   constructor(options: EdgesOptions) {
     this.#o = options
     this.#feed = new Feed(options.db, options.directory)
-    const door = new EdgeDoor({ ...options, onKnown: (line) => this.#follow(line) })
+    const door = new LinkHandshake({ ...options, onKnown: (line) => this.#follow(line) })
     this.accept = (socket, origin, wire) => door.accept(socket, origin, wire)
-    this.#relays = new RelayLines({ ...options, authorities: () => this.#authorities() })
+    this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
     const lines = () => [...this.#lines.values()].map(({ line }) => line)
     const revalidate = () => {
       for (const { speakers } of lines()) speakers.revalidate()
@@ -315,15 +315,15 @@ export class Edges implements Part, EdgesApi {
       for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
     }
     if (edge === undefined) {
-      yield* takeLeft(
-        speakersAt(this.#o, this.#former(edgeId), { remote: 'courier', isRemoved: true }),
+      yield* returnQueueOfRemoved(
+        forwardedWritesFor(this.#o, this.#former(edgeId), { remote: 'courier', isRemoved: true }),
         said(),
       )
       return
     }
     if (edge.key === null || edge.isRelay) throw notOurs()
-    const socket = new CarriedSocket()
-    const usage = new LineUsage(this.#o.clock, () => lineSettings.parse({}))
+    const socket = new CourierSocket()
+    const usage = new LinkUsage(this.#o.clock, () => lineSettings.parse({}))
     const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
     // There it hears of what is committed meanwhile.
     const key = `courier ${edge.id}`
@@ -343,7 +343,7 @@ export class Edges implements Part, EdgesApi {
     await this.#o.log.readIndex()
   }
 
-  async #follow({ socket, edge, version, remote, wire, place }: KnownLine): Promise<void> {
+  async #follow({ socket, edge, version, remote, wire, place }: AuthenticatedLink): Promise<void> {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
     // Through these, people read what a node has also while it takes no changes.
     if (!edge.isRelay && !edge.isGateway) await this.#catchUp()
@@ -358,7 +358,7 @@ export class Edges implements Part, EdgesApi {
       this.#relays.open(edge.id, socket, () => directory.edges.has(edge.id) && void met(false))
       return
     }
-    const usage = this.#usage.get(edge.id) ?? new LineUsage(clock, () => this.#settings(edge.id))
+    const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, () => this.#settings(edge.id))
     this.#usage.set(edge.id, usage)
     const { line, streams } = this.#open(socket, edge, { remote, wire, usage })
     const older = this.#lines.get(edge.id)
@@ -370,14 +370,14 @@ export class Edges implements Part, EdgesApi {
         'edge-copy',
         `Two machines are running as the edge node ${edge.name}; one is a copy. No data is lost, but both are slow. Stop one, remove ${edge.name}, and join the other again.`,
       )
-    const delayMs = watchLine(socket, clock)
+    const delayMs = watchLink(socket, clock)
     leaveReadOnly(socket, edge, this.#o.readOnly)
     socket.on('message', (data, isBinary) => {
       if (isBinary) {
         if (!streams.receive(data as Buffer)) socket.terminate()
         return
       }
-      const frame = spokenIn(String(data))
+      const frame = parseEdgeFrame(String(data))
       if (frame === null) socket.terminate()
       else if (frame.t === 'tell') told(this.#o, { edge, follower: line.follower }, frame)
       else line.receive(frame)
@@ -422,12 +422,12 @@ export class Edges implements Part, EdgesApi {
   #open(
     socket: EdgeSocket,
     edge: EdgeRecord,
-    { remote, wire, usage }: { remote: string; wire: Wire; usage: LineUsage },
-  ): { line: EdgeLine; streams: LineStreams } {
+    { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
+  ): { line: EdgeLink; streams: LinkStreams } {
     const { directory, log, clock, version, logger, serve, budgets } = this.#o
     const hour = { budgets, hourBytes: () => usage.allowedBytes('text') }
     const atSite = (holder: string) => holderAt(holder, directory.edges.get(edge.id) ?? edge)
-    const follower = new Follower({
+    const follower = new Replicator({
       edgeId: edge.id,
       feed: this.#feed,
       log,
@@ -441,12 +441,12 @@ export class Edges implements Part, EdgesApi {
       }),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
-    const streams = new LineStreams({
+    const streams = new LinkStreams({
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
       meterOf: (holder) => lineMeter(hour, atSite(holder)),
     })
-    const speakers = speakersAt(this.#o, edge, {
+    const speakers = forwardedWritesFor(this.#o, edge, {
       remote,
       isGateway: edge.isGateway,
       has: (no) => follower.has(no),
@@ -456,7 +456,7 @@ export class Edges implements Part, EdgesApi {
       ...(await this.#certify(value, edge.id)),
       courierKey: this.#courierKey(edge.id),
     })
-    const line = new EdgeLine({
+    const line = new EdgeLink({
       socket,
       wire,
       streams,
