@@ -1,6 +1,6 @@
 import * as z from 'zod'
+import { LinkPeers } from '../../log/link-peers.ts'
 import { CoreLink, type CoreLinkOptions } from './core-link.ts'
-import { LinkPeers } from './link-peers.ts'
 
 /** Home tells a relay under this kind where its nodes are. */
 export const homeKind = 'home'

@@ -1,7 +1,7 @@
 /** Clients that gateways and other processes serve for a node: these tell it, and its overview counts them. */
 import * as z from 'zod'
 import type { Part } from '../../data/part.ts'
-import type { LinkPeers } from '../../edge/link/link-peers.ts'
+import type { LinkPeers } from '../../log/link-peers.ts'
 import type { Clock } from '../../platform/clock.ts'
 
 export const loadKind = 'load'

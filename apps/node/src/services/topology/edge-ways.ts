@@ -1,5 +1,5 @@
 import type { Part } from '../../data/part.ts'
-import type { LinkPeers } from '../../edge/link/link-peers.ts'
+import type { LinkPeers } from '../../log/link-peers.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { type Addressed, PathTests, type Way, waysToMembers } from './path-tests.ts'
