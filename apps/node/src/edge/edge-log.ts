@@ -11,6 +11,7 @@ import { threadUrl } from '../platform/thread-url.ts'
 import type { SessionPayload } from '../state/apply/auth.ts'
 import { type Command, commandTypes } from '../state/commands.ts'
 import type { Effect, MarkRow, PendingEffect } from '../state/effects.ts'
+import { decodeOperation, type Operation } from '../state/operations/codec.ts'
 import { CourierFrames } from './courier/courier-frames.ts'
 import type { EdgeThreadCalls } from './edge-thread-calls.ts'
 import { CoreLink, type CoreLinkOptions } from './link/core-link.ts'
@@ -24,7 +25,7 @@ import {
   type StateFrame,
 } from './link/protocol.ts'
 import type { Signed } from './outbox/outbox.ts'
-import { type Answered, failureOf, QueuedWrites, type Waited, type Written } from './outbox/queued-writes.ts'
+import { type Answered, failureOf, QueuedWrites, type Waited } from './outbox/queued-writes.ts'
 import { unreturnedText } from './outbox/undelivered-file.ts'
 import { countFilesOfEdits, type EntryShares } from './outbox/write-quota.ts'
 import { WriteRouter } from './outbox/write-router.ts'
@@ -235,7 +236,7 @@ export class EdgeLog implements Log {
     }
     if (command[0] !== commandTypes.control) {
       this.admit()
-      this.#new.write({ entry: command, at: this.#o.clock.now(), sessionId, settle })
+      this.#new.write({ entry: decodeOperation(command), at: this.#o.clock.now(), sessionId, settle })
       return
     }
     const [, name, , payload] = command
@@ -330,8 +331,8 @@ export class EdgeLog implements Log {
     this.#voices.set(voice.personNo, [...others, voice].slice(-voicesPerPerson))
   }
 
-  #say(entry: Written, waited: Waited | null, answered: Answered): void {
-    this.#show(entry[2])
+  #say(entry: Operation, waited: Waited | null, answered: Answered): void {
+    this.#show(entry.personNo)
     const n = this.#question(answered)
     this.#line.said.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
   }

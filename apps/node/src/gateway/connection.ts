@@ -41,6 +41,8 @@ export class Connection {
   client = ''
   /** The client is of version 0.1, and gets only the error codes that it knows. */
   isFirstRelease = false
+  /** The kinds of entry that the client knows. */
+  kinds: readonly string[] = []
   /** What the person was when the connection was admitted. */
   role: Role = 'member'
   /** Whether it gets what is written in the person's channels; an auditor does not, nor a program that may only post. */

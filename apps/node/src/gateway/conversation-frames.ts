@@ -1,9 +1,11 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Conversations, EntriesPage, Settled } from '../services/messages/conversations.ts'
+import { type OperationFrame, operationNames } from '@holdfast/api/contract/operations'
+import type { Conversations, EntriesPage } from '../services/messages/conversations.ts'
 import type { LostEntries } from '../services/messages/lost-entries.ts'
 import type { Stored } from '../state/apply/entries.ts'
 import type { Directory } from '../state/directory.ts'
+import { withPlaceholders } from '../state/operations/placeholders.ts'
 import type { Connection } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames } from './frames.ts'
 import type { Gateway } from './gateway.ts'
@@ -22,12 +24,7 @@ export interface ConversationFramesOptions {
 /** Frames about messages: to calls of the service, and the answers back to frames. */
 export class ConversationFrames {
   readonly frames: Frames = {
-    send: (connection, frame) =>
-      this.write(connection, frame, (settled) => this.o.conversations.send(connection, frame, settled)),
-    edit: (connection, frame) =>
-      this.write(connection, frame, (settled) => this.o.conversations.edit(connection, frame, settled)),
-    delete: (connection, frame) =>
-      this.write(connection, frame, (settled) => this.o.conversations.delete(connection, frame, settled)),
+    ...Object.fromEntries(operationNames.map((name) => [name, this.write.bind(this)])),
     sign: ({ personNo }, { id, proof }) => this.o.gateway.home?.sign({ personNo, clientId: id, proof }),
     mark: (connection, frame) => this.o.conversations.mark(connection, frame),
     sync: (connection, frame) => {
@@ -45,11 +42,7 @@ export class ConversationFrames {
   }
 
   /** Hands an entry to the conversation and acknowledges the frame when it is durable, or says why it is not. */
-  private write(
-    connection: Connection,
-    frame: FrameOf<'send' | 'edit' | 'delete'>,
-    work: (settled: Settled) => void,
-  ): void {
+  private write(connection: Connection, frame: OperationFrame): void {
     const { id, channel } = frame
     const { gateway } = this.o
     const refuse = (error: HoldfastError) => {
@@ -59,7 +52,7 @@ export class ConversationFrames {
     try {
       connection.order?.admit(id)
       if (connection.inflight >= limits.inflightSends) throw tooManyWrites()
-      work((error, stored, at) => {
+      this.o.conversations.perform(connection, frame, (error, stored, at) => {
         connection.inflight -= 1
         if (connection.closed) return
         if (error) return refuse(error)
@@ -101,7 +94,7 @@ export class ConversationFrames {
     try {
       await connection.drained()
       for await (const page of this.o.conversations.missed(connection.personNo, since)) {
-        this.answer(connection, pageText(page))
+        this.answer(connection, pageText(connection, page))
         await connection.drained()
         if (connection.closed) return
       }
@@ -119,7 +112,7 @@ export class ConversationFrames {
       await connection.drained()
       const range = { before, after, limit, unreadUrgent }
       const page = await this.o.conversations.page(connection.personNo, channel, range)
-      this.answer(connection, pageText(page, id))
+      this.answer(connection, pageText(connection, page, id))
     } catch (error) {
       this.o.gateway.fail(connection, asRefusal(error), id)
     }
@@ -133,7 +126,11 @@ function ackText(id: string, channelId: string, { seq, duplicate }: Stored, at: 
   return `{"t":"ack","id":${JSON.stringify(id)},"channel":"${channelId}","seq":${seq},"at":${at}${duplicate ? ',"duplicate":true' : ''}}`
 }
 
-function pageText({ channel, text, floor, head, more }: EntriesPage, id?: number | string): string {
+function pageText(
+  { kinds }: Connection,
+  { channel, text, floor, head, more }: EntriesPage,
+  id?: number | string,
+): string {
   const answers = id === undefined ? '' : `"id":${JSON.stringify(id)},`
-  return `{"t":"page","channel":"${channel}",${answers}"entries":[${text}],"floor":${floor},"head":${head},"more":${more}}`
+  return `{"t":"page","channel":"${channel}",${answers}"entries":[${withPlaceholders(text, kinds)}],"floor":${floor},"head":${head},"more":${more}}`
 }

@@ -2,6 +2,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import type { Directory } from '../state/directory.ts'
 import type { EntriesEffect } from '../state/effects.ts'
+import { mayNeedPlaceholders, withPlaceholders } from '../state/operations/placeholders.ts'
 import { type Connection, textFrame } from './connection.ts'
 
 const none: ReadonlySet<Connection> = new Set()
@@ -114,19 +115,19 @@ export class FanOut {
   /** The same bytes serve all. */
   private deliver(channelNo: number, text: string, count: number): void {
     const connections = this.ofChannel(channelNo)
-    const frame = textFrame(count === 1 ? text : `[${text}]`)
+    const send = senderOf(text, count)
     this.deliveries += connections.size * count
     // A sending that is not over is not overtaken.
     const isLarge = connections.size >= largeChannel || this.gathering.has(channelNo)
-    if (isLarge) this.deliverInSlices(channelNo, frame)
+    if (isLarge) this.deliverInSlices(channelNo, send)
     else
       for (const connection of connections) {
         this.cork(connection)
-        connection.sendFrame(frame)
+        send(connection)
       }
   }
 
-  private deliverInSlices(channelNo: number, frame: Buffer): void {
+  private deliverInSlices(channelNo: number, send: (connection: Connection) => void): void {
     const gathering = this.gathering.get(channelNo) ?? { text: '', count: 0, sendings: 0, timer: null }
     this.gathering.set(channelNo, gathering)
     if (gathering.timer) clearTimeout(gathering.timer)
@@ -139,7 +140,7 @@ export class FanOut {
       const ms = Math.min(restMs.most, connections.length * restMs.perConnection)
       gathering.timer = setTimeout(() => this.rested(channelNo), ms)
     }
-    this.slices.each(ownerOf(channelNo), connections, (connection) => connection.sendFrame(frame), { done })
+    this.slices.each(ownerOf(channelNo), connections, send, { done })
     if (gathering.sendings > waitingSendings) this.slices.finish(ownerOf(channelNo))
   }
 
@@ -150,12 +151,13 @@ export class FanOut {
     this.uncork()
   }
 
-  /** Sends one frame to everybody in the channel, leaving one connection out. */
-  toChannel(channelNo: number, text: string, except?: Connection): void {
+  /** Sends one frame to everybody in the channel, leaving out one connection, or those that do not know an operation's kind. */
+  toChannel(channelNo: number, text: string, except?: Connection, kind?: string): void {
     const frame = textFrame(text)
     const connections = [...this.ofChannel(channelNo)]
     this.slices.each(ownerOf(channelNo), connections, (connection) => {
-      if (connection !== except) connection.sendFrame(frame)
+      if (connection !== except && (kind === undefined || connection.kinds.includes(kind)))
+        connection.sendFrame(frame)
     })
   }
 
@@ -176,6 +178,21 @@ export class FanOut {
   uncork(): void {
     for (const connection of this.corked) connection.raw?.uncork()
     this.corked.clear()
+  }
+}
+
+/** Builds the frame once for all clients that know the same kinds. */
+function senderOf(text: string, count: number): (connection: Connection) => void {
+  const frameOf = (entries: string) => textFrame(count === 1 ? entries : `[${entries}]`)
+  if (!mayNeedPlaceholders(text)) {
+    const frame = frameOf(text)
+    return (connection) => connection.sendFrame(frame)
+  }
+  const frames = new Map<readonly string[], Buffer>()
+  return (connection) => {
+    const frame = frames.get(connection.kinds) ?? frameOf(withPlaceholders(text, connection.kinds))
+    frames.set(connection.kinds, frame)
+    connection.sendFrame(frame)
   }
 }
 

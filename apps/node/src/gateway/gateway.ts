@@ -28,7 +28,7 @@ import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
 import { FanOut } from './fan-out.ts'
 import { type Frames, parseFrames } from './frames.ts'
-import { lineNotice, pendingText, tellPending } from './home-notices.ts'
+import { knowsKind, lineNotice, pendingText, tellChannel, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
 import { type People, presenceFrame } from './presence-frames.ts'
 
@@ -99,7 +99,7 @@ export class Gateway implements Part {
       },
       pending: (all) => {
         this.flush() // Senders first: their answer may ask for a signature.
-        for (const entry of all) this.fanOut.toChannel(entry.channelNo, pendingText(options.directory, entry))
+        for (const entry of all) tellChannel(this.fanOut, entry, pendingText(options.directory, entry))
       },
       stored: (all) => {
         for (const { entry, seq, at } of all) this.acknowledge(entry, seq, at)
@@ -110,9 +110,9 @@ export class Gateway implements Part {
           for (const connection of this.fanOut.ofPerson(entry.personNo)) {
             this.fail(connection, new HoldfastError(code, message), entry.clientId)
             // They may not be in the channel any more.
-            connection.push(text)
+            if (knowsKind(connection, entry)) connection.push(text)
           }
-          this.fanOut.toChannel(entry.channelNo, text)
+          tellChannel(this.fanOut, entry, text)
         }
       },
       // Entries and acknowledgements leave together.

@@ -2,12 +2,14 @@
 
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
+import { operations, ruleOf } from '@holdfast/api/contract/operations'
 import { type Home, homeLine } from '../data/standing.ts'
 import type { LinkState } from '../edge/edge-log.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'
 import type { Connection } from './connection.ts'
+import type { FanOut } from './fan-out.ts'
 
 export function lineNotice(state: LinkState): ServerFrame {
   const about = { code: 'home', home: homeLine(state) } as const
@@ -29,19 +31,29 @@ export function pendingText(
   entry: PendingEffect,
   more: { refused?: true; sign?: true } = {},
 ): string {
-  const { channelNo, personNo, clientId, priority, target, at, kind, body } = entry
+  const { channelNo, personNo, clientId, priority, target, queued, at, name, body, data } = entry
   return JSON.stringify({
     t: 'pending',
     channel: channelsByNo.get(channelNo)?.id ?? '',
     id: clientId,
     from: peopleByNo.get(personNo)?.id ?? '',
     at,
-    kind,
-    body,
+    kind: operations[name].kind,
+    body: ruleOf(name).describe?.(data ?? {}, queued ? 'a queued message' : `message ${target}`) ?? body,
     ...(priority !== 0 && { priority: priorities[priority] }),
-    ...(target !== null && { target }),
+    ...(target !== null && !queued && { target }),
+    ...(queued && { queued }),
+    ...(data && { data }),
     ...more,
   } satisfies ServerFrame)
+}
+
+export const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boolean =>
+  kinds.includes(operations[name].kind)
+
+/** Sends the `pending` frame of a queued operation to the channel's clients that know its kind. */
+export function tellChannel(fanOut: FanOut, { channelNo, name }: PendingEffect, text: string): void {
+  fanOut.toChannel(channelNo, text, undefined, operations[name].kind)
 }
 
 /** Tells somebody who has come what waited here before. */
@@ -49,6 +61,7 @@ export async function tellPending(connection: Connection, home: Home, directory:
   if (!connection.listens) return
   for (const entry of await home.pending()) {
     if (!mayRead(directory.channelsByNo.get(entry.channelNo), connection.personNo)) continue
+    if (!knowsKind(connection, entry)) continue
     const isToSign = entry.personNo === connection.personNo && home.isOwn(connection.sessionId)
     connection.sendText(pendingText(directory, entry, isToSign ? { sign: true } : {}))
   }

@@ -6,6 +6,7 @@ import type { Clock } from '../platform/clock.ts'
 import type { SessionGuard } from '../services/auth/session-guard.ts'
 import type { ChannelViews } from '../services/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
+import { knownKinds } from '../state/operations/placeholders.ts'
 import type { Connection } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
@@ -66,6 +67,7 @@ export class SessionFrames {
       connection.deviceId = caller.deviceId
       connection.client = frame.client ?? connection.meta.userAgent
       if (frame.ordered) connection.order = new WriteOrder()
+      connection.kinds = knownKinds(frame.kinds)
       connection.role = person.role
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)

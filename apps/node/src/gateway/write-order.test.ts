@@ -50,7 +50,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const { frames } = new ConversationFrames({
     gateway: { fail, due: () => {}, home: null } as unknown as Gateway,
     directory: {} as Directory,
-    conversations: { send } as Conversations,
+    conversations: { perform: send } as unknown as Conversations,
     typing: { tell: () => {} },
     lost: null,
   })

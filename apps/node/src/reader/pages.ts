@@ -1,6 +1,8 @@
 import { limits } from '@holdfast/api/contract/limits'
 import { priorities } from '@holdfast/api/contract/names'
+import { kindNumber, operationRules } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
+import { annotationsOf } from '../state/apply/annotations.ts'
 import { type EntryFields, entryText, lostNodeOf } from '../state/entry-text.ts'
 import { messageKey, seqOf } from '../state/keys.ts'
 import type { PageAnswer, PageQuestion } from './protocol.ts'
@@ -15,7 +17,7 @@ export interface EntryRow extends EntryFields {
  * An edit entry stores no text: it shows what its target says now, so that deleted words are gone everywhere. Who wrote a message is
  * uncertain when it, or its newest change, came through an edge node that was lost.
  */
-export const entryColumns = `m.key, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.body, m.files, m.writtenAt, p.id AS fromId,
+export const entryColumns = `m.key, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.body, m.files, m.writtenAt, m.data, p.id AS fromId,
   CASE WHEN m.kind = 1 THEN (SELECT t.body FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) END AS targetBody,
   CASE WHEN m.kind = 1 THEN (SELECT t.files FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) END AS targetFiles,
   coalesce(${lostNodeOf('m')}, CASE WHEN m.revision IS NOT NULL
@@ -29,6 +31,7 @@ export const storedEntryText = (row: EntryRow, channelId: string): string =>
 export class Pages {
   private readonly forward: Database.Statement
   private readonly backward: Database.Statement
+  private readonly annotations: Database.Statement<number[], { kind: number; from: string; data: string }>
 
   constructor(db: Database.Database) {
     const from = `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ?
@@ -36,6 +39,21 @@ export class Pages {
       ORDER BY m.key`
     this.forward = db.prepare(`${from} LIMIT ?`)
     this.backward = db.prepare(`${from} DESC LIMIT ?`)
+    this.annotations = db.prepare(
+      `SELECT a.kind, p.id AS "from", a.data FROM ${annotationsOf.from} CROSS JOIN person p ON p.no = a.sender WHERE ${annotationsOf.where} ORDER BY a.key`,
+    )
+  }
+
+  /** Adds the summaries of a message's annotations to its JSON text, so that a client need not read the later entries. */
+  private withSummaries(text: string, { key, kind, body }: EntryRow, channelNo: number): string {
+    if (kind !== 0 || body === '') return text
+    const rows = this.annotations.all(seqOf(key), key, messageKey(channelNo + 1, 0))
+    if (rows.length === 0) return text
+    const summaries = operationRules.map((rule) => {
+      const own = rows.filter((row) => row.kind === kindNumber(rule.kind))
+      return rule.summarize?.(own.map(({ from, data }) => ({ from, data: JSON.parse(data) })))
+    })
+    return JSON.stringify(Object.assign(JSON.parse(text), ...summaries))
   }
 
   page({ channelNo, channelId, from, before, after, limit, urgentFor }: PageQuestion): PageAnswer {
@@ -48,7 +66,7 @@ export class Pages {
     let bytes = 0
     for (const row of rows) {
       if (texts.length === limit || bytes > limits.pageBytes) break
-      const text = storedEntryText(row, channelId)
+      const text = this.withSummaries(storedEntryText(row, channelId), row, channelNo)
       bytes += Buffer.byteLength(text)
       texts.push(text)
     }

@@ -1,5 +1,5 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
-import { entryKinds } from '@holdfast/api/contract/names'
+import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, sharedWith } from '../state/branches.ts'
 import { erasedFileName, erasedPersonName } from '../state/erased.ts'
@@ -190,6 +190,7 @@ export class SearchIndex {
       if (terms.length > 0) insert.run(key, terms.join(' '))
       for (const term of terms) words.add(term)
     }
+    const indexedKinds = kindsWith('isIndexed')
     let room = chunkEntries
     for (const { no, floor, seq, indexedFloor } of positions) {
       const hasExpired = floor > (indexedFloor ?? 1)
@@ -201,7 +202,7 @@ export class SearchIndex {
         if (row.kind === 0) {
           // Behind the position nothing of it is in the index: both move in one transaction.
           keep(row.key, row.body, row.files)
-        } else if (entryKinds[row.kind] !== 'notice' && row.target !== null && row.target >= floor) {
+        } else if (indexedKinds.includes(row.kind) && row.target !== null && row.target >= floor) {
           const key = messageKey(no, row.target)
           remove.run(key)
           if (row.targetBody !== null) keep(key, row.targetBody, row.targetFiles)

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
-import { applyMessage } from './apply/messages.ts'
+import { applyOperation } from './apply/operations.ts'
 import { Applying } from './applying.ts'
 import { Directory } from './directory.ts'
 import { idOf, sequenceFault, TestMachine } from './machine-fixture.ts'
+import { decodeOperation } from './operations/codec.ts'
 
 test('a channel that changes between two entries of a batch keeps its sequence', () => {
   using machine = new TestMachine().setUp().populate()
@@ -10,7 +11,7 @@ test('a channel that changes between two entries of a batch keeps its sequence',
   const applying = new Applying(machine.db, directory)
   applying.load({ auditSeq: 0, auditHash: Buffer.alloc(32) })
   const { head } = directory.channelsByNo.get(1)!
-  const send = (id: string) => applyMessage(applying, [0, 1, 1, id, 'hello', 0, null])
+  const send = (id: string) => applyOperation(applying, decodeOperation([0, 1, 1, id, 'hello', 0, null])).seq
 
   expect(send('first')).toBe(head + 1)
   applying.changed('channel', idOf('c', 1))

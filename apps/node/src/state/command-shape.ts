@@ -2,6 +2,7 @@
  * Whether a value from the log is a command this version can apply. Apply must be total: a command that some node got
  * wrong is refused by itself, the same on every node, and never takes the rest of its batch with it.
  */
+import { operations } from '@holdfast/api/contract/operations'
 import type { Actor, Command } from './commands.ts'
 import { commandTypes } from './commands.ts'
 
@@ -27,6 +28,29 @@ const orNone =
   (value) =>
     value === null || check(value)
 
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value)
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const recordOf =
+  (checks: Record<string, Check>): Check =>
+  (value) =>
+    isRecord(value) && Object.entries(checks).every(([name, check]) => check(value[name]))
+const operationName: Check = (value) => typeof value === 'string' && Object.hasOwn(operations, value)
+const operationFields = recordOf({
+  target: orNone(seq),
+  body: text,
+  priority,
+  queued: optional(recordOf({ from: text, id: text })),
+  files: optional(files),
+  data: optional(isRecord),
+  writtenAt: optional(count),
+  edge: optional(count),
+  seen: optional(seq),
+})
+
 const message = [count, count, text, body, priority, orNone(seq)]
 const edit = [count, count, text, seq, body]
 const remove = [count, count, text, seq]
@@ -40,6 +64,7 @@ const shapes: Record<number, readonly (readonly Check[])[]> = {
   ],
   [commandTypes.edit]: [edit, [...edit, count], [...edit, count, seq]],
   [commandTypes.delete]: [remove, [...remove, count]],
+  [commandTypes.operation]: [[count, count, text, operationName, operationFields]],
   [commandTypes.marks]: [[listOf(count, count, seq, seq)]],
   [commandTypes.control]: [[text, isActor, anything]],
   [commandTypes.seen]: [[seen, seen]],

@@ -2,7 +2,9 @@
  * Commands as they stand in the log. Everything that is not deterministic (ids, times, random, hashes) is chosen
  * before a command is proposed. The frequent ones are arrays, to keep the log small and parsing cheap.
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
+import type { OperationName, QueuedTarget } from '@holdfast/api/contract/operations'
 import type { MarkRow } from './effects.ts'
 
 /** Who asks, as the audit log shows it. */
@@ -17,7 +19,15 @@ export interface Actor {
 /** A node acting on its own (timers, first set-up). */
 export const systemActor: Actor = { id: 'system', name: 'system', remote: '' }
 
-export const commandTypes = { message: 0, edit: 1, delete: 2, marks: 3, control: 4, seen: 5 } as const
+export const commandTypes = {
+  message: 0,
+  edit: 1,
+  delete: 2,
+  marks: 3,
+  control: 4,
+  seen: 5,
+  operation: 6,
+} as const
 
 /** Whether an encoded command is one of those by which people sign in and show who they are. */
 export const isSignIn = (command: string): boolean =>
@@ -57,18 +67,32 @@ export type DeleteCommand = [
   target: number,
   edge?: number,
 ]
+/** Any operation of contract/operations.ts; `Operation` in operations/codec.ts describes the fields. Since 0.3.0. */
+export type GenericCommand = [
+  type: 6,
+  channelNo: number,
+  personNo: number,
+  clientId: string,
+  name: OperationName,
+  fields: {
+    target: number | null
+    body: string
+    priority: number
+    queued?: QueuedTarget | undefined
+    files?: readonly string[] | undefined
+    data?: Record<string, unknown> | undefined
+    writtenAt?: number | undefined
+    edge?: number | undefined
+    seen?: number | undefined
+  },
+]
+export type OperationCommand = MessageCommand | EditCommand | DeleteCommand | GenericCommand
 export type MarksCommand = [type: 3, marks: MarkRow[]]
 /** `name` is the key of a handler in state/handlers.ts. */
 export type ControlCommand = [type: 4, name: string, actor: Actor, payload: unknown]
 /** Last signs of life: [person id or device id, ms since 1970]. */
 export type SeenCommand = [type: 5, people: [string, number][], devices: [string, number][]]
-export type Command =
-  | MessageCommand
-  | EditCommand
-  | DeleteCommand
-  | MarksCommand
-  | ControlCommand
-  | SeenCommand
+export type Command = OperationCommand | MarksCommand | ControlCommand | SeenCommand
 
 /** One unit of the log; `c` is applied in one transaction. */
 export interface Batch {

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '@holdfast/api/contract/errors'
-import type { EntryKind } from '@holdfast/api/contract/names'
+import type { Operation } from './operations/codec.ts'
 
 /** What a committed batch asks its node to do; told in order. */
 export type Effect =
@@ -19,16 +19,9 @@ export type Effect =
   | { e: 'refused'; entry: PendingEffect; code: ErrorCode; message: string }
 
 /** At an edge node whose line is cut: an entry waits there for home. */
-export interface PendingEffect {
+export interface PendingEffect extends Operation {
   e: 'pending'
-  channelNo: number
-  personNo: number
-  clientId: string
   at: number
-  kind: EntryKind
-  body: string
-  priority: number
-  target: number | null
 }
 
 /** New entries of one channel: the frames' JSON texts joined by commas, ready to be sent as they are. */

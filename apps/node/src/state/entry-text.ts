@@ -18,6 +18,8 @@ export interface EntryFields {
   writtenAt: number | null
   /** Name of the edge node that it came through after that was lost. */
   lostNode: string | null
+  /** Of an annotation: the fields of its kind, JSON. */
+  data: string | null
 }
 
 /** SQL for the name of the edge node that a row of `message` came through after that was lost, by the row's alias. */
@@ -29,7 +31,10 @@ export const lostNodeOf = (row: string): string =>
  * brace, so that a frame can put its type first.
  */
 export function entryText(entry: EntryFields, channelId: string): string {
-  const { kind, priority, target, revision, body, files, writtenAt, lostNode } = entry
+  // An edge node may have entries of a newer core.
+  if (entry.kind >= entryKinds.length)
+    return entryText({ ...entry, kind: entryKinds.indexOf('notice'), target: null, data: null }, channelId)
+  const { kind, priority, target, revision, body, files, writtenAt, lostNode, data } = entry
   let text = `"channel":"${channelId}","seq":${seqOf(entry.key)},"id":${JSON.stringify(entry.clientId)},"from":"${entry.fromId}","at":${entry.at},"kind":"${entryKinds[kind]}","body":${JSON.stringify(body)}`
   if (priority !== 0) text += `,"priority":"${priorities[priority]}"`
   if (target !== null) text += `,"target":${target}`
@@ -38,5 +43,6 @@ export function entryText(entry: EntryFields, channelId: string): string {
   if (files !== null) text += `,"files":${files}`
   if (writtenAt !== null) text += `,"writtenAt":${writtenAt}`
   if (lostNode !== null) text += `,"lostNode":${JSON.stringify(lostNode)}`
+  if (data !== null) text += `,"data":${data}`
   return `${text}}`
 }

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import Database from 'better-sqlite3'
 import { latestTime } from './agreed-time.ts'
-import { applyDelete, applyEdit, applyMarks, applyMessage } from './apply/messages.ts'
+import { applyMarks } from './apply/messages.ts'
+import { applyOperation } from './apply/operations.ts'
 import { applySeen } from './apply/presence.ts'
 import { Applying } from './applying.ts'
 import { beginBranch, beginRun, setWhole } from './branches.ts'
@@ -12,6 +13,7 @@ import { type Actor, type Batch, commandTypes, systemActor } from './commands.ts
 import { Directory } from './directory.ts'
 import type { Effect } from './effects.ts'
 import { handlers } from './handlers.ts'
+import { decodeOperation } from './operations/codec.ts'
 import { admitProposer } from './proposers.ts'
 import { type LogEntry, type LogPosition, Sequencer } from './sequencer.ts'
 
@@ -220,12 +222,6 @@ export class StateMachine {
     if (command === null) return unknownCommand
     try {
       switch (command[0]) {
-        case commandTypes.message:
-          return applyMessage(this.applying, command)
-        case commandTypes.edit:
-          return { value: applyEdit(this.applying, command) }
-        case commandTypes.delete:
-          return { value: applyDelete(this.applying, command) }
         case commandTypes.marks:
           applyMarks(this.applying, command)
           return { value: null }
@@ -234,6 +230,11 @@ export class StateMachine {
           return { value: null }
         case commandTypes.control:
           return this.applyControl(command[1], command[2], command[3])
+        default: {
+          const stored = applyOperation(this.applying, decodeOperation(command))
+          // A plain sequence is the cheapest form of the commonest outcome.
+          return command[0] === commandTypes.message && !stored.duplicate ? stored.seq : { value: stored }
+        }
       }
     } catch (error) {
       if (error instanceof HoldfastError) return { refused: [error.code, error.message] }

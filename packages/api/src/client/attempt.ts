@@ -2,8 +2,9 @@
  * One attempt to reach one node: 1. dial · 2. the node's `hello` brings a nonce · 3. `auth` answers it with the token and,
  * with a device key, a proof over the nonce · 4. `ready`. Ends once, with a link or with an error.
  */
+
 import type { ClientFrame, ServerFrame } from '../contract/frames.ts'
-import { protocolVersion } from '../contract/protocol.ts'
+import { operationKinds, protocolVersion } from '../contract/protocol.ts'
 import { clientBounds } from './bounds.ts'
 import { closeReason, messageOf, refusalOf } from './close-reason.ts'
 import type { DeviceKey } from './device-key.ts'
@@ -157,7 +158,11 @@ export class Attempt {
 
   async #authFrame(hello: HelloFrame): Promise<ClientFrame> {
     const { token: source, deviceKey, program } = this.#o.credentials
-    const frame: Extract<ClientFrame, { t: 'auth' }> = { t: 'auth', ordered: true }
+    const frame: Extract<ClientFrame, { t: 'auth' }> = {
+      t: 'auth',
+      ordered: true,
+      kinds: [...operationKinds],
+    }
     const token = typeof source === 'function' ? await source(this.#o.url) : source
     if (token !== undefined) frame.token = token
     if (program !== undefined) frame.client = program

@@ -16,7 +16,7 @@ import { closedByProgram, entryStream } from './entry-stream.ts'
 import { ConnectionStoppedError } from './errors.ts'
 import { Marks } from './marks.ts'
 import { createMessageIds } from './message-id.ts'
-import { type Acknowledgement, type OnDelayed, Outbox, type Submission } from './outbox.ts'
+import { type Acknowledgement, type NewOperation, type OnDelayed, Outbox, type Submission } from './outbox.ts'
 import { OutboxPump } from './outbox-pump.ts'
 import { faultOf, messageFrame } from './outgoing.ts'
 import { type BranchOf, Places } from './places.ts'
@@ -191,12 +191,17 @@ export class Client {
 
   /** Replaces the text of an own entry. */
   edit(channel: string, seq: number, body: string, options: ChangeOptions = {}): Promise<Acknowledgement> {
-    return this.#submit({ t: 'edit', channel, id: options.id ?? this.#nextId(), seq, body }, options.signal)
+    return this.perform({ t: 'edit', channel, seq, body }, options)
   }
 
   /** Deletes an entry: its text goes, its place stays. */
   delete(channel: string, seq: number, options: ChangeOptions = {}): Promise<Acknowledgement> {
-    return this.#submit({ t: 'delete', channel, id: options.id ?? this.#nextId(), seq }, options.signal)
+    return this.perform({ t: 'delete', channel, seq }, options)
+  }
+
+  /** Submits any operation of contract/operations.ts, with the guarantees of `send`. */
+  perform(operation: NewOperation, options: ChangeOptions = {}): Promise<Acknowledgement> {
+    return this.#submit({ ...operation, id: options.id ?? this.#nextId() }, options.signal)
   }
 
   /** Resolves when the outbox has room; await it between sends to send without end at the node's pace. */

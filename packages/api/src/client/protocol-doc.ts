@@ -18,6 +18,7 @@ const meanings: {
     client: 'Client name and version.',
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
+    kinds: 'Entry kinds that the client knows; it gets a `notice` in place of any other added after 0.2.0.',
   },
   sync: {
     id: 'Echoed in the `synced` or `error`.',
@@ -27,6 +28,8 @@ const meanings: {
   send: {
     channel: 'Channel ID.',
     id: 'Client-generated ID of the message.',
+    queued:
+      'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
     body: 'The text.',
     priority: '`normal` when absent.',
     reply: 'Sequence of the entry replied to.',
@@ -35,13 +38,25 @@ const meanings: {
   edit: {
     channel: 'Channel ID.',
     id: 'Client-generated ID of the change.',
+    queued:
+      'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
     seq: 'Sequence of the text entry to change.',
     body: 'The new text.',
   },
   delete: {
     channel: 'Channel ID.',
     id: 'Client-generated ID of the change.',
+    queued:
+      'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
     seq: 'Sequence of the text entry to delete.',
+  },
+  pin: {
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the change.',
+    queued:
+      'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
+    seq: 'Sequence of the text entry. A pin stores no entry; its `ack` repeats this sequence.',
+    pinned: '`false` unpins.',
   },
   sign: {
     id: 'ID of the queued entry.',

@@ -36,17 +36,21 @@ async function signed(
 
 /** What a device signs of an entry, as the nonce of its proof: SHA-256 over all that it says, base64url. */
 export async function writtenDigest({ t, channel, id, ...said }: Submission): Promise<string> {
-  const fields = said as { [field: string]: unknown }
-  const all = [
-    t,
-    channel,
-    id,
-    fields.seq,
-    fields.body,
-    fields.priority ?? 'normal',
-    fields.reply,
-    fields.files,
-  ]
+  const {
+    seq,
+    body,
+    priority = 'normal',
+    reply,
+    files,
+    queued,
+    ...data
+  } = said as { [field: string]: unknown }
+  const { from, id: queuedId } = (queued ?? {}) as { from?: string; id?: string }
+  // Fields that came after 0.2.0 follow by name, so that the digest of an entry without them stays the same.
+  const later = Object.entries({ ...data, queued: queued && [from, queuedId] })
+    .filter(([, value]) => value !== undefined)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+  const all = [t, channel, id, seq, body, priority, reply, files, ...later]
   const text = JSON.stringify(all.map((field) => field ?? null))
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text))
   return btoa(String.fromCharCode(...new Uint8Array(digest)))

@@ -7,30 +7,15 @@ import type { ChannelFacts } from './channels.ts'
 import type { ErrorCode } from './errors.ts'
 import type { FileView } from './files.ts'
 import { limits } from './limits.ts'
-import {
-  clientIdSchema,
-  type EntryKind,
-  idSchema,
-  lineSchema,
-  type Priority,
-  prioritySchema,
-  seqSchema,
-} from './names.ts'
+import { clientIdSchema, type EntryKind, idSchema, lineSchema, type Priority, seqSchema } from './names.ts'
+import { operationSchemas, type QueuedTarget, type Summaries } from './operations.ts'
+import type { OperationKind } from './protocol.ts'
 
+export { bodySchema, messageFilesSchema } from './operations.ts'
 export { closeCodes, protocolVersion } from './protocol.ts'
 
-const encoder = new TextEncoder()
-export const messageFilesSchema = z.array(idSchema).min(1).max(limits.messageFiles)
-/** A message's text: not empty, no lone surrogates, no NUL, bounded in UTF-8 bytes. */
-export const bodySchema = z
-  .string()
-  .min(1)
-  .max(limits.bodyBytes)
-  .refine((s) => s.isWellFormed() && !s.includes('\u0000'), 'text must be well-formed Unicode without NUL')
-  .refine(
-    (s) => s.length * 3 <= limits.bodyBytes || encoder.encode(s).length <= limits.bodyBytes,
-    `text is over ${limits.bodyBytes} bytes`,
-  )
+/** The kinds of entry that a client knows; it gets a notice in place of any other that came after the first release. */
+export const kindsSchema = z.array(z.string().max(32)).max(64)
 
 /** Correlates a request frame with its answer. */
 const requestId = z.union([z.int().min(0), z.string().max(limits.clientIdLength)])
@@ -47,6 +32,7 @@ export const clientFrames = {
     branch: z.string().max(limits.branchLength).optional(),
     /** No write is to be stored before an earlier one that was refused for now. */
     ordered: z.boolean().optional(),
+    kinds: kindsSchema.optional(),
   }),
   sync: z.object({
     t: z.literal('sync'),
@@ -61,25 +47,7 @@ export const clientFrames = {
       .refine((r) => Object.keys(r).length <= limits.syncChannels, 'too many channels')
       .optional(),
   }),
-  send: z.object({
-    t: z.literal('send'),
-    channel: idSchema,
-    id: clientIdSchema,
-    body: bodySchema,
-    priority: prioritySchema.optional(),
-    /** Sequence of the entry this answers. */
-    reply: seqSchema.optional(),
-    /** Ids of the files that it carries, which were uploaded before. */
-    files: messageFilesSchema.optional(),
-  }),
-  edit: z.object({
-    t: z.literal('edit'),
-    channel: idSchema,
-    id: clientIdSchema,
-    seq: seqSchema,
-    body: bodySchema,
-  }),
-  delete: z.object({ t: z.literal('delete'), channel: idSchema, id: clientIdSchema, seq: seqSchema }),
+  ...operationSchemas,
   /** The device's proof (RFC 9449) over an entry that waits at a site, which has asked for it. */
   sign: z.object({ t: z.literal('sign'), id: clientIdSchema, proof: z.string().max(4096) }),
   mark: z.object({
@@ -107,27 +75,18 @@ export const clientFrames = {
 } as const
 
 export type ClientFrameType = keyof typeof clientFrames
-export const clientFrameSchema = z.discriminatedUnion('t', [
-  clientFrames.auth,
-  clientFrames.sync,
-  clientFrames.send,
-  clientFrames.edit,
-  clientFrames.delete,
-  clientFrames.sign,
-  clientFrames.mark,
-  clientFrames.history,
-  clientFrames.presence,
-  clientFrames.watch,
-  clientFrames.typing,
-  clientFrames.ping,
-])
+type FrameSchema = (typeof clientFrames)[ClientFrameType]
+export const clientFrameSchema = z.discriminatedUnion(
+  't',
+  Object.values(clientFrames) as [FrameSchema, ...FrameSchema[]],
+)
 export type ClientFrame = z.infer<typeof clientFrameSchema>
 
 /**
  * One entry of a channel. `edit` and `delete` name the entry they change in `target`; a `notice` with one says that entries from there on
  * are shown in another way since.
  */
-export interface Entry {
+export interface Entry extends Summaries {
   channel: string
   seq: number
   /** The sender's own id for it. */
@@ -152,6 +111,8 @@ export interface Entry {
   writtenAt?: number
   /** Name of the edge node that it, or its newest change, came through after that was lost: it is not certain who wrote it. */
   lostNode?: string
+  /** Of an annotation, such as a reaction: the fields of its kind. `body` then describes it in plain text. */
+  data?: Record<string, unknown>
 }
 
 export interface ChannelState extends ChannelFacts {
@@ -241,7 +202,10 @@ export type ServerFrame =
       refused?: true
       /** The site has opened the sender's session by itself: home takes the entry by the signature of their device alone. */
       sign?: true
-    } & Pick<Entry, 'channel' | 'id' | 'from' | 'at' | 'kind' | 'body' | 'priority' | 'target'>)
+      kind: OperationKind
+      /** The queued message that it answers or acts on. */
+      queued?: QueuedTarget
+    } & Pick<Entry, 'channel' | 'id' | 'from' | 'at' | 'body' | 'priority' | 'target' | 'data'>)
   | { t: 'ack'; id: string; channel: string; seq: number; at: number; duplicate?: true }
   | ({ t: 'entry' } & Entry)
   | {

@@ -44,6 +44,9 @@ export const limits = {
   importFileBytes: 16 * 1024 * 1024,
   /** Non-empty rows of such a file. */
   importRows: 50_000,
+  /** Annotations, such as reactions and their removals, of one message: in total, and by one user. */
+  annotationsPerMessage: 2000,
+  annotationsPerPerson: 40,
   /** Files of one message. */
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */

@@ -1,7 +1,7 @@
 /** Messages: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
-import { bodySchema, type Entry, messageFilesSchema } from './frames.ts'
+import { bodySchema, type Entry, kindsSchema, messageFilesSchema } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
 
@@ -11,6 +11,7 @@ export const messagesPage = z.object({
   before: seqSchema.optional(),
   after: seqSchema.optional(),
   limit: z.int().min(1).max(limits.pageEntries).default(50),
+  kinds: kindsSchema.optional(),
 })
 export type MessagesPage = z.infer<typeof messagesPage>
 

@@ -4,6 +4,8 @@ import { limits } from './limits.ts'
 import { exactName, plainName } from './name-text.ts'
 import { roles } from './policy.ts'
 
+export { type EntryKind, entryKinds } from './protocol.ts'
+
 const namePattern = /^[\p{Ll}\p{Lo}\p{Lm}\p{N}][\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]*$/u
 const nameOf = (spelling: (text: string) => string) =>
   z
@@ -60,8 +62,5 @@ export type MemberRole = (typeof memberRoles)[number]
 export const priorities = ['normal', 'high', 'urgent'] as const
 export const prioritySchema = z.enum(priorities)
 export type Priority = (typeof priorities)[number]
-/** What an entry of a channel is; the index is what the database stores. */
-export const entryKinds = ['text', 'edit', 'delete', 'notice'] as const
-export type EntryKind = (typeof entryKinds)[number]
 /** Days that messages are kept; null: for ever. */
 export const retentionDaysSchema = z.int().min(1).max(limits.retentionDaysMax).nullable()

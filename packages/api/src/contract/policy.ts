@@ -310,6 +310,7 @@ export const policy = {
   'frame.send': { who: talkers, result: 'talks' },
   'frame.edit': { who: talkers, result: 'talks' },
   'frame.delete': { who: talkers, result: 'talks' },
+  'frame.pin': { who: talkers, result: 'talks' },
   'frame.sign': { who: talkers, result: 'talks' },
   'frame.mark': { who: talkers, result: 'talks' },
   'frame.history': { who: talkers, result: 'talks' },

@@ -1,5 +1,4 @@
 /** The protocol's constants, apart from its schemas: a browser that only needs these does not load a validator. */
-import type { EntryKind } from './names.ts'
 
 export const protocolVersion = 1
 
@@ -14,5 +13,13 @@ export const closeCodes = {
   tooLarge: 1009,
 } as const
 
+/** The kinds of entry; the database stores the index, so a new kind goes at the end. */
+export const entryKinds = ['text', 'edit', 'delete', 'notice'] as const
+export type EntryKind = (typeof entryKinds)[number]
+
+/** The kinds of entries and `pending` frames; a pin is queued, but stores no entry. */
+export const operationKinds = [...entryKinds, 'pin'] as const
+export type OperationKind = (typeof operationKinds)[number]
+
 /** Whether an entry only changes an earlier one: nobody has to read it. */
-export const isChange = (kind: EntryKind): boolean => kind === 'edit' || kind === 'delete'
+export const isChange = (kind: OperationKind): boolean => kind !== 'text' && kind !== 'notice'

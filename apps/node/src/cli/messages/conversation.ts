@@ -9,6 +9,7 @@ import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-text'
+import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { CommandError } from '../errors.ts'
 import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
@@ -211,7 +212,7 @@ const doubt = ({ lostNode }: Pick<Entry, 'lostNode'>): string =>
     : `${nextLine}${red(`sent through ${lostNode} after it was lost; the author cannot be verified`)}`
 
 /** Without a sequence it waits at the node of a site. */
-export type ShownEntry = Omit<Entry, 'seq'> & { seq?: number }
+export type ShownEntry = Omit<Entry, 'seq' | 'kind'> & { seq?: number; kind: OperationKind }
 
 /** One entry as a line of text, with a line more for each file. */
 export const entryLine = (entry: ShownEntry, name: string): string => lineOf(entry, name) + doubt(entry)
@@ -231,7 +232,7 @@ function lineOf(entry: ShownEntry, name: string): string {
   if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${entry.target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
   if (entry.kind === 'edit') return `${head}  ${dim(`edited message ${entry.target ?? ''} to:`)} ${body}`
-  if (entry.kind === 'notice') return `${head}  ${dim(body)}`
+  if (entry.kind !== 'text') return `${head}  ${dim(body)}`
   const reply = entry.target === undefined ? '' : `${dim(`(reply to ${entry.target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
   return `${head}  ${urgent}${reply}${body}${written}`

@@ -15,6 +15,7 @@
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import type { MarkRow } from '../../state/effects.ts'
+import type { WireEntry } from './entry-codec.ts'
 
 export const edgePath = '/edge/v1'
 /** In the data folder of an edge node: what a restored home cannot take back. */
@@ -103,12 +104,6 @@ export type WireRecord =
   | [kind: 'left', channelNo: number]
   | [kind: 'gone', of: ReplicatedKind, id: string]
 
-/**
- * Sender's number, client id, time after that of the frame, text, kind, priority, target, revision, files as JSON, when it was
- * written, number of the edge node that it came through. Absent at the end: null or 0. An edit has the text and files that its target has now;
- * null for its text when a later edit replaces them.
- */
-export type WireEntry = (string | number | null)[]
 /** Channel number, sequence of the first, entries without a gap. */
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]
 
@@ -174,6 +169,8 @@ export interface Place {
   index: number
   /** Version of home when all records came last. */
   version: string
+  /** It stores entries of any kind; an edge node before 0.3.0 gets placeholders. */
+  anyKind?: boolean | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */
@@ -219,7 +216,7 @@ export interface Writer {
   revision?: { seq: number; name?: string | undefined } | undefined
 }
 
-/** A command 0 to 2 of the log; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */
+/** The log command of an operation; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */
 export type Forwarded<Command = unknown> = [
   n: number,
   command: Command,

@@ -3,13 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
+import { decodeOperation, isUrgent, operationText } from '../../state/operations/codec.ts'
 import { Outbox } from '../outbox/outbox.ts'
-import { isUrgent, type Written } from '../outbox/queued-writes.ts'
 import { SendQueue } from './send-queue.ts'
 
-const message = (personNo: number, body: string, priority = 0, channelNo = 1): Written => [
-  ...([0, channelNo, personNo, body, body, priority, null] as const),
-]
+const message = (personNo: number, body: string, priority = 0, channelNo = 1) =>
+  decodeOperation([0, channelNo, personNo, body, body, priority, null])
 /** Of two people; the second writes something urgent in the middle, and something else in another channel. */
 const written = [
   message(1, 'a'),
@@ -28,7 +27,7 @@ test('an urgent entry leaves first, with the earlier entries of its channel', ()
   const bodies: string[] = []
   for (const kind of ['urgent', 'text'] as const)
     for (let text = queue.next(kind, 1); text !== null; text = queue.next(kind, 1))
-      bodies.push(...(JSON.parse(text) as { said: [number, Written][] }).said.map(([, entry]) => entry[3]))
+      bodies.push(...(JSON.parse(text) as { said: [number, string[]][] }).said.map(([, entry]) => entry[3]))
   expect(bodies).toEqual(inOrder)
 })
 
@@ -37,13 +36,18 @@ test('what waits on the disk goes home in the same order', () => {
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const outbox = new Outbox(openDatabase(join(folder, 'outbox.db'), { role: 'writer' }))
   const entries = written.map((entry) => ({
-    ...{ personNo: entry[2], channelNo: entry[1], clientId: entry[3], command: JSON.stringify(entry), at: 1 },
+    ...{
+      personNo: entry.personNo,
+      channelNo: entry.channelNo,
+      clientId: entry.clientId,
+      command: operationText(entry),
+      at: 1,
+    },
     isUrgent: isUrgent(entry),
     writer: null,
   }))
   expect(outbox.keep(entries, [], () => null)).toEqual(written.map(() => 'new'))
-  const bodies = (rows: { command: string }[]) =>
-    rows.map(({ command }) => (JSON.parse(command) as Written)[3])
+  const bodies = (rows: { command: string }[]) => rows.map(({ command }) => JSON.parse(command)[3])
   const first = outbox.urgentAfter(0, 10)
   outbox.answered(first.map(({ n }) => n))
   expect([...bodies(first), ...bodies(outbox.after(0, 10))]).toEqual(inOrder)

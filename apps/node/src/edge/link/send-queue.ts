@@ -1,6 +1,6 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
 import type { MarkRow } from '../../state/effects.ts'
-import { isUrgent, type Written } from '../outbox/queued-writes.ts'
+import { encodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkSource } from './paced-link.ts'
 import type { EdgeFrame, Forwarded, TellFrame } from './protocol.ts'
 
@@ -9,7 +9,7 @@ const saidAtOnce = 20
 /** Signs of presence that wait; nobody misses what is left out. */
 const mostTold = 100
 
-export type ForwardedEntry = Forwarded<Written>
+export type ForwardedEntry = Forwarded<Operation>
 
 /** What an edge node has to say to home, until there is room on the line. */
 export class SendQueue implements LinkSource {
@@ -40,7 +40,7 @@ export class SendQueue implements LinkSource {
       this.#said.push(said)
       return
     }
-    const isInChannel = ([, { 1: channelNo }]: ForwardedEntry) => channelNo === entry[1]
+    const isInChannel = ([, { channelNo }]: ForwardedEntry) => channelNo === entry.channelNo
     if (this.#said.some(isInChannel)) {
       this.#urgent.push(...this.#said.filter(isInChannel))
       this.#said = this.#said.filter((each) => !isInChannel(each))
@@ -94,12 +94,15 @@ export class SendQueue implements LinkSource {
 }
 
 /** At least one, even if it has no room: it would never have. */
-function take(queue: ForwardedEntry[], room: number): ForwardedEntry[] {
-  let [count, length] = [0, 0]
-  for (const said of queue) {
-    length += JSON.stringify(said).length
-    if (count > 0 && (length > room || count === saidAtOnce)) break
-    count += 1
+function take(queue: ForwardedEntry[], room: number): Forwarded[] {
+  const taken: Forwarded[] = []
+  let length = 0
+  for (const [n, operation, ...context] of queue) {
+    const forwarded: Forwarded = [n, encodeOperation(operation), ...context]
+    length += JSON.stringify(forwarded).length
+    if (taken.length > 0 && (length > room || taken.length === saidAtOnce)) break
+    taken.push(forwarded)
   }
-  return queue.splice(0, count)
+  queue.splice(0, taken.length)
+  return taken
 }

@@ -45,7 +45,7 @@ async function site(
     hourBytes: () => null,
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
-    say: ([, , , id], _waited, answered) => {
+    say: ({ clientId: id }, _waited, answered) => {
       if (isMute) return answered([0, 'unauthenticated', '', null])
       said.push(id)
       answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])

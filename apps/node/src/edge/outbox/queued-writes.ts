@@ -1,17 +1,11 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { entryKinds, priorities } from '@holdfast/api/contract/names'
 import type { Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import type { Stored } from '../../state/apply/entries.ts'
-import {
-  commandTypes,
-  type DeleteCommand,
-  type EditCommand,
-  type MessageCommand,
-} from '../../state/commands.ts'
 import type { Effect, PendingEffect } from '../../state/effects.ts'
+import { isUrgent, type Operation, operationText, parseOperation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import {
   type Answer,
@@ -32,7 +26,6 @@ const answeredMs = 500
 const fewest = 20
 const most = 500
 
-export type Written = MessageCommand | EditCommand | DeleteCommand
 /** Gets the answer of home; null: the line was cut before. */
 export type Answered = (answer: Answer | null) => void
 
@@ -46,7 +39,7 @@ export const waitedOf = ({ at, proof, writer }: QueuedWrite): Waited => [
 
 /** An entry whose sender has no answer yet; `at` is when it was written. */
 export interface Unanswered {
-  entry: Written
+  entry: Operation
   at: number
   sessionId: string | undefined
   settle: Settle
@@ -77,7 +70,7 @@ export interface QueuedWritesOptions {
   isTextUsedUp: () => boolean
   /** What proves who speaks. */
   voicesOf: (personNo: number) => readonly SessionProof[]
-  say: (entry: Written, waited: Waited, answered: Answered) => void
+  say: (entry: Operation, waited: Waited, answered: Answered) => void
   tell: (effects: Effect[], at: number) => void
 }
 
@@ -121,7 +114,7 @@ export class QueuedWrites {
   }
 
   /** Whether a new entry must queue behind others of its author or its channel. */
-  precedes([, channelNo, personNo]: Written): boolean {
+  precedes({ channelNo, personNo }: Operation): boolean {
     if (this.has(personNo)) return true
     for (const [no, channels] of this.#counts)
       if (channels.has(channelNo) && !this.#muted.has(no) && !this.#flooding.has(no)) return true
@@ -136,7 +129,7 @@ export class QueuedWrites {
   /** The newest ones of all people, in their order. */
   async newest(): Promise<PendingEffect[]> {
     const rows = await this.#o.store.ask('unstored', most).catch(() => [])
-    return rows.map(({ command, at }) => pendingOf(JSON.parse(command) as Written, at))
+    return rows.map(({ command, at }) => pendingOf(parseOperation(command), at))
   }
 
   cut(): void {
@@ -163,7 +156,7 @@ export class QueuedWrites {
 
   /** One flush to the disk for what came in the same turn; then its senders are told that it is kept. */
   keep(written: Unanswered): void {
-    this.#count(written.entry[2], written.entry[1], 1)
+    this.#count(written.entry.personNo, written.entry.channelNo, 1)
     this.#toKeep.push(written)
     if (this.#toKeep.length === 1) setImmediate(() => void this.#keepAll())
   }
@@ -173,30 +166,30 @@ export class QueuedWrites {
     const all = this.#toKeep
     this.#toKeep = []
     const entries = all.map(({ entry, at, sessionId }) => ({
-      personNo: entry[2],
-      channelNo: entry[1],
-      clientId: entry[3],
-      command: JSON.stringify(entry),
+      personNo: entry.personNo,
+      channelNo: entry.channelNo,
+      clientId: entry.clientId,
+      command: operationText(entry),
       isUrgent: isUrgent(entry),
       at,
       sessionId,
     }))
-    const people = new Set(all.map(({ entry }) => entry[2]))
+    const people = new Set(all.map(({ entry }) => entry.personNo))
     let kept: Kept[]
     try {
       kept = await store.ask('keep', { entries, voices: [...people].flatMap(voicesOf) })
     } catch (error) {
       onFailure(...failureOf(error))
       for (const { entry, at, settle } of all) {
-        this.#count(entry[2], entry[1], -1)
+        this.#count(entry.personNo, entry.channelNo, -1)
         settle(error as HoldfastError, null, at)
       }
       return
     }
     for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
-      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass('channels', entry[1])
-      if (each !== 'new') this.#count(entry[2], entry[1], -1)
+      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass('channels', entry.channelNo)
+      if (each !== 'new') this.#count(entry.personNo, entry.channelNo, -1)
       if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
       else settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
     }
@@ -208,8 +201,8 @@ export class QueuedWrites {
     if (isLive() && all.some(({ entry }) => this.#hasShare(entry))) void this.replay()
   }
 
-  #hasShare(entry: Written): boolean {
-    return this.#hasQuota(entry[2], false) || (isUrgent(entry) && this.#hasQuota(entry[2], true))
+  #hasShare(entry: Operation): boolean {
+    return this.#hasQuota(entry.personNo, false) || (isUrgent(entry) && this.#hasQuota(entry.personNo, true))
   }
 
   /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. A channel waits while its next entry is over quota. */
@@ -277,7 +270,7 @@ export class QueuedWrites {
         else channels.push(channelNo)
         continue
       }
-      const [entry, waited] = [JSON.parse(row.command) as Written, waitedOf(row)]
+      const [entry, waited] = [parseOperation(row.command), waitedOf(row)]
       if (hourBytes() !== null) {
         shares.takes(personNo, quota === 'urgent', bytesOf(entry, waited))
         room -= roomOf(entry)
@@ -327,7 +320,7 @@ export class QueuedWrites {
       this.#putOff.delete(n)
       const answer = decided.get(n)
       if (answer === undefined) continue
-      const entry = pendingOf(JSON.parse(command) as Written, at)
+      const entry = pendingOf(parseOperation(command), at)
       if (isRefusal(answer)) effects.push({ e: 'refused', entry, code: answer[1], message: answer[2] })
       else effects.push({ e: 'stored', entry, seq: seqOf(answer[1] as number | Stored), at: answer[2] })
     }
@@ -336,7 +329,7 @@ export class QueuedWrites {
   }
 
   /** The answer under the number of the entry; null: the line was cut before. */
-  #sayAgain({ n, personNo }: QueuedWrite, entry: Written, waited: Waited): Promise<Answer | null> {
+  #sayAgain({ n, personNo }: QueuedWrite, entry: Operation, waited: Waited): Promise<Answer | null> {
     return new Promise((resolve) => {
       this.#o.say(entry, waited, (answer) => {
         if (answer === null) return resolve(null)
@@ -361,13 +354,6 @@ export class QueuedWrites {
   }
 }
 
-const urgent = priorities.indexOf('urgent')
-export const isUrgent = (entry: Written): boolean => entry[0] === commandTypes.message && entry[5] === urgent
-
-/** Sequence of the entry that one changes or answers; null: none. */
-export const targetOf = (entry: Written): number | null =>
-  (entry[0] === commandTypes.message ? entry[6] : entry[4]) ?? null
-
 export const failureOf = (error: unknown): [code: 'disk-full' | 'internal', message: string] => [
   error instanceof HoldfastError && error.code === 'disk-full' ? 'disk-full' : 'internal',
   (error as Error).message,
@@ -375,10 +361,4 @@ export const failureOf = (error: unknown): [code: 'disk-full' | 'internal', mess
 
 const seqOf = (stored: number | Stored): number => (typeof stored === 'number' ? stored : stored.seq)
 
-function pendingOf(entry: Written, at: number): PendingEffect {
-  const [type, channelNo, personNo, clientId] = entry
-  const about = { e: 'pending', channelNo, personNo, clientId, at, kind: entryKinds[type] } as const
-  if (entry[0] === commandTypes.message)
-    return { ...about, body: entry[4], priority: entry[5], target: entry[6] }
-  return { ...about, body: entry[0] === commandTypes.edit ? entry[5] : '', priority: 0, target: entry[4] }
-}
+const pendingOf = (operation: Operation, at: number): PendingEffect => ({ ...operation, e: 'pending', at })

@@ -5,7 +5,7 @@
 import { appendFileSync, closeSync, fsyncSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RowReader } from '../../state/authors.ts'
-import { commandTypes } from '../../state/commands.ts'
+import { parseOperation } from '../../state/operations/codec.ts'
 import { unreturnedFile } from '../link/protocol.ts'
 import type { NewEntry } from './outbox.ts'
 
@@ -24,10 +24,10 @@ export function keepUnreturned(dataFolder: string, state: RowReader, entries: re
   const nameOf = (table: string, no: number) =>
     state.all<{ name: string | null }>(`SELECT name FROM ${table} WHERE no = ?`, no)[0]?.name ?? null
   const lines = entries.flatMap(({ personNo, channelNo, clientId: id, command, at }) => {
-    const [type, , , , body, editedBody] = JSON.parse(command) as unknown[]
-    if (type === commandTypes.delete) return []
+    const text = parseOperation(command).body
+    if (text === '') return []
     const [from, channel] = [nameOf('person', personNo), nameOf('channel', channelNo)]
-    return [{ at, from, channel, id, text: String(type === commandTypes.edit ? editedBody : body) }]
+    return [{ at, from, channel, id, text }]
   })
   appendUnreturned(dataFolder, lines)
 }

@@ -1,10 +1,10 @@
 /** Whose the entries in the outbox are, also when home is set back to an earlier state. */
+import { operations } from '@holdfast/api/contract/operations'
 import type { RowReader } from '../../state/authors.ts'
-import { commandTypes } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
+import { operationText, parseOperation } from '../../state/operations/codec.ts'
 import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
 import type { NewEntry, QueuedWrite } from './outbox.ts'
-import { targetOf, type Written } from './queued-writes.ts'
 
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
 
@@ -35,11 +35,11 @@ export function writerOf(
 ): string | null {
   const named = namedBy(state, entry)
   if (named === undefined || session === undefined) return null
-  const command = entry.command === undefined ? null : (JSON.parse(entry.command) as Written)
-  const target = command && targetOf(command)
-  const about = target === null ? undefined : nameAt(state, entry.channelNo, target)
-  const revision =
-    command?.[0] === commandTypes.edit ? revisionOf(state, entry.channelNo, command[4]) : undefined
+  const operation = entry.command === undefined ? null : parseOperation(entry.command)
+  if (operation?.target == null || operation.queued) return JSON.stringify({ ...named, session })
+  const { name, channelNo, target } = operation
+  const about = nameAt(state, channelNo, target)
+  const revision = operations[name].revises ? revisionOf(state, channelNo, target) : undefined
   return JSON.stringify({ ...named, session, about, revision })
 }
 
@@ -53,20 +53,14 @@ function revisionOf(state: RowReader, channelNo: number, target: number): Writer
 export function asShown(state: RowReader, entry: QueuedWrite): QueuedWrite {
   if (entry.writer === null) return entry
   const { person, channel } = JSON.parse(entry.writer) as Writer
-  const [type, channelNo, personNo, ...rest] = JSON.parse(entry.command) as [
-    number,
-    number,
-    number,
-    ...unknown[],
-  ]
-  const now = namedBy(state, { personNo, channelNo })
+  const now = namedBy(state, entry)
   if (now?.person === person && now.channel === channel) return entry
-  return { ...entry, command: JSON.stringify([type, 0, 0, ...rest]) }
+  return { ...entry, command: operationText({ ...parseOperation(entry.command), channelNo: 0, personNo: 0 }) }
 }
 
 /** What a command has of the files in a message's row. */
-const idsOf = (files: string | null): [string[]] | [] =>
-  files === null ? [] : [(JSON.parse(files) as { id: string }[]).map(({ id }) => id)]
+const idsOf = (files: string | null): string[] | undefined =>
+  files === null ? undefined : (JSON.parse(files) as { id: string }[]).map(({ id }) => id)
 
 /** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
 export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
@@ -93,16 +87,16 @@ export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame
         clientId,
         at,
         isUrgent: false,
-        command: JSON.stringify([
-          commandTypes.message,
+        command: operationText({
+          name: 'send',
           channelNo,
           personNo,
           clientId,
+          target: null,
           body,
           priority,
-          null,
-          ...idsOf(files),
-        ]),
+          files: idsOf(files),
+        }),
         writer: writerOf(state, { personNo, channelNo }, null),
       })),
   )

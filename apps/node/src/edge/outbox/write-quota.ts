@@ -1,8 +1,10 @@
 /** What entries take of a line that has a bound for an hour. Each is counted for its writer when it is said, since it comes back, too. */
 import type { HoldfastError } from '@holdfast/api/contract/errors'
-import { commandTypes } from '../../state/commands.ts'
+import { operations } from '@holdfast/api/contract/operations'
+import { type Operation, operationText } from '../../state/operations/codec.ts'
+import { decodeEntry } from '../link/entry-codec.ts'
 import type { StateFrame } from '../link/protocol.ts'
-import type { Waited, Written } from './queued-writes.ts'
+import type { Waited } from './queued-writes.ts'
 
 /** The shares of people, by their numbers. */
 export interface EntryShares {
@@ -19,21 +21,21 @@ export const frameBytes = 100
 /** The name, type and size of a file, which come back in the place of its id. */
 const fileBytes = 500
 
-export function bytesOf(entry: Written, waited: Waited | null = null): number {
-  const bytes = frameBytes + Buffer.byteLength(JSON.stringify([entry, waited]))
-  if (entry[0] === commandTypes.message) return bytes + (entry[7]?.length ?? 0) * fileBytes
+const isRewrite = ({ name, body }: Operation): boolean => operations[name].revises && body !== ''
+
+export function bytesOf(entry: Operation, waited: Waited | null = null): number {
+  const bytes = frameBytes + Buffer.byteLength(operationText(entry) + JSON.stringify(waited))
+  if (entry.files) return bytes + entry.files.length * fileBytes
   // A message that has not come back yet does so with the text of its edit.
-  return entry[0] === commandTypes.edit ? 2 * bytes : bytes
+  return isRewrite(entry) ? 2 * bytes : bytes
 }
 
 /** How much of `aheadOfOthersBytes` it takes. Nothing follows an edit: each one comes back with the newest text, which may be far longer. */
-export const roomOf = (entry: Written): number =>
-  entry[0] === commandTypes.edit ? aheadOfOthersBytes : bytesOf(entry)
+export const roomOf = (entry: Operation): number => (isRewrite(entry) ? aheadOfOthersBytes : bytesOf(entry))
 
 /** An edit also comes back with the files of its message, which is known only now. */
 export function countFilesOfEdits(shares: EntryShares, { entries = [] }: StateFrame): void {
   for (const [, , all] of entries)
-    for (const { 0: sender, 4: kind, 8: files, 10: edgeNo } of all)
-      if (kind === commandTypes.edit && files && edgeNo)
-        shares.takes(Number(sender), false, Buffer.byteLength(String(files)))
+    for (const { sender, kind, files, edge } of all.map((entry) => decodeEntry(entry, 0)))
+      if (kind !== 0 && files && edge) shares.takes(Number(sender), false, Buffer.byteLength(String(files)))
 }

@@ -1,4 +1,5 @@
 /** What is written at an edge node on its way home, whatever the line, the shares and the disk do in between. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import Database from 'better-sqlite3'
@@ -7,11 +8,13 @@ import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
+import type { OperationCommand } from '../../state/commands.ts'
+import { decodeOperation, type Operation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { Answer } from '../link/protocol.ts'
 import { SendQueue } from '../link/send-queue.ts'
 import { Outbox } from './outbox.ts'
-import { type Answered, QueuedWrites, type QueuedWritesOptions, type Written } from './queued-writes.ts'
+import { type Answered, QueuedWrites, type QueuedWritesOptions } from './queued-writes.ts'
 import type { EntryShares } from './write-quota.ts'
 import { WriteRouter } from './write-router.ts'
 
@@ -22,7 +25,7 @@ const logger = createLogger({ level: 'silent' })
 class Site {
   readonly outbox = new Outbox(new Database(':memory:'))
   /** In their order. */
-  readonly written: Written[] = []
+  readonly written: Operation[] = []
   /** Ids, as home has stored them. */
   readonly stored: string[] = []
   /** Ids of which the sender was told that they are kept or stored, as often as they were. */
@@ -55,7 +58,7 @@ class Site {
         this.isBounded && left(...whose) <= 0 ? new HoldfastError('rate-limited', '') : null,
       takes: (personNo, isUrgent) => this.#left.set(`${personNo} ${isUrgent}`, left(personNo, isUrgent) - 1),
     }
-    const say = (entry: Written, answered: Answered) => {
+    const say = (entry: Operation, answered: Answered) => {
       this.#questions.set(++this.#asked, answered)
       this.#said.say([this.#asked, entry, null])
     }
@@ -99,10 +102,13 @@ class Site {
   write(personNo: number, channelNo: number, kind: 'short' | 'long' | 'urgent' | 'edit' | 'delete'): void {
     const head = [channelNo, personNo, `m${this.written.length}`] as const
     const body = kind === 'long' ? 'a'.repeat(9000) : 'a'
-    const changes = { edit: [1, ...head, 1, body], delete: [2, ...head, 1] } as Record<string, Written>
-    const entry = changes[kind] ?? [0, ...head, body, kind === 'urgent' ? 2 : 0, null]
+    const changes = { edit: [1, ...head, 1, body], delete: [2, ...head, 1] } as Record<
+      string,
+      OperationCommand
+    >
+    const entry = decodeOperation(changes[kind] ?? [0, ...head, body, kind === 'urgent' ? 2 : 0, null])
     this.written.push(entry)
-    const settle = (error: unknown) => error === null && this.told.push(entry[3])
+    const settle = (error: unknown) => error === null && this.told.push(entry.clientId)
     this.#new.write({ entry, at: 0, sessionId: undefined, settle })
   }
 
@@ -114,7 +120,7 @@ class Site {
   hear(): void {
     const frame = this.#said.next('urgent', 1) ?? this.#said.next('text', 1)
     if (frame === null) return
-    const [[n, { 3: id }]] = JSON.parse(frame).said as [[number, Written]]
+    const [[n, { 3: id }]] = JSON.parse(frame).said as [[number, OperationCommand]]
     if (!this.stored.includes(id)) this.stored.push(id)
     this.#answers.push([n, this.stored.indexOf(id) + 1, 0])
   }
@@ -228,7 +234,7 @@ test('regression: at a gateway an urgent entry beyond its share counts as anothe
   const refused: string[] = []
   for (const id of ['a', 'b', 'c'])
     entries.write({
-      entry: [0, 1, 1, id, id, 2, null],
+      entry: decodeOperation([0, 1, 1, id, id, 2, null]),
       at: 0,
       sessionId: undefined,
       settle: () => refused.push(id),
@@ -264,11 +270,11 @@ test('an author who has queued more than the hourly quota of the link holds up n
 })
 
 test.each([
-  ['a channel keeps the order that the site showed', 1e9, ([, channelNo]: Written) => `${channelNo}`],
+  ['a channel keeps the order that the site showed', 1e9, ({ channelNo }: Operation) => `${channelNo}`],
   [
     'in a flood each author keeps their order in a channel',
     10_000,
-    ([, channelNo, personNo]: Written) => `${channelNo} ${personNo}`,
+    ({ channelNo, personNo }: Operation) => `${channelNo} ${personNo}`,
   ],
 ])('nothing is lost or stuck, and %s', async (_, hourBytes, groupOf) => {
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
@@ -284,10 +290,10 @@ test.each([
         if (!site.told.every((id) => safe.includes(id))) throw new Error('an entry is nowhere')
       }
       await site.goOn()
-      const ids = site.written.map(([, , , id]) => id)
+      const ids = site.written.map(({ clientId: id }) => id)
       expect([site.waits, site.outbox.counts(), site.told.toSorted()]).toEqual([0, [], ids.toSorted()])
       for (const [, own] of Map.groupBy(site.written, groupOf)) {
-        const inOrder = own.map(([, , , id]) => id)
+        const inOrder = own.map(({ clientId: id }) => id)
         expect(site.stored.filter((id) => inOrder.includes(id))).toEqual(inOrder)
         expect(site.shown.filter((id) => inOrder.includes(id))).toEqual(
           inOrder.filter((id) => site.shown.includes(id)),

@@ -1,10 +1,12 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { operations } from '@holdfast/api/contract/operations'
 import { noChanges } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
+import { isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkUsage } from '../link/link-usage.ts'
 import { type Answer, isRefusal } from '../link/protocol.ts'
 import { InFlight } from './in-flight.ts'
-import { type Answered, isUrgent, type QueuedWrites, type Unanswered, type Written } from './queued-writes.ts'
+import type { Answered, QueuedWrites, Unanswered } from './queued-writes.ts'
 import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './write-quota.ts'
 
 export interface WriteRouterOptions {
@@ -16,7 +18,7 @@ export interface WriteRouterOptions {
   isLive: () => boolean
   /** Why this node takes nothing any more; null: it does. */
   closed: () => HoldfastError | null
-  say: (entry: Written, answered: Answered) => void
+  say: (entry: Operation, answered: Answered) => void
   whenSilent: (onSilence: () => void) => () => void
 }
 
@@ -33,7 +35,7 @@ export class WriteRouter {
   write(written: Unanswered): void {
     const { waiting, shares, isLive } = this.#o
     const { entry, settle } = written
-    const personNo = entry[2]
+    const personNo = entry.personNo
     if (waiting === null) {
       // Beyond its own share an urgent one counts as another message.
       const asUrgent = isUrgent(entry) && shares.refusal(personNo, true) === null
@@ -46,13 +48,13 @@ export class WriteRouter {
     if (isHeld) this.#underWay.giveUp()
     if (isLive() && !isHeld && !waiting.precedes(entry) && this.#mayGo(entry))
       this.#say(written, isUrgent(entry))
-    else this.#underWay.behind(entry[1], () => this.#keep(written))
+    else this.#underWay.behind(entry.channelNo, () => this.#keep(written))
   }
 
   /** Whether its writer has room on the line. */
-  #mayGo(entry: Written): boolean {
-    const personNo = entry[2]
-    if (this.#underWay.holds(entry[1])) return false
+  #mayGo(entry: Operation): boolean {
+    const personNo = entry.personNo
+    if (this.#underWay.holds(entry.channelNo)) return false
     if (!this.#isBounded) return true
     if (this.#underWay.bytesOf(personNo) >= aheadOfOthersBytes) return false
     return this.#o.shares.refusal(personNo, isUrgent(entry)) === null
@@ -65,7 +67,7 @@ export class WriteRouter {
   #say(written: Unanswered, asUrgent: boolean): void {
     const { waiting, shares, clock, say } = this.#o
     const { entry, settle } = written
-    const personNo = entry[2]
+    const personNo = entry.personNo
     let isAnswered = false
     const answered: Answered = (answer) => {
       if (isAnswered) return
@@ -78,7 +80,7 @@ export class WriteRouter {
     const bytes = this.#isBounded ? roomOf(entry) : 0
     // If it arrives after all, home hears it twice and stores it once.
     const endWait =
-      waiting && this.#underWay.add(() => answered(null), { personNo, channelNo: entry[1], bytes })
+      waiting && this.#underWay.add(() => answered(null), { personNo, channelNo: entry.channelNo, bytes })
     if (this.#isBounded) shares.takes(personNo, asUrgent, bytesOf(entry))
     say(entry, answered)
   }
@@ -87,13 +89,13 @@ export class WriteRouter {
   #keep(written: Unanswered): void {
     const { waiting, closed } = this.#o
     const refusal = closed()
-    if (refusal === null && waiting !== null) waiting.keep(written)
+    if (refusal === null && waiting !== null && operations[written.entry.name].isQueued) waiting.keep(written)
     else written.settle(refusal ?? noLine(), null, 0)
   }
 }
 
-/** At a gateway: the client keeps the message, and sends it again when it can be stored. */
-const noLine = () => noChanges('This gateway has no connection to the core; nothing is lost.')
+/** At a gateway, or for an operation that is never queued: the client keeps the message, and sends it again when it can be stored. */
+const noLine = () => noChanges('This node has no connection to the core; nothing is lost.')
 
 const errorOf = ([, code, message, retryAfterMs]: Extract<Answer, { 3: unknown }>): HoldfastError =>
   new HoldfastError(code as ErrorCode, message, retryAfterMs === null ? {} : { retryAfterMs })

@@ -1,4 +1,4 @@
-import { entryKinds } from '@holdfast/api/contract/names'
+import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { SessionPayload } from '../../state/apply/auth.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
@@ -8,6 +8,7 @@ import type { Effect, MarkRow, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
+import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
   columns,
   type Place,
@@ -15,7 +16,6 @@ import {
   type StateFrame,
   type WireBranches,
   type WireEntries,
-  type WireEntry,
   type WireRecord,
 } from '../link/protocol.ts'
 import { newestOf } from '../outbox/write-context.ts'
@@ -93,6 +93,7 @@ export class Replica implements RowReader {
       ...this.#wanted.place,
       ...(left.length > 0 && { left }),
       ...newestOf(this),
+      anyKind: true,
       at: this.at,
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',
@@ -262,7 +263,7 @@ export class Replica implements RowReader {
   #goBack(channelNo: number, head: number, changed: Changed): void {
     const range = [messageKey(channelNo, head), messageKey(channelNo + 1, 0)]
     const revised = this.all<{ key: number }>(
-      'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND target <= ?',
+      'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND data IS NULL AND target <= ?',
       ...[messageKey(channelNo, 0), ...range, head],
     ).map(({ key }) => key)
     this.#wanted.areStale(revised)
@@ -345,7 +346,8 @@ export class Replica implements RowReader {
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', messageKey(no, 0), messageKey(no, floor))
   }
 
-  #storeEntries([channelNo, first, list]: WireEntries, at: number, changed: Changed): void {
+  #storeEntries([channelNo, first, wire]: WireEntries, at: number, changed: Changed): void {
+    const list = wire.map((entry) => decodeEntry(entry, at))
     const channel = this.all<{ id: string; head: number }>(
       'SELECT id, head FROM channel WHERE no = ?',
       channelNo,
@@ -353,7 +355,7 @@ export class Replica implements RowReader {
     if (channel === undefined) throw new Error(`the core sent entries for unknown channel ${channelNo}`)
     const texts: string[] = []
     for (const [i, entry] of list.entries()) {
-      const text = this.#storeEntry({ channelNo, channelId: channel.id, seq: first + i, at }, entry)
+      const text = this.#storeEntry({ channelNo, channelId: channel.id, seq: first + i }, entry)
       if (first + i > channel.head) texts.push(text)
     }
     const head = first + list.length - 1
@@ -366,11 +368,10 @@ export class Replica implements RowReader {
     }
     // What came before the first entry that is here stays at home.
     const floor = channel.head < first - 1 ? first : 1
-    const last = list.at(-1)
     this.#run(
       'UPDATE channel SET head = ?, lastAt = coalesce(?, lastAt), floor = max(floor, ?) WHERE no = ?',
       head,
-      last === undefined ? null : at + Number(last[2]),
+      list.at(-1)?.at ?? null,
       floor,
       channelNo,
     )
@@ -381,33 +382,17 @@ export class Replica implements RowReader {
 
   /** Stores an entry, again if home has changed it; the text of its frame. */
   #storeEntry(
-    { channelNo, channelId, seq, at }: { channelNo: number; channelId: string; seq: number; at: number },
-    entry: WireEntry,
+    { channelNo, channelId, seq }: { channelNo: number; channelId: string; seq: number },
+    entry: ReplicatedEntry,
   ): string {
-    const [sender, clientId, after, body, kind, priority, target, revision, files, writtenAt, edge] = entry
+    const { sender, kind, target, body, files, edge } = entry
     const key = messageKey(channelNo, seq)
-    const targetKey = messageKey(channelNo, Number(target))
-    // A later edit has the text. Until it comes the message stays as it is here, and is asked for: home may lose that edit.
-    const says = body === null ? this.#saysNow(targetKey) : { body, files }
-    const row = {
-      key,
-      clientId: String(clientId),
-      at: at + Number(after),
-      kind: Number(kind ?? 0),
-      priority: Number(priority ?? 0),
-      target: number(target),
-      revision: number(revision),
-      body: String(says.body),
-      files: says.files == null ? null : String(says.files),
-      writtenAt: number(writtenAt),
-    }
-    const isText = row.kind === 0 || entryKinds[row.kind] === 'notice'
-    this.#run(
-      'INSERT OR REPLACE INTO message (key, sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
-      ...[key, sender, row.clientId, row.at, row.kind, row.priority, row.target, row.revision],
-      ...[isText ? row.body : '', isText ? row.files : null, row.writtenAt, number(edge)],
-    )
-    if (!isText && row.target !== null) {
+    const targetKey = messageKey(channelNo, target ?? 0)
+    // A later edit has the text. Until it comes the message stays as it is here, and is asked for: the core may lose that edit.
+    const row = { ...entry, key, ...(body === null ? this.#saysNow(targetKey) : { body, files }) }
+    const revises = revisingKinds.includes(kind)
+    this.#run(insertEntrySql, revises ? { ...row, body: '', files: null } : row)
+    if (revises) {
       this.#run(
         'UPDATE message SET body = ?, files = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
         ...[row.body, row.files, seq, targetKey],
@@ -474,8 +459,10 @@ export class Replica implements RowReader {
   }
 }
 
-const number = (value: string | number | null | undefined): number | null =>
-  value == null ? null : Number(value)
+const revisingKinds = kindsWith('revises')
+const entryColumns =
+  'key, sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge, data'
+const insertEntrySql = `INSERT OR REPLACE INTO message (${entryColumns}) VALUES (${entryColumns.replaceAll(/\w+/g, '@$&')})`
 
 const upsert = (table: ReplicatedKind, names: readonly string[]): string =>
   `INSERT INTO "${table}" (${names.map((name) => `"${name}"`).join(', ')}) VALUES (${names.map(() => '?').join(', ')})

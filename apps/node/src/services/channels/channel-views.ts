@@ -2,6 +2,7 @@ import type { ChannelFacts, ChannelView } from '@holdfast/api/contract/channels'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { searchText } from '@holdfast/api/contract/name-text'
+import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../state/branches.ts'
 import { firstReadable, may, mayRead } from '../../state/conversation.ts'
@@ -47,7 +48,7 @@ export class ChannelViews {
       'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
     )
     this.newer = db.prepare(
-      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (0, 3) AND sender <> ?) AS messages
+      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ?) AS messages
        FROM (SELECT sender, kind FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
     )
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()

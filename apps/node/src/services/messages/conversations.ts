@@ -1,6 +1,13 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import {
+  kindNumber,
+  type OperationFrame,
+  type OperationName,
+  operations,
+  type QueuedTarget,
+} from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
@@ -9,7 +16,16 @@ import type { Reader } from '../../reader/reader.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
-import { channelNoOf, seqOf } from '../../state/keys.ts'
+import { channelNoOf, messageKey, seqOf } from '../../state/keys.ts'
+import { type Operation, operationOf, operationText, versionFor } from '../../state/operations/codec.ts'
+import {
+  admitAuthor,
+  admitTarget,
+  noSuchMessage,
+  type TargetRow,
+  targetSql,
+} from '../../state/operations/target.ts'
+import { allNodesKnow } from '../../state/present-rules.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
@@ -38,16 +54,14 @@ export interface OutgoingMessage {
   reply?: number | undefined
   /** Ids of uploaded files that it carries. */
   files?: readonly string[] | undefined
-  /** When it was written, if that was at a site whose line was cut. */
-  writtenAt?: number
+  /** The queued message that it answers. */
+  queued?: QueuedTarget | undefined
+  /** When it was queued at an edge node. */
+  writtenAt?: number | undefined
 }
 
-/** A change of what was sent: the entry that makes it, and the sequence of the message. */
-export interface ChangeOfMessage {
-  channel: string
-  id: string
-  seq: number
-}
+/** Known only of an operation that was queued at an edge node. */
+export type QueueFacts = Pick<Operation, 'writtenAt' | 'seen'>
 
 /** Called once, when the entry is durable or refused; `at` is its time. */
 export type Settled = (error: HoldfastError | null, stored: Stored, at: number) => void
@@ -68,13 +82,6 @@ export interface PageRange {
   unreadUrgent?: boolean | undefined
 }
 
-/** A command that writes into a channel. */
-interface Proposal {
-  by: Participant
-  channel: ChannelRecord
-  command: string
-}
-
 export interface ConversationsOptions {
   log: Log
   reader: Reader
@@ -91,6 +98,8 @@ export interface ConversationsOptions {
   spread: (files: readonly string[]) => Promise<void>
   /** Why messages are refused just now, such as a full disk; null when they are not. */
   refusal: () => HoldfastError | null
+  /** Whether this is an edge node whose link is down, so that its users can know no later entries than it has. */
+  isDisconnected?: () => boolean
 }
 
 /**
@@ -100,12 +109,14 @@ export interface ConversationsOptions {
 export class Conversations {
   private readonly options: ConversationsOptions
   private readonly sent: Database.Statement
+  private readonly target: Database.Statement<[number], TargetRow>
 
   constructor(options: ConversationsOptions) {
     this.options = options
     this.sent = options.db.prepare(
       'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = ?',
     )
+    this.target = options.db.prepare(targetSql)
   }
 
   /** The channel, if the person may do this in it. */
@@ -119,34 +130,39 @@ export class Conversations {
     return this.admit('read', channelId, personNo)
   }
 
-  /**
-   * A message that was stored while the person still might send is settled as the duplicate it is: a client that sends
-   * again after a lost connection must learn that its message is safe.
-   */
-  send(
-    by: Participant,
-    { channel: channelId, id, body, priority, reply, files, writtenAt }: OutgoingMessage,
-    settled: Settled,
-  ) {
-    const { metrics, clock } = this.options
-    let channel: ChannelRecord
-    try {
-      channel = this.admit('send', channelId, by.personNo)
-    } catch (refusal) {
-      const sent = this.sentBefore(channelId, by.personNo, id)
-      if (sent === null) throw refusal
-      settled(null, { seq: sent.seq, duplicate: true }, sent.at)
-      return
+  /** Performs any operation. `settled` is called once, unless this throws. */
+  perform(by: Participant, frame: OperationFrame, settled: Settled, facts?: QueueFacts): void {
+    if (frame.t === 'send') this.send(by, facts ? { ...frame, ...facts } : frame, settled)
+    else {
+      const channelNo = this.options.directory.channels.get(frame.channel)?.no ?? 0
+      const operation = { ...operationOf(frame, channelNo, by.personNo), ...facts, edge: by.edge }
+      if (this.isAdmitted(operation, settled)) this.propose(by, operation, settled)
     }
+  }
+
+  send(by: Participant, message: OutgoingMessage, settled: Settled): void {
+    const { directory, metrics, clock } = this.options
+    const { channel, id, body, priority, reply, queued, files, writtenAt } = message
+    const operation: Operation = {
+      name: 'send',
+      channelNo: directory.channels.get(channel)?.no ?? 0,
+      personNo: by.personNo,
+      clientId: id,
+      target: reply ?? null,
+      queued,
+      body,
+      priority: priority === undefined ? 0 : priorities.indexOf(priority),
+      files,
+      writtenAt,
+      edge: by.edge,
+    }
+    if (!this.isAdmitted(operation, settled)) return
     const startedAt = clock.monotonic()
-    const rank = priority === undefined ? 0 : priorities.indexOf(priority)
-    // Written as text, because the log stores text.
-    const command = `[0,${channel.no},${by.personNo},${JSON.stringify(id)},${JSON.stringify(body)},${rank},${reply ?? null}${moreText(files, writtenAt, by.edge)}]`
     const propose = () =>
-      this.propose({ by, channel, command }, (error, stored, at) => {
+      this.propose(by, operation, (error, stored, at) => {
         if (error === null && !by.closed && !stored.pending) {
           metrics.messageStored(clock.monotonic() - startedAt)
-          this.readOwn(by, channel.no, stored.seq)
+          this.readOwn(by, operation.channelNo, stored.seq)
         }
         settled(error, stored, at)
       })
@@ -154,20 +170,47 @@ export class Conversations {
     else void this.afterSpread(files, propose, settled)
   }
 
-  edit(
-    by: Participant,
-    { body, seen, ...change }: ChangeOfMessage & { body: string; seen?: number | undefined },
-    settled: Settled,
-  ): void {
-    const channel = this.admit('change', change.channel, by.personNo)
-    const command = `[1,${changeText(channel, by, change)},${JSON.stringify(body)}${moreText(by.edge, seen)}]`
-    this.propose({ by, channel, command }, settled)
+  /**
+   * False: the operation was stored while it was still allowed, and is settled as a duplicate. A client that sends again after a
+   * lost connection must learn that its message is safe.
+   * @throws HoldfastError
+   */
+  private isAdmitted(operation: Operation, settled: Settled): boolean {
+    try {
+      this.check(operation)
+      return true
+    } catch (refusal) {
+      const { channelNo, personNo, clientId, name } = operation
+      const channelId = this.options.directory.channelsByNo.get(channelNo)?.id ?? ''
+      const sent = this.sentBefore(channelId, personNo, clientId, name)
+      if (sent === null) throw refusal
+      settled(null, { seq: sent.seq, duplicate: true }, sent.at)
+      return false
+    }
   }
 
-  delete(by: Participant, change: ChangeOfMessage, settled: Settled): void {
-    const channel = this.admit('change', change.channel, by.personNo)
-    const command = `[2,${changeText(channel, by, change)}${moreText(by.edge)}]`
-    this.propose({ by, channel, command }, settled)
+  /** Refuses an operation that this node knows to be forbidden, so that an edge node never queues or shows it. */
+  private check(operation: Operation): void {
+    const { directory, isDisconnected } = this.options
+    const { name, channelNo, personNo, target, queued } = operation
+    const rule = operations[name]
+    const by = admit(
+      rule.permission,
+      directory.channelsByNo.get(channelNo),
+      directory.peopleByNo.get(personNo),
+    )
+    const since = versionFor(operation)
+    if (since !== operations.send.since && !allNodesKnow(directory, since))
+      throw new HoldfastError(
+        'conflict',
+        `This feature needs version ${since} on every core node; update them first.`,
+      )
+    if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
+    if (queued !== undefined || target === null) return
+    if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
+    // A node may lag behind the client, and an edge node may lack old messages.
+    const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
+    if (row !== undefined) admitTarget(operation, row, by)
   }
 
   mark(
@@ -239,21 +282,29 @@ export class Conversations {
     }
   }
 
-  /** Where and when a message, or an entry of another kind, with this id was stored in the channel; null when it was not. */
-  sentBefore(channelId: string, personNo: number, id: string, kind = 0): { seq: number; at: number } | null {
-    const row = this.sent.get(personNo, id, kind) as { key: number; at: number } | undefined
+  /** Where and when the operation with this id was stored in the channel; null when it was not. */
+  sentBefore(
+    channelId: string,
+    personNo: number,
+    id: string,
+    name: OperationName = 'send',
+  ): { seq: number; at: number } | null {
+    const row = this.sent.get(personNo, id, kindNumber(operations[name].kind)) as
+      | { key: number; at: number }
+      | undefined
     const channelNo = this.options.directory.channels.get(channelId)?.no
     return row !== undefined && channelNoOf(row.key) === channelNo
       ? { seq: seqOf(row.key), at: row.at }
       : null
   }
 
-  private propose({ by, channel, command }: Proposal, settled: Settled): void {
+  private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
     if (refusal) throw refusal
     const { budgets, audience, log } = this.options
+    const command = operationText(operation)
     budgets.spend('storedBytes', by.personId, command.length)
-    budgets.spend('frames', by.personId, (command.length * audience(channel.no)) / bytesPerFrame)
+    budgets.spend('frames', by.personId, (command.length * audience(operation.channelNo)) / bytesPerFrame)
     const settle: Settle = (error, value, at) => {
       // A plain message's result is its sequence alone, and a refusal has none.
       settled(
@@ -277,17 +328,4 @@ export class Conversations {
     ownRead.set(channelNo, Math.max(read, seq))
     marks.mark(channelNo, personNo, seq, seq)
   }
-}
-
-/** Fields that few commands have; those at the end are left out when there is nothing to say. */
-function moreText(...fields: unknown[]): string {
-  const last = fields.findLastIndex((field) => field !== undefined)
-  return fields
-    .slice(0, last + 1)
-    .map((field) => `,${JSON.stringify(field ?? null)}`)
-    .join('')
-}
-
-function changeText({ no }: ChannelRecord, { personNo }: Participant, { id, seq }: ChangeOfMessage): string {
-  return `${no},${personNo},${JSON.stringify(id)},${seq}`
 }

@@ -26,6 +26,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     metrics,
     clock,
     refusal: () => disk.refusal(),
+    isDisconnected: () => home?.state.isLive === false,
   })
   const { budgets } = options
   const searches = new Searches(reader, budgets)

@@ -27,6 +27,7 @@ import { timeAtSql } from '../../state/apply/messages.ts'
 import { callerActor } from '../../state/commands.ts'
 import { firstReadable } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
+import { withPlaceholders } from '../../state/operations/placeholders.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import { demandLine } from '../budgets/line-shares.ts'
@@ -69,13 +70,13 @@ export class MessagesService {
   }
 
   async page(
-    { channel, ...range }: MessagesPage,
+    { channel, kinds = [], ...range }: MessagesPage,
     caller: Caller,
   ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }> {
     const { conversations } = this.options
     const id = this.channelId(channel)
     const { text, floor, head, more } = await conversations.page(this.personNo(caller), id, range)
-    return { entries: JSON.parse(`[${text}]`) as Entry[], floor, head, more }
+    return { entries: JSON.parse(`[${withPlaceholders(text, kinds)}]`) as Entry[], floor, head, more }
   }
 
   async search(
@@ -123,12 +124,14 @@ export class MessagesService {
     const all = wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
     return all
       .toReversed()
-      .flatMap(({ channelNo, personNo, clientId: id, at, kind, body }) => {
+      .flatMap(({ channelNo, personNo, clientId: id, at, name, body }) => {
         const channel = within.find(({ no }) => no === channelNo)?.id
         const from = this.options.directory.peopleByNo.get(personNo)?.id ?? ''
-        const isAsked = kind === 'text' && (senderNo === undefined || senderNo === personNo)
+        const isAsked = name === 'send' && (senderNo === undefined || senderNo === personNo)
         if (channel === undefined || !isAsked || !hasAll(body, wanted)) return []
-        return [{ channel, seq: 0, id, from, at, kind, body, snippet: snippetOf(body, wanted) }]
+        return [
+          { channel, seq: 0, id, from, at, kind: 'text' as const, body, snippet: snippetOf(body, wanted) },
+        ]
       })
       .slice(0, limit)
   }

@@ -1,12 +1,14 @@
 /** How an entry comes into a channel: the next sequence, one row, one frame. */
+
 import { type EntryKind, entryKinds } from '@holdfast/api/contract/names'
+import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { type Applying, refuse } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { PendingEffect } from '../effects.ts'
 import { entryText } from '../entry-text.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 
-/** Result of a send, edit or delete: the sequence, and whether the id had been stored before. */
+/** Result of an operation: the sequence, and whether the id had been stored before. */
 export interface Stored {
   seq: number
   duplicate?: true
@@ -15,7 +17,7 @@ export interface Stored {
 }
 
 const insertSql =
-  'INSERT INTO message (key, sender, clientId, at, kind, priority, target, body, files, writtenAt, edge) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (sender, clientId) DO NOTHING'
+  'INSERT INTO message (key, sender, clientId, at, kind, priority, target, body, files, writtenAt, edge, data) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (sender, clientId) DO NOTHING'
 
 export interface NewEntry {
   channel: ChannelRecord
@@ -31,14 +33,16 @@ export interface NewEntry {
   /** What the frame shows of files, JSON; an edit's are in its target's row. */
   files: string | null
   /** When it was written, if that was before it came; never after it was stored. */
-  writtenAt?: number | null
+  writtenAt?: number | null | undefined
+  /** Of an annotation: the fields of its kind, JSON. */
+  data?: string
   /** Number of the edge node that it came through. */
   edge?: number | null | undefined
 }
 
 /** Appends an entry under the channel's next sequence. */
 export function append(applying: Applying, entry: NewEntry): Stored {
-  const { channel, person, clientId, priority, target, edge = null } = entry
+  const { channel, person, clientId, priority, target, edge = null, data = null } = entry
   const seq = channel.head + 1
   const key = messageKey(channel.no, seq)
   const kind = entryKinds.indexOf(entry.kind)
@@ -58,6 +62,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
     entry.kind === 'text' ? files : null,
     writtenAt,
     edge,
+    data,
   )
   if (inserted.changes === 0) return duplicate(applying, entry)
   const row = {
@@ -73,6 +78,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
     files,
     writtenAt,
     lostNode: null,
+    data,
   }
   applying.appended(channel, seq, `{"t":"entry",${entryText(row, channel.id)}`)
   return { seq }
@@ -94,7 +100,7 @@ export function storedBefore(
     personNo,
     clientId,
     kind,
-  }: { channelNo: number; personNo: number; clientId: string; kind: EntryKind },
+  }: { channelNo: number; personNo: number; clientId: string; kind: OperationKind },
 ): Stored | null {
   const row = applying.get<{ key: number; kind: number }>(
     'SELECT key, kind FROM message WHERE sender = ? AND clientId = ?',

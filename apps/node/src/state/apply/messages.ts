@@ -6,18 +6,13 @@ import { createHash } from 'node:crypto'
 import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
-import type { DeleteCommand, EditCommand, MarksCommand, MessageCommand } from '../commands.ts'
-import {
-  admit,
-  admitChange,
-  admitRewrite,
-  type ConversationAction,
-  mayRead,
-  type Participant,
-} from '../conversation.ts'
+import type { Actor, MarksCommand } from '../commands.ts'
+import { admit, mayRead, type Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { MovedMark } from '../effects.ts'
-import { messageKey } from '../keys.ts'
+import { messageKey, seqOf } from '../keys.ts'
+import type { Operation } from '../operations/codec.ts'
+import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
 
@@ -27,44 +22,28 @@ export const retentionRows = 2000
 /** Pinned messages of one channel; the same in every version that knows the command. */
 export const maxPins = 50
 
-interface MessageRow {
-  key: number
-  sender: number
-  clientId: string
-  at: number
-  kind: number
-  revision: number | null
-  body: string
-  files: string | null
-}
+/** The handler of an operation on the message `row`, after its permissions were checked. */
+export type OnMessage = (
+  applying: Applying,
+  operation: Operation,
+  on: Participant & { row: TargetRow },
+) => Stored
 
 /** Time of the entry with a key. */
 export const timeAtSql = 'SELECT at FROM message WHERE key = ?'
 
-/** Nobody speaks through an edge node that was removed. */
-function participant(
-  { directory }: Applying,
-  action: ConversationAction,
-  [, channelNo, personNo]: MessageCommand | EditCommand | DeleteCommand,
-  edge: number | undefined,
-): Participant {
-  if (edge !== undefined && !directory.edgesByNo.has(edge))
-    refuse('forbidden', 'The edge node that forwarded this message was removed.')
-  return admit(action, directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo))
-}
-
-/** Returns the plain sequence, the cheapest form of the commonest outcome; a duplicate says so. */
-export function applyMessage(applying: Applying, command: MessageCommand): number | { value: Stored } {
-  const [, , , clientId, body, priority, reply, files = null, writtenAt = null, edge] = command
-  const { channel, person } = participant(applying, 'send', command, edge)
+export function applyMessage(
+  applying: Applying,
+  operation: Operation,
+  { channel, person }: Participant,
+): Stored {
+  const { channelNo, personNo, clientId, body, priority, target: reply, files, writtenAt, edge } = operation
+  if (body === '') refuse('bad-request', 'A message cannot be empty.')
   if (reply !== null && (reply < 1 || reply > channel.head))
     refuse('not-found', `Cannot reply to entry ${reply}: it does not exist in this channel.`)
-  if (files !== null) {
-    const [, channelNo, personNo] = command
-    const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
-    if (earlier) return { value: earlier }
-  }
-  const stored = append(applying, {
+  const earlier = files && storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
+  if (earlier) return earlier
+  return append(applying, {
     channel,
     person,
     clientId,
@@ -73,22 +52,15 @@ export function applyMessage(applying: Applying, command: MessageCommand): numbe
     target: reply,
     stored: body,
     body,
-    files: files === null ? null : useFiles(applying, files, { channel, person }),
+    files: files === undefined ? null : useFiles(applying, files, { channel, person }),
     writtenAt,
     edge,
   })
-  return stored.duplicate ? { value: stored } : stored.seq
 }
 
-export function applyEdit(applying: Applying, command: EditCommand): Stored {
-  const [, channelNo, personNo, clientId, target, body, edge, seen] = command
-  const by = participant(applying, 'change', command, edge)
-  const { channel, person } = by
-  const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'edit' })
-  if (earlier) return earlier
-  const row = changeable(applying, channel, target)
-  admitChange('edit', row.sender, by)
-  admitRewrite(target, by)
+export const applyEdit: OnMessage = (applying, { clientId, body, edge, seen }, { channel, person, row }) => {
+  const target = seqOf(row.key)
+  if (body === '') refuse('bad-request', 'A message cannot be empty.')
   if (seen !== undefined && row.revision !== null && row.revision > seen) {
     // An edge node forwards edits in the order written, so one that came through the same node is older.
     const key = messageKey(channel.no, row.revision)
@@ -116,15 +88,8 @@ export function applyEdit(applying: Applying, command: EditCommand): Stored {
   return stored
 }
 
-export function applyDelete(applying: Applying, command: DeleteCommand): Stored {
-  const [, channelNo, personNo, clientId, target, edge] = command
-  const by = participant(applying, 'change', command, edge)
-  const { channel, person } = by
-  const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'delete' })
-  if (earlier) return earlier
-  const row = changeable(applying, channel, target)
-  admitChange('delete', row.sender, by)
-  admitRewrite(target, by)
+export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, person, row }) => {
+  const target = seqOf(row.key)
   const stored = append(applying, {
     channel,
     person,
@@ -149,13 +114,10 @@ export function applyDelete(applying: Applying, command: DeleteCommand): Stored 
   return stored
 }
 
-/** The row of a text entry that still has its text. An empty body is the tombstone: no text can be empty. */
-function changeable(applying: Applying, channel: ChannelRecord, seq: number): MessageRow {
-  const row = applying.get<MessageRow>('SELECT * FROM message WHERE key = ?', messageKey(channel.no, seq))
-  if (row === undefined || row.kind !== 0)
-    return refuse('not-found', `There is no message ${seq} in this channel.`)
-  if (row.body === '') return refuse('conflict', `Message ${seq} was deleted.`)
-  return row
+export const applyPin: OnMessage = (applying, { data }, { channel, person, row }) => {
+  const seq = seqOf(row.key)
+  setPin(applying, { channel, seq, pinned: data?.pinned === true }, actorOf(person))
+  return { seq }
 }
 
 export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
@@ -217,14 +179,24 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   return removed
 }
 
+/** The command behind `messages.pin`, which also nodes before 0.3.0 know. */
 const pin: Handler<{ channel: string; seq: number; pinned: boolean }> = (applying, p, actor) => {
   const { channels, people } = applying.directory
   const { channel } = admit('pin', channels.get(p.channel), people.get(actor.id))
+  setPin(applying, { ...p, channel }, actor)
+}
+
+function setPin(
+  applying: Applying,
+  p: { channel: ChannelRecord; seq: number; pinned: boolean },
+  actor: Actor,
+): void {
+  const { channel } = p
   const key = messageKey(channel.no, p.seq)
   const isPinned = applying.get('SELECT key FROM pin WHERE key = ?', key) !== undefined
   if (isPinned === p.pinned) return
   if (p.pinned) {
-    changeable(applying, channel, p.seq)
+    liveMessage(applying.get<TargetRow>(targetSql, key), p.seq)
     const [from, to] = [messageKey(channel.no, 0), messageKey(channel.no + 1, 0)]
     const pins = applying.all('SELECT key FROM pin WHERE key > ? AND key < ?', from, to)
     if (pins.length >= maxPins)

@@ -1,4 +1,5 @@
-import type { WireEntries, WireEntry, WirePast } from '../../../edge/link/protocol.ts'
+import type { WireEntry } from '../../../edge/link/entry-codec.ts'
+import type { WireEntries, WirePast } from '../../../edge/link/protocol.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { DeliveryShares } from '../../budgets/line-shares.ts'
 import type { Feed } from './feed.ts'

@@ -1,12 +1,12 @@
 import { priorities } from '@holdfast/api/contract/names'
 import type Database from 'better-sqlite3'
+import { encodeEntry, type ReplicatedEntry } from '../../../edge/link/entry-codec.ts'
 import {
   columns,
   entryNameSql,
   type ReplicatedKind,
   type WireBranches,
   type WireEntries,
-  type WireEntry,
   type WireRecord,
 } from '../../../edge/link/protocol.ts'
 import { channelLists } from '../../../edge/replica/channel-lists.ts'
@@ -15,7 +15,6 @@ import { sharedWith } from '../../../state/branches.ts'
 import { caSetting } from '../../../state/ca-change.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import type { MarkRow } from '../../../state/effects.ts'
-import type { EntryFields } from '../../../state/entry-text.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
 import { hasKeySql, idSql, keyOf } from '../../../state/record-key.ts'
 
@@ -47,9 +46,6 @@ export interface MarkPlace {
   row: number
 }
 
-/** With the number of who wrote it, as the database has it. */
-type MessageRow = Omit<EntryFields, 'fromId' | 'lostNode'> & { sender: number; edge: number | null }
-
 /** Reads what edge nodes are sent, always as it is now: live, after a cut and for the first copy alike. */
 export class Feed {
   readonly #db: Database.Database
@@ -73,7 +69,7 @@ export class Feed {
     const ofTarget = (column: string) =>
       `CASE WHEN m.kind = 1 THEN (SELECT t.${column} FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target AND (t.revision <= m.key % 4294967296 OR (t.body = '' AND t.files IS NULL))) ELSE m.${column} END AS ${column}`
     this.#entries = db.prepare(
-      `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, ${ofTarget('body')}, ${ofTarget('files')}
+      `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, m.data, ${ofTarget('body')}, ${ofTarget('files')}
        FROM message m WHERE m.key > ? AND m.key <= ? ORDER BY m.key LIMIT ?`,
     )
     this.#marks = db
@@ -199,9 +195,9 @@ export class Feed {
     { after, until, limit, at }: { after: number; until: number; limit: number; at: number },
   ): WireEntries {
     const range = [messageKey(channelNo, after), messageKey(channelNo, until)]
-    const rows = this.#entries.all(...range, limit) as MessageRow[]
+    const rows = this.#entries.all(...range, limit) as (ReplicatedEntry & { key: number })[]
     const [first] = rows
-    return [channelNo, first ? seqOf(first.key) : until + 1, rows.map((row) => wireEntry(row, at))]
+    return [channelNo, first ? seqOf(first.key) : until + 1, rows.map((row) => encodeEntry(row, at))]
   }
 
   /** The sequence of the last edit or deletion of the message with a key; 0: there is none. */
@@ -283,14 +279,4 @@ const newestKeys = (channelNo: number, { after, until }: { after: number; until:
 const inOrder = (changes: Change[]): Change[] => {
   const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))
   return changes.toSorted((a, b) => rank(a) - rank(b))
-}
-
-function wireEntry(row: MessageRow, at: number): WireEntry {
-  const { sender, clientId, body, kind, priority, target, revision, files, writtenAt, edge } = row
-  const entry = [
-    ...[sender, clientId, row.at - at, body, kind, priority, target, revision, files, writtenAt, edge],
-  ]
-  let end = entry.length
-  while (end > 4 && (entry[end - 1] === null || entry[end - 1] === 0)) end -= 1
-  return entry.slice(0, end)
 }

@@ -1,4 +1,5 @@
-import type { WireEntry, WirePast } from '../../../edge/link/protocol.ts'
+import type { WireEntry } from '../../../edge/link/entry-codec.ts'
+import type { WirePast } from '../../../edge/link/protocol.ts'
 import type { DeliveryShares, Payer } from '../../budgets/line-shares.ts'
 
 /** A past of so few entries and bytes takes about as much as the call that brings it, and never waits. */

@@ -1,4 +1,5 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
+import { asPlaceholder } from '../../../edge/link/entry-codec.ts'
 import {
   type Answer,
   columns,
@@ -70,6 +71,7 @@ export class Replicator {
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
   readonly #entries: ChannelCursors
+  #takesAnyKind = false
   /** By the numbers of channels, until they begin. */
   readonly #beginnings = new Map<number, Beginning>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -109,6 +111,7 @@ export class Replicator {
       place.version === version && place.index <= log.index && feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
+    this.#takesAnyKind = place.anyKind === true
     const isNew = place.index === 0 && place.heads.length === 0
     this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
@@ -214,7 +217,10 @@ export class Replicator {
     const changed = this.#again.splice(0).flatMap((range) => this.#changedEntries(range, at))
     const isUrgent = kind === 'urgent' || isHeld
     const entries = [...changed, ...this.#entries.take({ isUrgent, at, room: room * compression })]
-    if (entries.length > 0) frame.entries = entries
+    if (entries.length > 0)
+      frame.entries = this.#takesAnyKind
+        ? entries
+        : entries.map(([no, first, list]) => [no, first, list.map(asPlaceholder)])
     const answers = this.#readyAnswers(isHeld)
     if (answers.length > 0) frame.answers = answers
     if (!this.#isLive && (this.#entries.areAllSlow || isHeld)) {

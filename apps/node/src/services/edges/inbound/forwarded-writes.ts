@@ -1,23 +1,24 @@
 import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import { type ClientFrame, clientFrames } from '@holdfast/api/contract/frames'
-import { priorities } from '@holdfast/api/contract/names'
+import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../edge/link/protocol.ts'
-import { targetOf } from '../../../edge/outbox/queued-writes.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../state/command-shape.ts'
-import { type Command, commandTypes } from '../../../state/commands.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { DeviceRecord, Directory, SessionRecord } from '../../../state/directory.ts'
 import type { MarkRow } from '../../../state/effects.ts'
+import {
+  decodeOperation,
+  frameOf,
+  isOperationCommand,
+  type Operation,
+} from '../../../state/operations/codec.ts'
 import { allNodesKnow } from '../../../state/present-rules.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../messages/conversations.ts'
-
-type WrittenFrame = Extract<ClientFrame, { t: 'send' | 'edit' | 'delete' }>
 
 /** Between two tries to propose an entry that is refused for now. */
 const againMs = 100
@@ -179,25 +180,25 @@ export class ForwardedWrites {
    */
   async say(value: unknown, { settled, isOpen, meanwhile, ...waited }: WaitedEntry & Saying): Promise<void> {
     const command = asCommand(value)
-    if (command === null || !isWritten(command))
+    if (command === null || !isOperationCommand(command))
       return settled(
-        new HoldfastError('bad-request', 'An edge node may forward only messages, edits and deletions.'),
+        new HoldfastError('bad-request', 'An edge node may forward only operations in a conversation.'),
         { seq: 0 },
         0,
       )
-    const refused = (error: HoldfastError) => this.#refuse(command, { ...waited, settled }, error)
+    const operation = decodeOperation(command)
+    const refused = (error: HoldfastError) => this.#refuse(operation, { ...waited, settled }, error)
     while (isOpen()) {
       try {
-        await this.#demandWriter(command, waited)
+        await this.#demandWriter(operation, waited)
         const decided = Promise.withResolvers<void>()
-        this.#propose(command, waited, (error, stored, at) => {
+        this.#propose(operation, waited, (error, stored, at) => {
           if (error === null || this.waitsFor(error)) settled(error, stored, at)
           else void refused(error)
           decided.resolve()
         })
         // A message with files enters the log only after they are replicated; the rest of the queue must not overtake it.
-        if (waited.writtenAt !== null && command[0] === commandTypes.message && command[7])
-          await decided.promise
+        if (waited.writtenAt !== null && operation.files) await decided.promise
         return
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error
@@ -213,9 +214,9 @@ export class ForwardedWrites {
    * the edge opened by itself proves nothing but the device, which therefore signs each entry.
    * @throws HoldfastError
    */
-  async #demandWriter(command: WrittenCommand, { proof, writer }: WaitedEntry): Promise<void> {
+  async #demandWriter(operation: Operation, { proof, writer }: WaitedEntry): Promise<void> {
     const { directory, sessions } = this.#o
-    const [, channelNo, personNo] = command
+    const { channelNo, personNo } = operation
     const [person, channel] = [directory.peopleByNo.get(personNo), directory.channelsByNo.get(channelNo)]
     if (
       writer !== null &&
@@ -232,7 +233,7 @@ export class ForwardedWrites {
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return
     // The site has let them in by the password that it knew.
     if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
-      const nonce = await writtenDigest(frameOf(command, channel.id))
+      const nonce = await writtenDigest(frameOf(operation, channel.id))
       const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
       if (device?.personId === person.id) return this.#believeDevice(device)
     }
@@ -250,9 +251,9 @@ export class ForwardedWrites {
   }
 
   /** @throws HoldfastError */
-  #propose(command: WrittenCommand, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
+  #propose(operation: Operation, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
-    const [, channelNo, personNo, id] = command
+    const { channelNo, personNo, clientId: id, target } = operation
     const speaker = this.#speakers.get(personNo)
     const person = directory.peopleByNo.get(personNo)
     if (speaker === undefined || person === undefined) throw notHeard()
@@ -266,14 +267,13 @@ export class ForwardedWrites {
     // It may have been stored and removed since, and nothing would show that it comes twice.
     if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
       throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
-    const target = targetOf(command)
     const isKept = target !== null && target >= channel.floor
     if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
       throw new HoldfastError(
         'conflict',
         'The core was rolled back to a state without the message that this one refers to.',
       )
-    const frame = frameOf(command, channel.id)
+    const frame = frameOf(operation, channel.id)
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
       ...(person.can && { can: person.can }),
@@ -281,10 +281,12 @@ export class ForwardedWrites {
     if (refusal !== null) throw refusal
     const { participant } = speaker
     log.admit(participant.lane ?? person.id)
-    const seen = frame.t === 'edit' && writtenAt !== null ? this.#seenBy(writer, channelNo) : undefined
-    if (frame.t === 'edit') conversations.edit(participant, { ...frame, seen }, settled)
-    else if (frame.t === 'delete') conversations.delete(participant, frame, settled)
-    else conversations.send(participant, { ...frame, ...(writtenAt !== null && { writtenAt }) }, settled)
+    if (writtenAt === null) conversations.perform(participant, frame, settled)
+    else {
+      const isChecked = operations[frame.t].revises && operation.queued === undefined
+      const seen = isChecked ? this.#seenBy(writer, channelNo) : undefined
+      conversations.perform(participant, frame, settled, { writtenAt, seen })
+    }
   }
 
   /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
@@ -299,13 +301,13 @@ export class ForwardedWrites {
 
   /** What has waited for the line and is refused is kept for its sender: of an edit its text. */
   async #refuse(
-    command: WrittenCommand,
+    operation: Operation,
     { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
     refusal: HoldfastError,
   ): Promise<void> {
     const { directory, conversations, has, wasThere, setAside } = this.#o
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
-    const [, channelNo, personNo, id] = command
+    const { name, channelNo, personNo, clientId: id, target, body, priority, files } = operation
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
@@ -315,24 +317,16 @@ export class ForwardedWrites {
     // The sender sees its name: an edge node must not learn by that which channels there are.
     const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : ''
     // Only the answer may have been lost.
-    const sent = conversations.sentBefore(channel, from.no, id, command[0])
+    const sent = conversations.sentBefore(channel, from.no, id, name)
     if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
-    if (command[0] === commandTypes.delete) return answer(refusal)
-    const text =
-      command[0] === commandTypes.message
-        ? {
-            body: command[4],
-            priority: command[5],
-            reason: refusal.message + (command[7] ? withoutFiles : ''),
-          }
-        : {
-            body: command[5],
-            priority: 0,
-            reason: `It was to replace message ${command[4]}. ${refusal.message}`,
-          }
+    if (body === '') return answer(refusal)
+    const purpose = operations[name].revises
+      ? `It was to replace ${target ? `message ${target}` : 'a queued message'}. `
+      : ''
+    const text = { body, priority, reason: purpose + refusal.message + (files ? withoutFiles : '') }
     try {
       // Nothing is kept that no client could have sent.
-      frameOf(command, named?.id ?? writer?.channel ?? '')
+      frameOf(operation, named?.id ?? writer?.channel ?? '')
     } catch {
       return answer(refusal)
     }
@@ -347,27 +341,3 @@ const putOff = ({ code, message }: HoldfastError) =>
 
 /** Who is not known has not said it: the edge keeps it until they sign in again. */
 const notHeard = () => new HoldfastError('unauthenticated', 'This session has ended; sign in again.')
-
-type WrittenCommand = Extract<Command, { 0: 0 | 1 | 2 }>
-const isWritten = (command: Command): command is WrittenCommand => command[0] <= commandTypes.delete
-
-/** What a client that is connected here would send. @throws HoldfastError `bad-request` */
-function frameOf(command: WrittenCommand, channel: string): WrittenFrame {
-  const id = command[3]
-  const parsed =
-    command[0] === commandTypes.message
-      ? clientFrames.send.safeParse({
-          t: 'send',
-          channel,
-          id,
-          body: command[4],
-          priority: priorities[command[5]],
-          ...(command[6] !== null && { reply: command[6] }),
-          ...(command[7] != null && { files: command[7] }),
-        })
-      : command[0] === commandTypes.edit
-        ? clientFrames.edit.safeParse({ t: 'edit', channel, id, seq: command[4], body: command[5] })
-        : clientFrames.delete.safeParse({ t: 'delete', channel, id, seq: command[4] })
-  if (parsed.success) return parsed.data
-  throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
-}

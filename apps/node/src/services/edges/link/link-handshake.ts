@@ -38,6 +38,7 @@ export const placeSchema = z.object({
     branch: z.string().max(limits.branchLength),
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     at: z.number().optional(),
+    anyKind: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
     pasts: z.array(z.tuple([z.int().min(0), z.int().min(0), z.int().min(0).optional()])).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),

@@ -1,0 +1,52 @@
+/** The compact form of an entry on the link. No other code reads it by position. */
+import { entryKinds } from '@holdfast/api/contract/names'
+import type { EntryFields } from '../../state/entry-text.ts'
+
+/** Null and 0 are omitted at the end. */
+export type WireEntry = (string | number | null)[]
+
+/** An edit has the current text and files of its target; its `body` is null when a later edit replaces them. */
+export interface ReplicatedEntry extends Omit<EntryFields, 'key' | 'fromId' | 'lostNode' | 'body'> {
+  sender: number
+  body: string | null
+  /** Number of the edge node that forwarded it. */
+  edge: number | null
+}
+
+/** @param frameAt the time of the frame, from which the entry's time is counted */
+export function encodeEntry(entry: ReplicatedEntry, frameAt: number): WireEntry {
+  const { sender, clientId, at, body, kind, priority, target, revision, files, writtenAt, edge, data } = entry
+  const wire = [
+    sender,
+    clientId,
+    at - frameAt,
+    body,
+    kind,
+    priority,
+    target,
+    revision,
+    files,
+    writtenAt,
+    edge,
+    data,
+  ]
+  while (wire.length > 4 && !wire.at(-1)) wire.pop()
+  return wire
+}
+
+export function decodeEntry(wire: WireEntry, frameAt: number): ReplicatedEntry {
+  const text = (i: number) => (wire[i] == null ? null : String(wire[i]))
+  const number = (i: number) => (wire[i] == null ? null : Number(wire[i]))
+  return {
+    ...{ sender: Number(wire[0]), clientId: String(wire[1]), at: frameAt + Number(wire[2]), body: text(3) },
+    ...{ kind: number(4) ?? 0, priority: number(5) ?? 0, target: number(6), revision: number(7) },
+    ...{ files: text(8), writtenAt: number(9), edge: number(10), data: text(11) },
+  }
+}
+
+/** An edge node before 0.3.0 gets a later kind of entry as a notice, as an old client does. */
+export function asPlaceholder(wire: WireEntry): WireEntry {
+  const entry = decodeEntry(wire, 0)
+  if (entry.data === null) return wire
+  return encodeEntry({ ...entry, kind: entryKinds.indexOf('notice'), target: null, data: null }, 0)
+}

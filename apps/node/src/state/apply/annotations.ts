@@ -1,0 +1,36 @@
+/** Annotations: entries, such as reactions, that attach `data` to a message without changing it. */
+import { limits } from '@holdfast/api/contract/limits'
+import type { EntryKind } from '@holdfast/api/contract/names'
+import { ruleOf } from '@holdfast/api/contract/operations'
+import { refuse } from '../applying.ts'
+import { messageKey, seqOf } from '../keys.ts'
+import { append } from './entries.ts'
+import type { OnMessage } from './messages.ts'
+
+/** Selects the annotations `a` of a message; its parameters are the sequence, the key, and the first key of the next channel. */
+export const annotationsOf = {
+  from: 'message a INDEXED BY message_annotation',
+  where: 'a.data IS NOT NULL AND a.target = ? AND a.key > ? AND a.key < ?',
+}
+
+const countSql = `SELECT count(*) AS total, count(*) FILTER (WHERE a.sender = ?) AS own FROM ${annotationsOf.from} WHERE ${annotationsOf.where}`
+
+/** One with `remove` in its data has twice the limits, so that a mistake can be taken back from a full message. */
+export const applyAnnotation: OnMessage = (
+  applying,
+  { name, clientId, data = {}, writtenAt, edge },
+  { channel, person, row },
+) => {
+  const target = seqOf(row.key)
+  const range = [target, row.key, messageKey(channel.no + 1, 0)]
+  const counts = applying.get<{ total: number; own: number }>(countSql, person.no, ...range)
+  const factor = data.remove === true ? 2 : 1
+  if ((counts?.own ?? 0) >= limits.annotationsPerPerson * factor)
+    refuse('too-many', `You can respond to one message at most ${limits.annotationsPerPerson} times.`)
+  if ((counts?.total ?? 0) >= limits.annotationsPerMessage * factor)
+    refuse('too-many', `A message can have at most ${limits.annotationsPerMessage} responses.`)
+  const body = ruleOf(name).describe?.(data, `message ${target}`) ?? name
+  const kind = ruleOf(name).kind as EntryKind
+  const entry = { channel, person, clientId, kind, priority: 0, target, stored: body, body, files: null }
+  return append(applying, { ...entry, data: JSON.stringify(data), writtenAt, edge })
+}

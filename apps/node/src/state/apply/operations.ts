@@ -1,0 +1,53 @@
+/** Applies an operation: the checks that all kinds share, then the handler of its kind. */
+import { kindNumber, type OperationName, operations } from '@holdfast/api/contract/operations'
+import { type Applying, refuse } from '../applying.ts'
+import { admit, type Participant } from '../conversation.ts'
+import { channelNoOf, messageKey, seqOf } from '../keys.ts'
+import type { Operation } from '../operations/codec.ts'
+import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
+import { type Stored, storedBefore } from './entries.ts'
+import { applyDelete, applyEdit, applyMessage, applyPin, type OnMessage } from './messages.ts'
+
+type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
+
+/** A handler must refuse before it writes: operations have no savepoint. */
+const handlers: Record<OperationName, Handler> = {
+  send: applyMessage,
+  edit: onMessage(applyEdit),
+  delete: onMessage(applyDelete),
+  pin: onMessage(applyPin),
+}
+
+export function applyOperation(applying: Applying, operation: Operation): Stored {
+  const { directory } = applying
+  const { name, channelNo, personNo, edge, queued } = operation
+  if (edge !== undefined && !directory.edgesByNo.has(edge))
+    refuse('forbidden', 'The edge node that forwarded this message was removed.')
+  const { permission } = operations[name]
+  const by = admit(permission, directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo))
+  return handlers[name](applying, queued === undefined ? operation : resolved(applying, operation), by)
+}
+
+/** Gives a target that was queued its sequence. A reply to a message that was never stored becomes an ordinary message. */
+function resolved(applying: Applying, operation: Operation): Operation {
+  const { name, channelNo, queued } = operation
+  const sender = applying.directory.people.get(queued?.from ?? '')?.no ?? 0
+  const sql = 'SELECT key FROM message WHERE sender = ? AND clientId = ?'
+  const key = applying.get<{ key: number }>(sql, sender, queued?.id)?.key
+  if (key !== undefined && channelNoOf(key) === channelNo) return { ...operation, target: seqOf(key) }
+  if (operations[name].target === null) return { ...operation, target: null }
+  return refuse('not-found', 'The queued message that this refers to was not delivered.')
+}
+
+/** For an operation that acts on a message: a repeated one succeeds even if the message has changed since. */
+function onMessage(apply: OnMessage): Handler {
+  return (applying, operation, by) => {
+    const { name, channelNo, personNo, clientId, target } = operation
+    const { kind } = operations[name]
+    const earlier =
+      kindNumber(kind) < 0 ? null : storedBefore(applying, { channelNo, personNo, clientId, kind })
+    if (earlier) return earlier
+    const row = applying.get<TargetRow>(targetSql, messageKey(channelNo, target ?? 0))
+    return apply(applying, operation, { ...by, row: admitTarget(operation, row, by) })
+  }
+}

@@ -1,0 +1,131 @@
+/** Converts operations between client frames, typed objects and log commands. No other code reads such a command by position. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { priorities } from '@holdfast/api/contract/names'
+import {
+  type OperationFrame,
+  type OperationName,
+  operations,
+  type QueuedTarget,
+} from '@holdfast/api/contract/operations'
+import { type Command, commandTypes, type OperationCommand } from '../commands.ts'
+
+/** An operation of any kind, with the numbers by which the log identifies its channel and author. */
+export interface Operation {
+  name: OperationName
+  channelNo: number
+  personNo: number
+  clientId: string
+  /** Sequence of the entry that it answers or acts on. */
+  target: number | null
+  /** Replaces `target` for a message that was still queued; the state machine resolves it. */
+  queued?: QueuedTarget | undefined
+  /** Empty if it has no text. */
+  body: string
+  priority: number
+  files?: readonly string[] | undefined
+  /** The fields that only its kind has. */
+  data?: Record<string, unknown> | undefined
+  /** When it was queued at an edge node, ms since 1970. */
+  writtenAt?: number | undefined
+  /** Number of the edge node that forwarded it. */
+  edge?: number | undefined
+  /** Of a queued revision: its author knew the target's revisions up to this sequence. */
+  seen?: number | undefined
+}
+
+/** The first version that knows the generic command. */
+const genericSince = '0.3.0'
+
+/** The version that every core node must run before this operation is proposed. */
+export const versionFor = ({ name, queued }: Operation): string =>
+  queued !== undefined && operations[name].since < genericSince ? genericSince : operations[name].since
+
+export const isUrgent = ({ priority }: Operation): boolean => priorities[priority] === 'urgent'
+
+export const isOperationCommand = (command: Command): command is OperationCommand =>
+  command[0] <= commandTypes.delete || command[0] === commandTypes.operation
+
+/** Sends, edits and deletions keep the compact commands that every version knows. */
+export function encodeOperation(operation: Operation): OperationCommand {
+  const { name, channelNo, personNo, clientId, target, body, priority, files, writtenAt, edge } = operation
+  const { queued, data, seen } = operation
+  if (queued === undefined && name === 'send')
+    return withOptional([0, channelNo, personNo, clientId, body, priority, target], files, writtenAt, edge)
+  if (queued === undefined && name === 'edit')
+    return withOptional([1, channelNo, personNo, clientId, target ?? 0, body], edge, seen)
+  if (queued === undefined && name === 'delete')
+    return withOptional([2, channelNo, personNo, clientId, target ?? 0], edge)
+  const fields = { target, body, priority, queued, files, data, writtenAt, edge, seen }
+  return [commandTypes.operation, channelNo, personNo, clientId, name, fields]
+}
+
+export function decodeOperation(command: OperationCommand): Operation {
+  const [, channelNo, personNo, clientId] = command
+  switch (command[0]) {
+    case commandTypes.message: {
+      const { 4: body, 5: priority, 6: target, 9: edge } = command
+      const [files, writtenAt] = [command[7] ?? undefined, command[8] ?? undefined]
+      return { name: 'send', channelNo, personNo, clientId, target, body, priority, files, writtenAt, edge }
+    }
+    case commandTypes.edit: {
+      const { 4: target, 5: body, 6: edge, 7: seen } = command
+      return { name: 'edit', channelNo, personNo, clientId, target, body, priority: 0, edge, seen }
+    }
+    case commandTypes.delete: {
+      const { 4: target, 5: edge } = command
+      return { name: 'delete', channelNo, personNo, clientId, target, body: '', priority: 0, edge }
+    }
+    case commandTypes.operation:
+      return { ...command[5], name: command[4], channelNo, personNo, clientId }
+  }
+}
+
+export const operationText = (operation: Operation): string => JSON.stringify(encodeOperation(operation))
+
+/** @param text from `operationText` */
+export const parseOperation = (text: string): Operation => decodeOperation(JSON.parse(text))
+
+export function operationOf(frame: OperationFrame, channelNo: number, personNo: number): Operation {
+  const { t, channel: _, id, queued, seq, reply, body, priority, files, ...data } = frame as AnyFrame
+  return {
+    name: t,
+    channelNo,
+    personNo,
+    clientId: id,
+    target: seq ?? reply ?? null,
+    queued,
+    body: body ?? '',
+    priority: priority === undefined ? 0 : priorities.indexOf(priority),
+    files,
+    data: Object.keys(data).length === 0 ? undefined : data,
+  }
+}
+
+/**
+ * The frame that a client would send for an operation, validated against its schema.
+ * @throws HoldfastError `bad-request`
+ */
+export function frameOf(operation: Operation, channel: string): OperationFrame {
+  const { name, clientId, target, queued, body, priority, files, data } = operation
+  // The schema drops the fields that its kind does not have.
+  const parsed = operations[name].schema.safeParse({
+    ...data,
+    ...{ t: name, channel, id: clientId, queued, body, priority: priorities[priority], files },
+    ...{ seq: target ?? undefined, reply: target ?? undefined },
+  })
+  if (parsed.success) return parsed.data
+  throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
+}
+
+type AnyFrame = Omit<Extract<OperationFrame, { t: 'send' }>, 't' | 'body'> & {
+  t: OperationName
+  body?: string
+  seq?: number
+}
+
+/** Appends optional fields, without the absent ones at the end. */
+function withOptional(command: OperationCommand, ...fields: unknown[]): OperationCommand {
+  const end = fields.findLastIndex((field) => field !== undefined)
+  for (let i = 0; i <= end; i++) (command as unknown[]).push(fields[i] ?? null)
+  return command
+}

@@ -1,0 +1,44 @@
+/** The rules for the message that an operation acts on. A node checks them before it proposes or queues, and the state machine again. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { operations } from '@holdfast/api/contract/operations'
+import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
+import type { Operation } from './codec.ts'
+
+export const targetSql = 'SELECT key, sender, kind, revision, body, files FROM message WHERE key = ?'
+
+export interface TargetRow {
+  key: number
+  sender: number
+  kind: number
+  revision: number | null
+  body: string
+  files: string | null
+}
+
+export const noSuchMessage = (seq: number): HoldfastError =>
+  new HoldfastError('not-found', `There is no message ${seq} in this channel.`)
+
+/**
+ * The row of a message that still has its text. An empty body is the tombstone: no text can be empty.
+ * @throws HoldfastError
+ */
+export function liveMessage(row: TargetRow | undefined, seq: number): TargetRow {
+  if (row === undefined || row.kind !== 0) throw noSuchMessage(seq)
+  if (row.body === '') throw new HoldfastError('conflict', `Message ${seq} was deleted.`)
+  return row
+}
+
+/** @throws HoldfastError unless the operation may act on a message of `sender` */
+export function admitAuthor({ name }: Operation, sender: number, by: Participant): void {
+  const { target } = operations[name]
+  if (target === 'own' || target === 'managed') admitChange(target === 'own' ? 'edit' : 'delete', sender, by)
+}
+
+/** @throws HoldfastError unless the operation may act on this row */
+export function admitTarget(operation: Operation, found: TargetRow | undefined, by: Participant): TargetRow {
+  const seq = operation.target ?? 0
+  const row = liveMessage(found, seq)
+  admitAuthor(operation, row.sender, by)
+  admitRewrite(seq, by)
+  return row
+}

@@ -1,0 +1,139 @@
+/**
+ * The operations in a conversation. The gateway, the log, the edge link, the outbox and the courier carry every operation in
+ * the same way and look up here whatever differs. docs/internals/recipes.md describes how to add one.
+ */
+import * as z from 'zod'
+import { limits } from './limits.ts'
+import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
+import { entryKinds, type OperationKind } from './protocol.ts'
+
+const encoder = new TextEncoder()
+export const messageFilesSchema = z.array(idSchema).min(1).max(limits.messageFiles)
+/** A message's text: not empty, no lone surrogates, no NUL, bounded in UTF-8 bytes. */
+export const bodySchema = z
+  .string()
+  .min(1)
+  .max(limits.bodyBytes)
+  .refine((s) => s.isWellFormed() && !s.includes('\u0000'), 'text must be well-formed Unicode without NUL')
+  .refine(
+    (s) => s.length * 3 <= limits.bodyBytes || encoder.encode(s).length <= limits.bodyBytes,
+    `text is over ${limits.bodyBytes} bytes`,
+  )
+
+/** A message that is queued at an edge node has no sequence yet, so it is identified by its sender and client ID. */
+const queuedSchema = z.object({ from: idSchema, id: clientIdSchema })
+export type QueuedTarget = z.infer<typeof queuedSchema>
+
+const envelope = { channel: idSchema, id: clientIdSchema, queued: queuedSchema.optional() }
+const onMessage = { ...envelope, seq: seqSchema }
+
+/** The fields that the entries of annotations, such as reactions, add to their message in a page. */
+export type Summaries = Record<never, never>
+
+/** One annotation of a message. */
+export interface Annotation {
+  from: string
+  data: Record<string, unknown>
+}
+
+export interface OperationRule {
+  /** The client frame. Fields other than the envelope, `seq`, `reply`, `body`, `priority` and `files` travel as `data`. */
+  schema: z.ZodObject
+  /** The `kind` of its entry and `pending` frame. An operation whose kind is not in `entryKinds` stores no entry. */
+  kind: OperationKind
+  /** The channel permission that it needs, in addition to the role in the policy table's `frame.NAME`. */
+  permission: 'send' | 'change' | 'pin'
+  /** Whose message it may act on: only the author's own, also as a manager, or anybody's. Null: it acts on none. */
+  target: 'own' | 'managed' | 'any' | null
+  /** The version that every core node must run. */
+  since: string
+  /** Whether an edge node queues it during an outage. */
+  isQueued: boolean
+  isUnread: boolean
+  /** Whether it changes the search index. */
+  isIndexed: boolean
+  /** Whether it replaces the text of its target. */
+  revises: boolean
+  /**
+   * Plain text for an operation without a text of its own. An entry stores it, so its wording must never change.
+   * @param target such as "message 3"
+   */
+  describe?: (data: Record<string, unknown>, target: string) => string
+  /** Folds a message's annotations of this kind, oldest first. */
+  summarize?: (annotations: readonly Annotation[]) => Summaries
+}
+
+export const operations = {
+  send: {
+    schema: z.object({
+      t: z.literal('send'),
+      ...envelope,
+      body: bodySchema,
+      priority: prioritySchema.optional(),
+      /** Sequence of the entry this answers. */
+      reply: seqSchema.optional(),
+      /** Ids of the files that it carries, which were uploaded before. */
+      files: messageFilesSchema.optional(),
+    }),
+    kind: 'text',
+    permission: 'send',
+    target: null,
+    since: '0.1.0',
+    isQueued: true,
+    isUnread: true,
+    isIndexed: true,
+    revises: false,
+  },
+  edit: {
+    schema: z.object({ t: z.literal('edit'), ...onMessage, body: bodySchema }),
+    kind: 'edit',
+    permission: 'change',
+    target: 'own',
+    since: '0.1.0',
+    isQueued: true,
+    isUnread: false,
+    isIndexed: true,
+    revises: true,
+  },
+  delete: {
+    schema: z.object({ t: z.literal('delete'), ...onMessage }),
+    kind: 'delete',
+    permission: 'change',
+    target: 'managed',
+    since: '0.1.0',
+    isQueued: true,
+    isUnread: false,
+    isIndexed: true,
+    revises: true,
+  },
+  pin: {
+    schema: z.object({ t: z.literal('pin'), ...onMessage, pinned: z.boolean() }),
+    kind: 'pin',
+    permission: 'pin',
+    target: 'any',
+    since: '0.3.0',
+    isQueued: true,
+    isUnread: false,
+    isIndexed: false,
+    revises: false,
+    describe: ({ pinned }, target) => `${pinned ? 'pinned' : 'unpinned'} ${target}`,
+  },
+} as const satisfies Record<string, OperationRule>
+
+export type OperationName = keyof typeof operations
+type Schemas = { [Name in OperationName]: (typeof operations)[Name]['schema'] }
+export type OperationFrame = z.infer<Schemas[OperationName]>
+
+export const operationNames = Object.keys(operations) as OperationName[]
+export const ruleOf = (name: OperationName): OperationRule => operations[name]
+export const operationRules: readonly OperationRule[] = Object.values(operations)
+export const operationSchemas = Object.fromEntries(
+  operationNames.map((name) => [name, operations[name].schema]),
+) as Schemas
+
+/** The number under which the database stores an operation's entry; -1: it has none. */
+export const kindNumber = (kind: OperationKind): number => (entryKinds as readonly string[]).indexOf(kind)
+
+/** The stored numbers of the kinds whose operation has a property. */
+export const kindsWith = (property: 'isUnread' | 'isIndexed' | 'revises'): number[] =>
+  operationRules.filter((rule) => rule[property]).map(({ kind }) => kindNumber(kind))
