@@ -1,5 +1,7 @@
 /** Turns a channel's entries into what is drawn: days, the unread line, and messages grouped by their sender. */
+
 import type { Entry } from '@holdfast/api/contract/frames'
+import { isChange } from '@holdfast/api/contract/protocol'
 
 /** Messages of one sender closer together than this share one heading. */
 export const groupGapMs = 5 * 60_000
@@ -28,8 +30,8 @@ export function timeline(entries: readonly Entry[], unreadAfter: number | null, 
   const oldest = entries[0]?.seq ?? 0
   let lineDrawn = unreadAfter === null || oldest > unreadAfter + 1
   for (const entry of entries) {
-    // Edits and deletions show on the entry that they change.
-    if (entry.kind === 'edit' || entry.kind === 'delete') continue
+    // Edits, deletions and annotations show on the message that they change.
+    if (isChange(entry.kind)) continue
     const today = dayKey(entry.at)
     if (today !== day) {
       items.push({ kind: 'day', key: `day-${today}-${entry.seq}`, at: entry.at })

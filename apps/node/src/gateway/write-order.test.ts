@@ -8,6 +8,7 @@ import { WriteRouter } from '../edge/outbox/write-router.ts'
 import { systemClock } from '../platform/clock.ts'
 import type { Conversations } from '../services/messages/conversations.ts'
 import type { Directory } from '../state/directory.ts'
+import { decodeOperation } from '../state/operations/codec.ts'
 import type { Connection } from './connection.ts'
 import { ConversationFrames } from './conversation-frames.ts'
 import type { FrameOf } from './frames.ts'
@@ -34,12 +35,16 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
     },
     usage: { allowedBytes: () => 1, isUsedUp: () => false },
     shares: { refusal: (_, isUrgent) => (isBusy && !isUrgent ? overShare : null), takes: () => {} },
-    say: ([, , , id], answered) => answered([0, stored.push(Number(id)), 0]),
+    say: ({ clientId: id }, answered) => answered([0, stored.push(Number(id)), 0]),
   })
   const send: Conversations['send'] = (_by, { id, priority }, settled) => {
     if (isGateway)
       return toHome.write({
-        ...{ entry: [0, 1, 1, id, 'x', priority === 'urgent' ? 2 : 0, null], at: 0, sessionId: undefined },
+        ...{
+          entry: decodeOperation([0, 1, 1, id, 'x', priority === 'urgent' ? 2 : 0, null]),
+          at: 0,
+          sessionId: undefined,
+        },
         settle: (error, seq) => settled(error, { seq: Number(seq) }, 0),
       })
     if (isBusy) throw busy

@@ -279,9 +279,7 @@ class ProgramClient implements Holdfast {
   }
 
   #sendAgain(frame: Submission): Promise<unknown> {
-    if (frame.t === 'send') return this.#client.send(frame.channel, frame.body, frame)
-    if (frame.t === 'edit') return this.#client.edit(frame.channel, frame.seq, frame.body, frame)
-    return this.#client.delete(frame.channel, frame.seq, frame)
+    return this.#client.perform(frame, { id: frame.id })
   }
 
   /** @throws HoldfastError `not-found`, naming the channels that there are */
