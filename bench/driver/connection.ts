@@ -1,7 +1,4 @@
-import { connectHoldfast } from './holdfast-connection.ts'
-import { connectNats } from './nats-connection.ts'
-import type { Endpoint, Member, Protocol } from './plan.ts'
-import { connectXmpp } from './xmpp-connection.ts'
+import type { Endpoint, Member } from './plan.ts'
 
 /** What a connection reports. Each is called at most once per incoming message of the transport. */
 export interface ConnectionEvents {
@@ -38,11 +35,3 @@ export interface ConnectRequest {
 }
 
 export type Connect = (request: ConnectRequest) => Promise<Connection>
-
-export const connectors: Record<Protocol, Connect> = {
-  holdfast: connectHoldfast,
-  xmpp: connectXmpp,
-  nats: connectNats,
-  // gRPC is large, and every other driver would carry it.
-  etcd: async (request) => (await import('./etcd-connection.ts')).connectEtcd(request),
-}

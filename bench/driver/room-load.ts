@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { type Connection, connectors } from './connection.ts'
+import type { Connection } from './connection.ts'
+import { connectors } from './connectors.ts'
 import { MessageIds } from './message-id.ts'
 import type { Meter } from './meter.ts'
 import { acknowledgedLine, type Endpoint, type Room, type RoomResult } from './plan.ts'

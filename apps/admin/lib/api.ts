@@ -67,8 +67,8 @@ async function fetchFromNode(input: string, init: RequestInit): Promise<Response
     const headers = new Headers(init.headers)
     if (provenPrefixes.some((prefix) => url.pathname.startsWith(prefix))) {
       // Loaded only here, so that other pages do not carry the code of the keys.
-      const { proveCall } = await import('./browser-proof.ts')
-      const proof = await proveCall(init.method ?? 'GET', url)
+      const { proveCall } = await import('./call-proof.ts')
+      const proof = await proveCall({ queryClient, trpc }, init.method ?? 'GET', url)
       if (proof !== null) headers.set('dpop', proof)
     }
     return fetch(url, { ...init, headers, credentials: 'same-origin' })

@@ -1,7 +1,7 @@
 'use client'
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../lib/api.ts'
-import { browserKeyOptions } from '../../lib/browser-proof.ts'
+import { browserKeyOptions } from '../../lib/call-proof.ts'
 
 /** An approval that somebody else gives shows here within this. */
 const pendingMs = 5_000

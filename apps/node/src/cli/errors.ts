@@ -27,3 +27,6 @@ export class InterruptedError extends Error {
     this.exitCode = signalCodes[signal]
   }
 }
+
+/** 0: done. 1: refused or failed. 2: the command line was wrong. Ended by a signal: `signalCodes`. */
+export const exitCodes = { done: 0, refused: 1, usage: 2 } as const

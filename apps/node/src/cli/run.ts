@@ -2,12 +2,9 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { CommanderError } from 'commander'
 import { readEnvironment } from '../config/env.ts'
 import { ConfigError } from '../config/errors.ts'
-import { InterruptedError, UsageError } from './errors.ts'
+import { exitCodes, InterruptedError, UsageError } from './errors.ts'
 import { note, say } from './output.ts'
 import { buildProgram } from './program.ts'
-
-/** 0: done. 1: refused or failed. 2: the command line was wrong. Ended by a signal: `signalCodes`. */
-export const exitCodes = { done: 0, refused: 1, usage: 2 } as const
 
 /** Runs one command line and returns the exit code. Every failure is one line on standard error. */
 export async function run(args: readonly string[]): Promise<number> {

@@ -5,8 +5,8 @@ import type { MachineClock } from '../platform/clock.ts'
 import type { Stored } from '../state/apply/entries.ts'
 import { type Actor, type Command, commandTypes } from '../state/commands.ts'
 import type { ChannelRecord, PersonRecord } from '../state/directory.ts'
-import type { MarkRow } from '../state/effects.ts'
 import type { ControlName, ControlPayload } from '../state/handlers.ts'
+import type { MarkRow } from '../state/mark-row.ts'
 
 /** A clock that stands where it is put: the log takes the times of its batches from it. */
 export class HistoryClock implements MachineClock {

@@ -1,5 +1,6 @@
-import type { SessionPayload } from '../state/apply/auth.ts'
-import type { MarkRow, MovedMark } from '../state/effects.ts'
+import type { SessionPayload } from '../state/apply/session-payload.ts'
+import type { MovedMark } from '../state/effects.ts'
+import type { MarkRow } from '../state/mark-row.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'

@@ -10,8 +10,7 @@ import type { TimeSlices } from '../platform/time-slices.ts'
 import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
-import type { CoreRequests } from './proxy/core-requests.ts'
-import type { ServiceRequests } from './proxy/service-requests.ts'
+import type { CoreProxy, WorkerProxy } from './proxy/upstream.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
 
 /** The settings that the HTTP server takes; see config.ts. */
@@ -118,9 +117,9 @@ export interface HttpDependencies {
   /** Thumbprints of the keys of the facility's relays. */
   relayKeys: () => readonly string[]
   /** At an edge node: home, which answers what this node does not. */
-  home?: CoreRequests
+  home?: CoreProxy
   /** The other processes of this node, which answer for services that this one lacks. */
-  others?: ServiceRequests
+  others?: WorkerProxy
   readiness(): Readiness
   /** Why no client may come in; null: they may. */
   closed(): string | null

@@ -5,7 +5,7 @@
 
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { OperationName, QueuedTarget } from '@holdfast/api/contract/operations'
-import type { MarkRow } from './effects.ts'
+import type { MarkRow } from './mark-row.ts'
 
 /** Who asks, as the audit log shows it. */
 export interface Actor {

@@ -49,8 +49,6 @@ export type RecordKind =
   | 'set_aside'
   /** Rows of messages that changed without an entry that says so; the id is `FIRST-LAST`, their keys. */
   | 'messages'
-/** channelNo, personNo, delivered, read */
-export type MarkRow = [number, number, number, number]
 
 export interface MovedMark {
   channelNo: number

@@ -3,23 +3,10 @@ import { cpSync, rmSync } from 'node:fs'
 import { setTimeout as later } from 'node:timers/promises'
 import type { Clock } from './clock.ts'
 import { Fault, pauseProcesses } from './fault.ts'
+import type { Field } from './field.ts'
 import { forgotten, forgottenBesideOneBehind, loseLog, snapshotOf } from './forgetting.ts'
-import { hub, type Lab } from './lab.ts'
+import { hub } from './lab.ts'
 import { LabNode } from './lab-node.ts'
-
-/** Where faults happen. */
-export interface Field {
-  lab: Lab
-  nodes: readonly LabNode[]
-  /** The node that leads now; waits until there is one. */
-  leader(): Promise<LabNode>
-  /** Takes a member that does not run out of the cluster for good. */
-  remove(node: LabNode): Promise<void>
-  /** Makes a node without data, or one that was removed, a member, and waits until it votes. */
-  join(node: LabNode): Promise<void>
-  /** Waits until a member votes: while one has lost its log, another loss is for an operator to decide. */
-  voting(node: LabNode): Promise<void>
-}
 
 export interface FaultKind {
   /** How long it lasts: least and most. */

@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import { Fault } from './fault.ts'
-import type { Field } from './fault-kinds.ts'
+import type { Field } from './field.ts'
 import type { LabNode } from './lab-node.ts'
 
 /** Long enough for the others to have heard of what is then forgotten. */

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as later } from 'node:timers/promises'
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { command, holdfast } from '../node-process.ts'
-import type { Field } from './fault-kinds.ts'
+import type { Field } from './field.ts'
 import { hub, type Lab } from './lab.ts'
 import { LabNode, type LabNodeOptions } from './lab-node.ts'
 

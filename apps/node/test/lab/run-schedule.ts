@@ -1,5 +1,6 @@
 import { setTimeout as later } from 'node:timers/promises'
-import { type Field, faultKinds } from './fault-kinds.ts'
+import { faultKinds } from './fault-kinds.ts'
+import type { Field } from './field.ts'
 import type { LoadProcess } from './load-process.ts'
 import type { PhaseReport } from './load-record.ts'
 import type { TimedFault } from './schedule.ts'

@@ -6,13 +6,13 @@ import type { AppRouter } from '../router/router.ts'
 import { defaultTiming } from './bounds.ts'
 import type { DeviceKey } from './device-key.ts'
 import { isErrorCode, UnreachableError } from './errors.ts'
-import { createFailover } from './failover.ts'
+import { createFailover, type Fetch } from './failover.ts'
 import { NodeList } from './node-list.ts'
 import { withinBudget } from './patience.ts'
 import { trpcPath } from './urls.ts'
 
-/** `hasNext`: another node is tried when this one cannot be reached, so it is not worth a long wait. */
-export type Fetch = (url: string, init: RequestInit & { hasNext?: boolean }) => Promise<Response>
+export type { Fetch } from './failover.ts'
+
 export type Api = TRPCClient<AppRouter>
 
 export interface ApiOptions {

@@ -1,5 +1,4 @@
 /** Requests over HTTP to whichever node answers. What changes something is never made twice. */
-import type { Fetch } from './api.ts'
 import { UnreachableError } from './errors.ts'
 import type { NodeList } from './node-list.ts'
 
@@ -11,6 +10,9 @@ export interface FailoverOptions {
   /** Whether a request that changes something may be made again although the first may have arrived. */
   repeatable: boolean
 }
+
+/** `hasNext`: another node is tried when this one cannot be reached, so it is not worth a long wait. */
+export type Fetch = (url: string, init: RequestInit & { hasNext?: boolean }) => Promise<Response>
 
 /** Sends to a path of any node; told which node it was. */
 export type NodeFetch = (path: string, init: RequestInit, onNode: (url: string) => void) => Promise<Response>

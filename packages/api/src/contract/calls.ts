@@ -1,6 +1,6 @@
 /** What the procedures have in common: who calls, ids and lists. */
 import * as z from 'zod'
-import type { FactorDue } from './factors.ts'
+import type { FactorDue } from './factor-demands.ts'
 import { limits } from './limits.ts'
 import { existingNameSchema, idSchema, lineSchema } from './names.ts'
 import type { Ability, Role } from './policy.ts'

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { HoldfastError } from './errors.ts'
+import { factorDemands } from './factor-demands.ts'
 import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, roleSchema } from './names.ts'
 import {
@@ -12,12 +13,10 @@ import {
   passkeyResponse,
 } from './passkeys.ts'
 
+export { type FactorDemand, type FactorDue, factorDemands } from './factor-demands.ts'
+
 /** `code`: one-time codes of an app (RFC 6238); `passkey`: a key of a device, a browser or a stick (WebAuthn). */
 export type FactorKind = 'code' | 'passkey'
-
-/** What a role or group asks of its people: any second factor, or a passkey. */
-export const factorDemands = ['factor', 'passkey'] as const
-export type FactorDemand = (typeof factorDemands)[number]
 
 /** Demands by role, and by id of a group; the strictest counts. */
 export const factorRules = z
@@ -27,13 +26,6 @@ export const factorRules = z
     (rules) => Object.keys(rules).every((of) => roleSchema.or(idSchema).safeParse(of).success),
     'has a key that is neither a role nor a group ID',
   )
-
-/** What the person still has to add, and until when the account works without it. */
-export interface FactorDue {
-  demand: FactorDemand
-  until: number
-  isOver: boolean
-}
 
 export const factorRequired = () =>
   new HoldfastError(

@@ -1,8 +1,9 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
+
+import { type Input, type Role, type Rule, roles } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 
-export const roles = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk', 'member'] as const
-export type Role = (typeof roles)[number]
+export { type GraveResult, type Role, type Rule, roles } from './policy-rule.ts'
 
 export const roleTitles: Record<Role, string> = {
   owner: 'Owner',
@@ -19,38 +20,6 @@ const staff: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk']
 const talkers: readonly Role[] = ['owner', 'security', 'operator', 'helpdesk', 'member']
 const allButMembers: readonly Role[] = ['owner', 'security', 'operator', 'installer', 'auditor', 'helpdesk']
 
-/** Results that cannot be taken back, or by which somebody gets more power. They need a fresh proof of the person. */
-export type GraveResult =
-  /** Another node has all that the facility has: every message, and the keys by which everybody knows it. */
-  | 'admits'
-  /** Somebody has another role, or a password or token that the caller knows. */
-  | 'appoints'
-  /** Keys that protect data are replaced. */
-  | 'keys'
-  /** What is asked of everybody is changed: passwords, devices, how long sessions and messages last. */
-  | 'rules'
-  /** Messages, people, backups or nodes are gone for good. */
-  | 'erases'
-  /** Somebody can sign in as the caller from then on, with what is not theirs. */
-  | 'signsin'
-  /** Somebody without a session may do one of these things. */
-  | 'grants'
-
-/**
- * The others. `enters`: proves in the call itself who or what it is, by a password or a code. `own`: concerns the caller's own
- * account. `shows`: what the role may see. `talks`: takes part in conversations that the caller is in. `runs`: daily work, which
- * can be undone and gives nobody more than they had.
- */
-type PlainResult = 'enters' | 'own' | 'shows' | 'talks' | 'runs'
-
-/** Some have a grave result only with a certain input, which is looked at as it came. */
-interface DependingResult {
-  usually: PlainResult
-  may: GraveResult
-  when: (input: Input) => boolean
-}
-type Input = Readonly<Record<string, unknown>>
-
 export const inputOf = (value: unknown): Input =>
   typeof value === 'object' && value !== null ? (value as Input) : {}
 const isStaff = ({ role }: Input): boolean => role !== undefined && role !== 'member'
@@ -61,13 +30,6 @@ const mayNameStaff = (csv: string): boolean =>
     .toLowerCase()
     .split(/[,;|\t\r\n"]+/)
     .some((field) => (allButMembers as readonly string[]).includes(field.trim()))
-
-export interface Rule {
-  /** `public`: without a session. `session`: any signed-in person. Otherwise the roles that may. */
-  who: 'public' | 'session' | readonly Role[]
-  /** What it lets the caller do afterwards; results.ts says which roles may have a grave one at all. */
-  result: PlainResult | GraveResult | DependingResult
-}
 
 /** A tRPC procedure's action is its path; a protocol frame's action is `frame.<type>`. */
 export const policy = {

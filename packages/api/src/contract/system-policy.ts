@@ -1,5 +1,5 @@
 /** The rows of the policy table for nodes, alerts and backup targets. */
-import type { Role, Rule } from './policy.ts'
+import type { Role, Rule } from './policy-rule.ts'
 
 /** Roles that configure nodes. */
 export const nodeAdmins: readonly Role[] = ['owner', 'operator', 'installer']

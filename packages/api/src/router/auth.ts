@@ -1,26 +1,16 @@
 import {
   changePasswordInput,
-  type LoginResult,
   loginInput,
   proveInput,
   recoverInput,
   renewRecoveryCodesInput,
-  type SignedIn,
 } from '../contract/auth.ts'
 import { idInput } from '../contract/calls.ts'
 import { passkeyLoginInput } from '../contract/factors.ts'
-import { type Context, open, procedure, router } from './trpc.ts'
+import { handOver } from './session-cookie.ts'
+import { open, procedure, router } from './trpc.ts'
 
-/** Gives a browser the session's secrets as cookies, which no script can read, and other clients the token in the answer. */
-export function handOver(
-  ctx: Context,
-  { token, browser, ...result }: SignedIn,
-  cookie: boolean,
-): LoginResult {
-  if (!cookie) return { ...result, token }
-  ctx.setSessionCookie({ token, ...(browser !== undefined && { browser }), expiresAt: result.expiresAt })
-  return result
-}
+export { handOver } from './session-cookie.ts'
 
 export const auth = router({
   login: open

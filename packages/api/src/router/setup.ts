@@ -1,5 +1,5 @@
 import { setupCodeInput, setupInput } from '../contract/setup.ts'
-import { handOver } from './auth.ts'
+import { handOver } from './session-cookie.ts'
 import { open, router } from './trpc.ts'
 
 export const setup = router({

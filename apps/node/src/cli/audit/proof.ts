@@ -1,10 +1,9 @@
 /** Taking away what proves the audit log elsewhere: checkpoints, keys, and proofs of single events. */
 
-import { CommandError } from '../errors.ts'
+import { CommandError, exitCodes } from '../errors.ts'
 import { keepText, readShortFile } from '../files.ts'
 import { count, dateTime, green, note, print, printExact, printJson, printRows, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
-import { exitCodes } from '../run.ts'
 
 /** Bytes of a file with keys. */
 const maxKeysBytes = 64 * 1024

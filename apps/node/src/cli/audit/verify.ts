@@ -4,11 +4,10 @@ import type { AuditVerdict } from '@holdfast/api/contract/audit'
 import { limits } from '@holdfast/api/contract/limits'
 import type { OwnKey } from '../../services/audit/verify-checkpoints.ts'
 import { type NodeFlags, openNode } from '../cluster/common.ts'
-import { CommandError } from '../errors.ts'
+import { CommandError, exitCodes } from '../errors.ts'
 import { readShortFile } from '../files.ts'
 import { count, green, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
-import { exitCodes } from '../run.ts'
 
 export interface VerifyFlags extends NodeFlags {
   data?: string

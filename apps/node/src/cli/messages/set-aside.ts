@@ -1,8 +1,7 @@
 import { type Command, Option } from 'commander'
-import { CommandError } from '../errors.ts'
+import { CommandError, exitCodes } from '../errors.ts'
 import { dateTime, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { exitCodes } from '../run.ts'
 
 interface Flags extends RemoteFlags {
   post?: true

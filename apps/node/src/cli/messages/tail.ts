@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 import { integer, sequence } from '../arguments.ts'
+import { exitCodes } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { exitCodes } from '../run.ts'
 import {
   channelId,
   entryJson,

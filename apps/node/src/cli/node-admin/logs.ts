@@ -10,10 +10,10 @@ import {
 } from '@holdfast/api/contract/node-logs'
 import type { Command } from 'commander'
 import { characters, integer, oneOf } from '../arguments.ts'
+import { exitCodes } from '../errors.ts'
 import { keepText } from '../files.ts'
 import { note, print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { exitCodes } from '../run.ts'
 
 const pollMs = 1000
 const linesDefault = 100

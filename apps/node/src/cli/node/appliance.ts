@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { readEnvironment } from '../../config/env.ts'
+import { exitCodes } from '../errors.ts'
 import { say } from '../output.ts'
-import { exitCodes } from '../run.ts'
 
 export function applianceCommand(): Command {
   const command = new Command('appliance').addHelpText(

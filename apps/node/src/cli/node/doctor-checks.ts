@@ -10,32 +10,9 @@ import { loadConfig } from '../../config/load-config.ts'
 import { announcedAddresses, decideInterfaces, readInterfaces } from '../../services/discovery/interfaces.ts'
 import { UsageError } from '../errors.ts'
 import { checkData } from './doctor-data.ts'
+import { type Finding, ok, warning, wrong } from './doctor-finding.ts'
 import { checkMember } from './doctor-member.ts'
 import { checkNode } from './doctor-node.ts'
-
-export interface Finding {
-  /** What was looked at. */
-  check: string
-  level: 'ok' | 'warning' | 'wrong'
-  /** What is so, in a sentence. */
-  found: string
-  /** What to do about it; null when it is well. */
-  mend: string | null
-}
-
-export const ok = (check: string, found: string): Finding => ({ check, level: 'ok', found, mend: null })
-export const warning = (check: string, found: string, mend: string): Finding => ({
-  check,
-  level: 'warning',
-  found,
-  mend,
-})
-export const wrong = (check: string, found: string, mend: string): Finding => ({
-  check,
-  level: 'wrong',
-  found,
-  mend,
-})
 
 /** Older than this program: a clock before it cannot be right. */
 const earliest = Date.UTC(2026, 0, 1)

@@ -17,7 +17,7 @@ import { fingerprint, renewalDue, validity } from '../../trust/certificates.ts'
 import { trustPaths } from '../../trust/files.ts'
 import { bytes } from '../output.ts'
 import { causeOutside, isGone, placeFault } from './doctor-causes.ts'
-import { type Finding, ok, warning, wrong } from './doctor-checks.ts'
+import { type Finding, ok, warning, wrong } from './doctor-finding.ts'
 import { nameCollisions } from './doctor-names.ts'
 
 const anybodyElse = 0o077

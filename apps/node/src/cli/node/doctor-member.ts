@@ -8,8 +8,8 @@ import { MembershipFile } from '../../data/membership.ts'
 import { NodeValues } from '../../data/node-values.ts'
 import { walFolder } from '../../log/etcd/etcd-process.ts'
 import { systemClock } from '../../platform/clock.ts'
-import { type Finding, warning, wrong } from './doctor-checks.ts'
 import { readNodeDb } from './doctor-data.ts'
+import { type Finding, warning, wrong } from './doctor-finding.ts'
 
 /** Whether the machine of a member, which has its place in the cluster still, can take it. */
 export function* checkMember(dataDir: string): Generator<Finding> {

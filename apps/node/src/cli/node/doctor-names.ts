@@ -1,7 +1,7 @@
 /** The check for names from 0.1.0 that differ only in their Unicode form. */
 import { plainName } from '@holdfast/api/contract/name-text'
 import type Database from 'better-sqlite3'
-import { type Finding, warning } from './doctor-checks.ts'
+import { type Finding, warning } from './doctor-finding.ts'
 
 const tables = {
   person: { plural: 'people', fix: 'To tell them apart, give them different display names.' },

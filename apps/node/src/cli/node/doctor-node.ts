@@ -7,8 +7,8 @@ import { systemClock } from '../../platform/clock.ts'
 import { TrustFileError } from '../../trust/errors.ts'
 import { isRelayFolder } from '../../trust/own-node.ts'
 import { callAsRoot, isRunning } from '../as-root.ts'
-import { type Finding, ok, warning } from './doctor-checks.ts'
 import { readNodeDb } from './doctor-data.ts'
+import { type Finding, ok, warning } from './doctor-finding.ts'
 
 const check = 'node'
 /** Of these the doctor has found out more by itself. */

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
+import { exitCodes } from '../errors.ts'
 import { green, print, printJson, red } from '../output.ts'
-import { exitCodes } from '../run.ts'
-import type { Finding } from './doctor-checks.ts'
+import type { Finding } from './doctor-finding.ts'
 
 interface DoctorFlags {
   data?: string

@@ -5,8 +5,8 @@ import { readEnvironment } from '../../config/env.ts'
 import { fromText, loadConfig } from '../../config/load-config.ts'
 import { sentence } from '../../platform/sentence.ts'
 import { answeringAuthority, askOwnNode } from '../../trust/own-node.ts'
+import { exitCodes } from '../errors.ts'
 import { print } from '../output.ts'
-import { exitCodes } from '../run.ts'
 
 /** A node that takes longer is not healthy; orchestrators ask again. */
 const answerTimeoutMs = 5_000

@@ -2,9 +2,8 @@ import { networkInterfaces } from 'node:os'
 import { Command } from 'commander'
 import { type ConfigInput, type ConfigKey, configKeys, configSchema, flagName } from '../../config/config.ts'
 import { fromText } from '../../config/load-config.ts'
-import { type EndingSignal, signalCodes } from '../errors.ts'
+import { type EndingSignal, exitCodes, signalCodes } from '../errors.ts'
 import { note } from '../output.ts'
-import { exitCodes } from '../run.ts'
 
 export function serveCommand(): Command {
   const command = new Command('serve').addHelpText(

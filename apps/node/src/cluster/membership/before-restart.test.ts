@@ -11,7 +11,7 @@ import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
 import { systemClock as clock } from '../../platform/clock.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { ClusterNode } from '../cluster-node.ts'
-import { finishRecovery, writePendingRecovery } from '../recovery/recovery.ts'
+import { finishRecovery, writePendingRecovery } from '../recovery/pending-recovery.ts'
 import { OwnRow } from './own-row.ts'
 
 /** A member of generation 1-a at 10.0.0.1, and what it proposes. */

@@ -3,12 +3,10 @@ import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
 import type { KnownPeer } from '../../data/membership.ts'
-import type { Actor } from '../../state/commands.ts'
 import type { ClusterNode } from '../cluster-node.ts'
-import { signGeneration } from './signed-generation.ts'
+import { newestAt } from './newest-at.ts'
 
 const askMs = 3000
-const key = 'recovering'
 
 const statusSchema = z.object({
   index: z.int(),
@@ -16,21 +14,6 @@ const statusSchema = z.object({
   newestAt: z.number().nullable().default(null),
   loss: z.string().nullable().default(null),
 })
-
-const pendingSchema = z.object({
-  generation: z.string(),
-  index: z.int(),
-  knownLoss: z.int(),
-  actor: z.object({ id: z.string(), name: z.string(), remote: z.string() }),
-})
-
-/** A recovery that was begun and has yet to be written into the log. */
-export interface PendingRecovery {
-  generation: string
-  index: number
-  knownLoss: number
-  actor: Actor
-}
 
 /** Compares what the survivors have, and says what would be lost. */
 export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promise<RecoveryPlan> {
@@ -92,11 +75,6 @@ async function statusOf(
   return statusSchema.safeParse(status).data ?? null
 }
 
-/** Time of the newest entry that this node has applied, ms since 1970. */
-export function newestAt({ db }: Pick<Authority, 'db'>): number | null {
-  return (db.prepare('SELECT at FROM applied WHERE id = 1').pluck().get() as number | undefined) ?? null
-}
-
 type Survivor = Pick<RecoveryPlan['survivors'][number], 'name' | 'index' | 'reachable' | 'loss'>
 
 /** Reasons against continuing with this node alone, without a quorum. */
@@ -127,30 +105,4 @@ function warningOf(knownLoss: number, lost: number): string {
       ? ''
       : `Writes that only the ${missing} acknowledged in the last second before the failure will also be lost. `
   return `${known}${unheard}Keep the lost nodes off: if this node is down, 2 of them could accept messages on their own. Those messages return to their senders as undelivered when the nodes rejoin.`
-}
-
-export function writePendingRecovery(core: Authority, pending: PendingRecovery): void {
-  core.values.write(key, pending)
-}
-
-/** Writes a recovery that was begun into the log, once it takes changes; true when there is none left. */
-export async function finishRecovery(core: Authority, cluster: ClusterNode): Promise<boolean> {
-  const stored = core.values.read(key)
-  if (stored === null) return true
-  const parsed = pendingSchema.safeParse(stored.value)
-  if (!cluster.log.writable) return false
-  // The others came back between the decision and the restart: it is for the next run to write.
-  if (core.folder.membership.read()?.generation !== cluster.generation) return false
-  if (parsed.success && parsed.data.generation === cluster.generation) {
-    const { actor, generation, index, knownLoss } = parsed.data
-    await core.proposer.propose('cluster.recovered', actor, {
-      generation,
-      node: cluster.nodeId,
-      index,
-      knownLoss,
-      branch: signGeneration(generation, core.folder.trust.node.key),
-    })
-  }
-  core.values.remove(key)
-  return true
 }

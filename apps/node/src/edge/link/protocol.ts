@@ -14,7 +14,7 @@
  */
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
-import type { MarkRow } from '../../state/effects.ts'
+import type { MarkRow } from '../../state/mark-row.ts'
 import type { WireEntry } from './entry-codec.ts'
 
 export const edgePath = '/edge/v1'

@@ -1,5 +1,5 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
-import type { MarkRow } from '../../state/effects.ts'
+import type { MarkRow } from '../../state/mark-row.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkSource } from './paced-link.ts'
 import type { EdgeFrame, Forwarded, TellFrame } from './protocol.ts'

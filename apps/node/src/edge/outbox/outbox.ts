@@ -1,5 +1,5 @@
 import type Database from 'better-sqlite3'
-import type { MarkRow } from '../../state/effects.ts'
+import type { MarkRow } from '../../state/mark-row.ts'
 import type { SessionProof } from '../link/protocol.ts'
 import { frameBytes } from './write-quota.ts'
 

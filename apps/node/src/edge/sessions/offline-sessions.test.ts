@@ -1,6 +1,6 @@
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import type { SessionPayload } from '../../state/apply/auth.ts'
+import type { SessionPayload } from '../../state/apply/session-payload.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
 import { Replica } from '../replica/replica.ts'
 import { OfflineSessions, type OfflineSessionsOptions } from './offline-sessions.ts'

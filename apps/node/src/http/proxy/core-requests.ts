@@ -25,8 +25,8 @@ import { answerRaw, whenOver } from '../server/answers.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { downloadPrefix } from '../transfers/downloads.ts'
 import { filesPrefix } from '../transfers/file-transfers.ts'
-import type { Admitted, Onward } from './onward.ts'
 import { putThrough } from './put-through.ts'
+import type { Admitted, CoreProxy } from './upstream.ts'
 
 const signInPath = `${trpcPrefix}auth.login`
 const signOutPath = `${trpcPrefix}auth.logout`
@@ -55,7 +55,7 @@ export interface CoreRequestsOptions {
   onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
 }
 
-export class CoreRequests implements Onward {
+export class CoreRequests implements CoreProxy {
   readonly #o: CoreRequestsOptions
   readonly #uploading = new WeakSet<Duplex>()
 

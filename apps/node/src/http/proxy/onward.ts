@@ -2,7 +2,7 @@
  * Requests that are answered elsewhere: at home, or in another process of this node. They are admitted here first, by the code that admits
  * those which are answered here, and handed on in the place of the work. Who answers checks them again.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -11,36 +11,16 @@ import type { HttpDependencies } from '../dependencies.ts'
 import { countForPerson } from '../limits/open-connections.ts'
 import { readBody } from '../request.ts'
 import { whenOver } from '../server/answers.ts'
+import type { Exchange, Onward } from './upstream.ts'
 
 /** The budgets and the pipe wait for the end of one answer; Node takes more than ten of them for a leak. */
 const mostListeners = 20
-
-export interface Exchange {
-  request: IncomingMessage
-  response: ServerResponse
-}
 
 export interface Routed extends Exchange {
   /** The request's path without query. */
   path: string
   /** Null: it is answered here. */
   onward: Onward | null
-}
-
-/** A request that was admitted. */
-export interface Admitted extends Exchange {
-  /** Without a session: the whole body, which is within its bound. Null: somebody with a session sends it, and it is still to be read. */
-  openBody: Buffer | null
-  /** Who sends it; null: nobody with a session. */
-  personId: string | null
-}
-
-/** Who answers a request that is not answered here. */
-export interface Onward {
-  /** @returns why nobody answers; null: the request is answered; undefined: it is to be answered here after all */
-  handOn(admitted: Admitted): Promise<HoldfastError | null | undefined>
-  /** Whether credentials that are refused here are to be judged there. */
-  judges(refusal: HoldfastError): boolean
 }
 
 /** Who answers a path; null: this process. An error: nobody can. */

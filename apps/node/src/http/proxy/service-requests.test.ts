@@ -5,8 +5,8 @@ import { type AddressInfo, connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Onward } from './onward.ts'
 import { ServiceRequests } from './service-requests.ts'
+import type { Onward } from './upstream.ts'
 
 test('regression: what a client asked that left while the process of a service began, is not handed on without end', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-service-'))

@@ -19,8 +19,8 @@ import { decodePath, onwardHeaders } from '../request.ts'
 import { answerRaw, whenOver } from '../server/answers.ts'
 import { believe, clientAddress } from '../server/client-address.ts'
 import { filesPrefix } from '../transfers/file-transfers.ts'
-import type { Admitted, Onward } from './onward.ts'
 import { putThrough } from './put-through.ts'
+import type { Admitted, Onward, WorkerProxy } from './upstream.ts'
 
 export interface ServiceRequestsOptions {
   /** Services of other processes, by the areas of the API that they answer. */
@@ -29,7 +29,7 @@ export interface ServiceRequestsOptions {
 }
 
 /** In the process that clients come to. */
-export class ServiceRequests {
+export class ServiceRequests implements WorkerProxy {
   readonly #o: ServiceRequestsOptions
   readonly #agent = new Agent({ keepAlive: true })
 

@@ -12,6 +12,7 @@ import { networkDialogue } from '../network/network-dialogue.ts'
 import type { AppliancePaths } from '../paths.ts'
 import { type RunTool, runTool } from '../tools.ts'
 import { type MachineFacts, screenLines } from './console-view.ts'
+import type { Dialogue } from './dialogue.ts'
 import { goOnAlone } from './lost-majority.ts'
 import { machineFacts } from './machine-facts.ts'
 
@@ -23,14 +24,6 @@ const ownerWord = 'OWNER'
 const codePatienceMs = 30_000
 /** Most lines of a check, so that they fit on the screen. */
 const maxCheckLines = 40
-
-export interface Dialogue {
-  /** @returns what was typed; empty: Enter alone */
-  ask: (question: string) => Promise<string>
-  /** Waits until the person has read it. */
-  tell: (text: string) => Promise<void>
-  write: (line: string) => void
-}
 
 /** An entry of the menu that belongs to another part of the program. */
 export interface ConsoleAction {

@@ -1,7 +1,7 @@
 import type { ClusterRecover, RecoveryPlan } from '@holdfast/api/contract/cluster'
 import { giveProof } from '../../trust/local-proof.ts'
 import type { LocalNode } from '../local-node.ts'
-import type { Dialogue } from './console-screen.ts'
+import type { Dialogue } from './dialogue.ts'
 
 /** It asks the other nodes, and gives each a few seconds. */
 const patienceMs = 30_000

@@ -7,7 +7,7 @@ import {
   timeServersSchema,
 } from '@holdfast/api/contract/machine'
 import type { TimeView } from '@holdfast/api/contract/time'
-import type { Dialogue } from '../console/console-screen.ts'
+import type { Dialogue } from '../console/dialogue.ts'
 import type { AppliancePaths } from '../paths.ts'
 import type { RunTool } from '../tools.ts'
 import { addressFault, gatewayFault, hostOf, ipFamily, isAddress, prefixOfMask } from './addresses.ts'

@@ -1,7 +1,7 @@
 import type { LoginResult } from '@holdfast/api/contract/auth'
 import type { Origin } from '@holdfast/api/contract/calls'
 import { newId } from '../../platform/random.ts'
-import type { SessionPayload, ShownFactor } from '../../state/apply/auth.ts'
+import type { SessionPayload, ShownFactor } from '../../state/apply/session-payload.ts'
 import type { DeviceRecord, PersonRecord } from '../../state/directory.ts'
 import { hashToken, newSessionToken } from '../../trust/tokens.ts'
 

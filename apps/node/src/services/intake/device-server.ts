@@ -3,7 +3,7 @@ import { createServer, type Socket } from 'node:net'
 import { createSecureContext, createServer as createTlsServer, type SecureContext } from 'node:tls'
 import type { KeyedCertificate } from '../../trust/ca.ts'
 import { hostnamesOf } from '../../trust/certificates.ts'
-import type { ProtocolOptions } from './intake.ts'
+import type { ProtocolOptions } from './protocol.ts'
 
 /** Connections of all devices, and of one address. */
 export const maxConnections = { all: 2000, ofAddress: 20 } as const

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
 import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
-import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import type Database from 'better-sqlite3'
 import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
@@ -18,40 +17,15 @@ import type { FileUploads } from '../files/upload/file-uploads.ts'
 import { newestToken } from '../tokens/newest-token.ts'
 import type { SnmpUsers } from '../tokens/snmp-users.ts'
 import { Activity } from './activity.ts'
-import { type Alarm, type ProtocolName, receive } from './alarm.ts'
+import { type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster } from './alarm-poster.ts'
 import { AlarmQueue, type AlarmQueueOptions } from './alarm-queue.ts'
-import { type DropReason, Drops } from './drops.ts'
+import { Drops } from './drops.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
-
-export type { Alarm, DropReason }
+import type { Protocol, ProtocolIntake } from './protocol.ts'
 
 /** Time for storing the waiting alarms when the node stops. */
 const drainMs = 3000
-
-/** The intake as one protocol sees it. */
-export interface ProtocolIntake {
-  /** Whether a device with this address may send. A refusal is counted and logged. */
-  knows(address: string): boolean
-  /** @returns whether the alarm is stored in all of its channels, now or as the message that it repeats */
-  take(alarm: Alarm, address: string): Promise<boolean>
-  /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
-  drop(address: string, reason: DropReason, detail: string): void
-  /** The SNMPv3 user of the program with this address. */
-  snmpUserAt(address: string): SnmpUser | null
-}
-
-export interface ProtocolOptions {
-  port: number
-  host: string
-  intake: ProtocolIntake
-  /** The node's certificate, as it is now. */
-  trust: () => Pick<Trust, 'node' | 'domain'>
-  logger: Logger
-}
-
-/** One way in which devices speak: listens, and returns what ends it. */
-export type Protocol = (options: ProtocolOptions) => Promise<() => void>
 
 /** By the setting that names its port. Each is loaded where it is used: together they would make every start slower. */
 const protocols = {

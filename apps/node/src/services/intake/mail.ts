@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import type { SMTPServerDataStream, SMTPServerSession } from 'smtp-server'
 import { deviceTls, maxConnections } from './device-server.ts'
-import type { Protocol, ProtocolIntake } from './intake.ts'
 import { alarmOfMail } from './mail-content.ts'
+import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { DeviceSmtpServer } from './smtp-dialect.ts'
 
 const mailLimits = {

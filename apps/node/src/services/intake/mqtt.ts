@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net'
 import { type IConnectPacket, type IPublishPacket, type Packet, parser, writeToStream } from 'mqtt-packet'
 import { newId } from '../../platform/random.ts'
+import type { Alarm } from './alarm.ts'
 import { hearDevices } from './device-server.ts'
-import type { Alarm, Protocol, ProtocolIntake } from './intake.ts'
 import { alarmOfMessage } from './mqtt-payload.ts'
+import type { Protocol, ProtocolIntake } from './protocol.ts'
 
 const bounds = {
   /** A connection that sends a longer packet ends. */

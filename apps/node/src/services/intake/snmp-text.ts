@@ -1,5 +1,5 @@
 /** Turns a trap into an alarm: its name, then every variable in the sender's order. */
-import type { Alarm } from './intake.ts'
+import type { Alarm } from './alarm.ts'
 import { objects, traps, upsAlarmAdded, upsAlarms } from './snmp-mibs.ts'
 import type { Notification, Varbind } from './snmp-pdu.ts'
 import { formatValue, textOf } from './snmp-values.ts'

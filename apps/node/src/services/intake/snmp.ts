@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createSocket, type RemoteInfo } from 'node:dgram'
 import { bindUdp } from './bind-udp.ts'
-import type { Protocol, ProtocolOptions } from './intake.ts'
+import type { Protocol, ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
 import { openMessage } from './snmp-message.ts'
 import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'

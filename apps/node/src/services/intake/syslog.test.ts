@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Alarm } from './intake.ts'
+import type { Alarm } from './alarm.ts'
 import { decodeLegacyText } from './legacy-text.ts'
 import { frameReceiver, readFrames } from './syslog.ts'
 

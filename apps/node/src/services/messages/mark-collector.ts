@@ -1,6 +1,6 @@
 import type { Log } from '../../log/log.ts'
 import { commandTypes, type MarksCommand } from '../../state/commands.ts'
-import type { MarkRow } from '../../state/effects.ts'
+import type { MarkRow } from '../../state/mark-row.ts'
 
 /** Marks gather for so long before they become one command. */
 const collectMs = 200

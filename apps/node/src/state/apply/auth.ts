@@ -1,5 +1,3 @@
-/** Sessions, failed logins and the making of the facility. */
-import type { FactorProof } from '@holdfast/api/contract/factors'
 import { addressesOf } from '../../platform/networks.ts'
 import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
@@ -12,28 +10,7 @@ import { dropGivenPowers } from './given-powers.ts'
 import { askForPassword, passwordChosen } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import { forgetBrowsers, noteShown, recovered, rememberPlace, removeSession } from './places.ts'
-
-export interface SessionPayload {
-  id: string
-  personId: string
-  tokenHash: string
-  deviceId: string | null
-  userAgent: string
-  remote: string
-  expiresAt: number
-  /** SHA-256 of the hash that the password was checked against, hex; absent: none was asked for. */
-  checked?: string
-  /** What was shown besides the password. */
-  factor?: ShownFactor
-  /** The session that stands for the factor. */
-  after?: string
-  /** SHA-256 of the cookie by which the browser is known, hex; absent: it is no browser's. */
-  browser?: string
-  /** The device that was shown at the sign-in, though the session is not bound to it. */
-  shownOn?: string
-}
-/** `session`: one that was opened with a factor a moment before. */
-export type ShownFactor = FactorProof['kind'] | 'session'
+import type { SessionPayload } from './session-payload.ts'
 
 export const wrongPassword = 'Name or password is wrong.'
 export const unknownPasskey = 'This passkey is no longer registered; sign in another way.'

@@ -4,7 +4,7 @@ import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
-import type { SessionPayload } from './auth.ts'
+import type { SessionPayload } from './session-payload.ts'
 
 /** Browsers remembered for one person; the one that was quiet longest is forgotten. */
 const maxBrowsersPerPerson = 50

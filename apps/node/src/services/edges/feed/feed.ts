@@ -14,8 +14,8 @@ import { keptFrom } from '../../../state/agreed-time.ts'
 import { sharedWith } from '../../../state/branches.ts'
 import { caSetting } from '../../../state/ca-change.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
-import type { MarkRow } from '../../../state/effects.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
+import type { MarkRow } from '../../../state/mark-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../state/record-key.ts'
 
 /** Settings by which an edge serves its clients. Others are of no use there, or secret. */

@@ -9,7 +9,7 @@ import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../state/command-shape.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { DeviceRecord, Directory, SessionRecord } from '../../../state/directory.ts'
-import type { MarkRow } from '../../../state/effects.ts'
+import type { MarkRow } from '../../../state/mark-row.ts'
 import {
   decodeOperation,
   frameOf,

@@ -1,0 +1,41 @@
+/** The proxies as the HTTP server sees them. */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Duplex } from 'node:stream'
+import type { HoldfastError } from '@holdfast/api/contract/errors'
+
+export interface Exchange {
+  request: IncomingMessage
+  response: ServerResponse
+}
+
+/** A request that was admitted. */
+export interface Admitted extends Exchange {
+  /** Without a session: the whole body, which is within its bound. Null: somebody with a session sends it, and it is still to be read. */
+  openBody: Buffer | null
+  /** Who sends it; null: nobody with a session. */
+  personId: string | null
+}
+
+/** Who answers a request that is not answered here. */
+export interface Onward {
+  /** @returns why nobody answers; null: the request is answered; undefined: it is to be answered here after all */
+  handOn(admitted: Admitted): Promise<HoldfastError | null | undefined>
+  /** Whether credentials that are refused here are to be judged there. */
+  judges(refusal: HoldfastError): boolean
+}
+
+/** Forwards an edge node's requests to the core; see core-requests.ts. */
+export interface CoreProxy extends Onward {
+  answers(path: string): boolean
+  isUploading(socket: Duplex): boolean
+  refusalOf(path: string): HoldfastError | null
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, personId: string): void
+}
+
+/** Forwards requests to this node's worker processes; see service-requests.ts. */
+export interface WorkerProxy {
+  readonly pages: Onward | null
+  readonly hasMessages: boolean
+  of(path: string): Onward | HoldfastError | null
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<HoldfastError | null>
+}

@@ -1,0 +1,7 @@
+export interface Dialogue {
+  /** @returns what was typed; empty: Enter alone */
+  ask: (question: string) => Promise<string>
+  /** Waits until the person has read it. */
+  tell: (text: string) => Promise<void>
+  write: (line: string) => void
+}

@@ -1,0 +1,24 @@
+import type { FactorProof } from '@holdfast/api/contract/factors'
+
+export interface SessionPayload {
+  id: string
+  personId: string
+  tokenHash: string
+  deviceId: string | null
+  userAgent: string
+  remote: string
+  expiresAt: number
+  /** SHA-256 of the hash that the password was checked against, hex; absent: none was asked for. */
+  checked?: string
+  /** What was shown besides the password. */
+  factor?: ShownFactor
+  /** The session that stands for the factor. */
+  after?: string
+  /** SHA-256 of the cookie by which the browser is known, hex; absent: it is no browser's. */
+  browser?: string
+  /** The device that was shown at the sign-in, though the session is not bound to it. */
+  shownOn?: string
+}
+
+/** `session`: one that was opened with a factor a moment before. */
+export type ShownFactor = FactorProof['kind'] | 'session'

@@ -1,0 +1,2 @@
+/** channelNo, personNo, delivered, read */
+export type MarkRow = [number, number, number, number]
