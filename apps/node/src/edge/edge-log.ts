@@ -30,12 +30,11 @@ import { type Answered, failureOf, QueuedWrites, type Waited } from './outbox/qu
 import { unreturnedText } from './outbox/undelivered-file.ts'
 import { countFilesOfEdits, type EntryShares } from './outbox/write-quota.ts'
 import { WriteRouter } from './outbox/write-router.ts'
+import { DelegatedCredentials } from './sessions/delegated-credentials.ts'
 import { OfflineSessions } from './sessions/offline-sessions.ts'
 
 /** How often it is looked whether people can still sign in here. */
 const watchMs = 60_000
-/** Sessions of one person that this edge can show; of more than that, the newest. */
-const voicesPerPerson = 5
 
 export interface EdgeLogOptions
   extends Pick<CoreLinkOptions, 'edgeId' | 'key' | 'version' | 'urls' | 'authorities'> {
@@ -77,6 +76,7 @@ export class EdgeLog implements Log {
     if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
   })
   readonly carried: CourierFrames
+  readonly offline: OfflineSessions
   readonly #o: EdgeLogOptions
   readonly #store: ThreadCalls<EdgeThreadCalls>
   readonly #line: CoreLink
@@ -92,13 +92,7 @@ export class EdgeLog implements Log {
   #isServing = false
   #watch: NodeJS.Timeout | null = null
   #isStopping = false
-  /** What proves who speaks here, by the person's number; the newest last. */
-  readonly #voices = new Map<number, SessionProof[]>()
-  readonly #sessions: OfflineSessions
-  /** Hashes of the tokens that this line has shown. */
-  readonly #shown = new Set<string>()
-  /** How each of them has connected since a person or a setting changed last. */
-  readonly #admitted = new Set<string>()
+  readonly #credentials = new DelegatedCredentials()
   readonly #waiting: QueuedWrites
   readonly #new: WriteRouter
   /** Frames of a state that is not whole yet. */
@@ -114,11 +108,11 @@ export class EdgeLog implements Log {
       logger,
     })
     const tell = (effects: Effect[], at: number) => this.#tell(effects, { at })
-    this.#sessions = new OfflineSessions({
+    this.offline = new OfflineSessions({
       store: this.#store,
       clock,
       tell,
-      line: () => this.state,
+      link: () => this.state,
       ask: (frame) => this.#ask(frame),
     })
     this.#waiting = new QueuedWrites({
@@ -130,14 +124,14 @@ export class EdgeLog implements Log {
       shares,
       hourBytes: () => this.hourBytes,
       isTextUsedUp: () => this.#line.usage.isUsedUp('text'),
-      voicesOf: (personNo) => this.#voices.get(personNo) ?? [],
+      voicesOf: (personNo) => this.#credentials.of(personNo),
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
       tell,
     })
     this.carried = new CourierFrames({
       store: this.#store,
       waiting: this.#waiting,
-      voices: this.#voices,
+      voices: this.#credentials.byUser,
       isLive: () => this.#isLive,
       take: async (frames) => tell(await this.#take(frames), clock.now()),
     })
@@ -183,17 +177,17 @@ export class EdgeLog implements Log {
 
   /** The first start waits until home has sent what this edge is to have. */
   async start(): Promise<void> {
-    const { at, index, waiting, voices, own, refused } = await this.#store.ask('open', null)
+    const { at, index, waiting, voices, refused } = await this.#store.ask('open', null)
     this.#o.clock.begin(at)
     this.index = index
     this.#refused = refused
     this.#since = at === 0 ? null : at
     this.#waiting.found(waiting)
-    for (const voice of voices) this.#learn(voice)
-    this.#sessions.begin(own)
+    for (const voice of voices) this.#credentials.add(voice)
+    await this.offline.load()
     this.#line.start()
     this.#watch = setInterval(() => {
-      this.#sessions.forgetPasswords()
+      this.offline.expirePasswords()
       // What had to wait for the next hour, or for the share of its writer.
       if (this.#isLive) void this.#replay()
     }, watchMs)
@@ -243,10 +237,10 @@ export class EdgeLog implements Log {
     const [, name, , payload] = command
     // Nobody has to stay signed in until the line is back.
     if (name === 'session.end' && !this.#isLive)
-      return void this.#sessions.close((payload as { id: string }).id, settle)
+      return void this.offline.close((payload as { id: string }).id, settle)
     this.admit()
     if (name === 'session.create' && !this.#isLive)
-      return void this.#sessions.open(payload as SessionPayload, settle)
+      return void this.offline.open(payload as SessionPayload, settle)
     throw noChanges('The link to the core is down, so this change is not possible; try again later.')
   }
 
@@ -295,41 +289,19 @@ export class EdgeLog implements Log {
     return this.#line.silence.wait(onSilence)
   }
 
-  /**
-   * Somebody has signed in here, so this edge can speak for them. Home hears a session again when it comes with another device, which
-   * it is to end with, and after a change for which home may have stopped to believe it. Not each time: that would fill a narrow line.
-   */
-  proven(voice: SessionProof, deviceId: string | null): void {
-    this.#learn(voice)
+  /** A client has authenticated here, so this edge node can forward its user's writes. */
+  proven(credential: SessionProof, deviceId: string | null): void {
+    this.#credentials.add(credential)
     if (!this.#isLive) return
-    const how = `${voice.tokenHash} ${voice.proof !== null} ${deviceId}`
-    if (!this.#admitted.has(how)) this.#shown.delete(voice.tokenHash)
-    this.#admitted.add(how)
-    // Home learns that the session is in use.
-    this.#show(voice.personNo)
-    this.#waiting.signedIn(voice.personNo)
-  }
-
-  /** Whether this site has opened a session by itself: home takes what is written in it only with the signature of its device. */
-  isOwn(sessionId: string): boolean {
-    return this.#sessions.has(sessionId)
+    this.#credentials.connected(credential, deviceId)
+    // The core learns that the session is in use.
+    this.#show(credential.personNo)
+    this.#waiting.signedIn(credential.personNo)
   }
 
   /** Somebody's device has signed an entry that waits. */
   sign(signed: Signed): void {
     void this.#waiting.sign(signed)
-  }
-
-  /** Home has accepted a password: it opens this site, too, for some days without a line. */
-  keepPassword(password: { personId: string; hash: string }): void {
-    void this.#store.ask('keepPassword', password).catch(() => {})
-  }
-
-  #learn(voice: SessionProof): void {
-    const others = (this.#voices.get(voice.personNo) ?? []).filter(
-      ({ tokenHash }) => tokenHash !== voice.tokenHash,
-    )
-    this.#voices.set(voice.personNo, [...others, voice].slice(-voicesPerPerson))
   }
 
   #say(entry: Operation, waited: Waited | null, answered: Answered): void {
@@ -340,9 +312,7 @@ export class EdgeLog implements Log {
 
   /** Once on each line, before the first word of somebody. */
   #show(personNo: number): void {
-    for (const { tokenHash, proof, nonce } of this.#voices.get(personNo) ?? []) {
-      if (this.#shown.has(tokenHash)) continue
-      this.#shown.add(tokenHash)
+    for (const { tokenHash, proof, nonce } of this.#credentials.takeUnpresented(personNo)) {
       // Whether home believes it is said by the answer to what follows.
       const n = this.#question(() => {})
       this.#line.said.ask({ t: 'show', n, tokenHash, proof, nonce })
@@ -386,7 +356,7 @@ export class EdgeLog implements Log {
   async #take(frames: StateFrame[]): Promise<Effect[]> {
     const { index, effects, requeued, unreturned, hasStale } = await this.#store.ask('store', frames)
     this.index = index
-    if (effects.some(changesAccess)) this.#admitted.clear()
+    if (effects.some(changesAccess)) this.#credentials.accessChanged()
     this.#waiting.found(requeued)
     if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
     if (hasStale) this.#line.cut()
@@ -427,22 +397,21 @@ export class EdgeLog implements Log {
     this.#o.logger.info({ home: this.#line.url, index: this.index }, 'replicating from the core')
     this.#o.onLine()
     this.peers.opened()
-    void this.#sessions.end()
+    void this.offline.endAll()
     void this.#sendMoved()
     void this.#replay()
   }
 
   async #replay(): Promise<void> {
     await this.#waiting.replay()
-    if (this.#isLive) await this.#sessions.tellEnded(this.#waiting.putOff)
+    if (this.#isLive) await this.offline.forwardSignOuts(this.#waiting.putOff)
   }
 
   #cut(): void {
     const wasLive = this.#isLive
     this.#lineNo += 1
     this.#isLive = false
-    this.#shown.clear()
-    this.#admitted.clear()
+    this.#credentials.linkClosed()
     this.#waiting.cut()
     this.#parts = []
     const unanswered = [...this.#questions.values()]

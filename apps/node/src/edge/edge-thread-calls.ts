@@ -1,9 +1,9 @@
-import type { SessionPayload } from '../state/apply/session-payload.ts'
 import type { MovedMark } from '../state/effects.ts'
 import type { MarkRow } from '../state/mark-row.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
+import type { SessionCalls } from './sessions/session-store.ts'
 
 export interface FollowData {
   databaseFile: string
@@ -17,14 +17,12 @@ export interface KeptState {
   index: number
   waiting: QueuedCount[]
   voices: SessionProof[]
-  /** Ids of the sessions that this site has opened by itself. */
-  own: string[]
   /** Why home does not accept this edge any more; null: it does. */
   refused: string | null
 }
 
 /** Questions to the thread that writes, answered in their order. */
-export type EdgeThreadCalls = {
+export type EdgeThreadCalls = SessionCalls & {
   open: { question: null; answer: KeptState }
   place: { question: null; answer: Place }
   refuse: { question: string | null; answer: null }
@@ -54,13 +52,8 @@ export type EdgeThreadCalls = {
   carry: { question: string; answer: null }
   wasCarried: { question: string; answer: boolean }
   move: { question: MarkRow[]; answer: MovedMark[] }
-  keepPassword: { question: { personId: string; hash: string }; answer: null }
-  openSession: { question: { session: SessionPayload; at: number }; answer: boolean }
-  endOwnSessions: { question: null; answer: string[] }
-  endSession: { question: string; answer: null }
   signedOut: { question: null; answer: string[] }
   toEnd: { question: number[]; answer: string[] }
   hasEnded: { question: string; answer: null }
-  forgetPasswords: { question: null; answer: null }
   takeMoved: { question: { isKept: boolean }; answer: MarkRow[] }
 }

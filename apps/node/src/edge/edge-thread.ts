@@ -9,6 +9,7 @@ import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
 import { Replica } from './replica/replica.ts'
+import { sessionStore } from './sessions/session-store.ts'
 
 /** Messages that go back to their senders after a restore, the newest: nobody posts more again one by one. */
 const mostUndone = 10_000
@@ -51,12 +52,12 @@ function withoutSignedOut(frame: StateFrame): StateFrame {
 
 answerCalls<EdgeThreadCalls>({
   answers: {
+    ...sessionStore(state, outbox, edgeId),
     open: () => ({
       at: state.at,
       index: state.place().index,
       waiting: outbox.counts(),
       voices: outbox.voices(),
-      own: state.ownSessions(edgeId),
       refused: state.refused,
     }),
     place: () => {
@@ -104,24 +105,10 @@ answerCalls<EdgeThreadCalls>({
       outbox.moved(marks)
       return state.move(marks)
     },
-    keepPassword: (password) => {
-      state.keepPassword(password)
-      return null
-    },
-    openSession: ({ session, at }) => state.openSession(session, at),
-    endOwnSessions: () => state.endOwnSessions(edgeId),
-    endSession: (id) => {
-      state.endSession(id, (ended) => outbox.ended(ended))
-      return null
-    },
     signedOut: () => outbox.signedOut(),
     toEnd: (putOff) => outbox.toEnd(putOff),
     hasEnded: (tokenHash) => {
       outbox.hasEnded(tokenHash)
-      return null
-    },
-    forgetPasswords: () => {
-      state.forgetPasswords()
       return null
     },
     takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),

@@ -56,7 +56,7 @@ export class ConversationFrames {
         connection.inflight -= 1
         if (connection.closed) return
         if (error) return refuse(error)
-        const signs = gateway.home?.isOwn(connection.sessionId)
+        const signs = gateway.home?.offline.has(connection.sessionId)
         const text = stored.pending
           ? pendingText(this.o.directory, stored.pending, signs ? { sign: true } : {})
           : ackText(id, channel, stored, at)

@@ -62,7 +62,7 @@ export async function tellPending(connection: Connection, home: Home, directory:
   for (const entry of await home.pending()) {
     if (!mayRead(directory.channelsByNo.get(entry.channelNo), connection.personNo)) continue
     if (!knowsKind(connection, entry)) continue
-    const isToSign = entry.personNo === connection.personNo && home.isOwn(connection.sessionId)
+    const isToSign = entry.personNo === connection.personNo && home.offline.has(connection.sessionId)
     connection.sendText(pendingText(directory, entry, isToSign ? { sign: true } : {}))
   }
 }

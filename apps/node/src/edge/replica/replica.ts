@@ -1,6 +1,5 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
-import type { SessionPayload } from '../../state/apply/session-payload.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
 import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
@@ -20,6 +19,7 @@ import {
   type WireRecord,
 } from '../link/protocol.ts'
 import { newestOf } from '../outbox/write-context.ts'
+import { invalidatePassword } from '../sessions/session-store.ts'
 import { Changed } from './changed.ts'
 import { channelLists } from './channel-lists.ts'
 import { WantedEntries } from './wanted-entries.ts'
@@ -124,63 +124,6 @@ export class Replica implements RowReader {
   move(marks: readonly MarkRow[]): MovedMark[] {
     const authors = new AuthorsBetween(this)
     return this.#db.transaction(() => marks.flatMap((mark) => this.#storeMark(mark, authors) ?? []))()
-  }
-
-  /** Keeps the hash of a password that home has accepted, for its person to sign in while the line is cut. Staff cannot. */
-  keepPassword({ personId, hash }: { personId: string; hash: string }): void {
-    this.#run(
-      "UPDATE person SET passwordHash = ? WHERE id = ? AND role = 'member' AND kind = 'person' AND mustChange = 0",
-      hash,
-      personId,
-    )
-  }
-
-  /** A session of this site alone; only on a device that home has approved. @returns whether it was opened */
-  openSession(
-    { id, personId, tokenHash, deviceId, expiresAt, shownOn, browser }: SessionPayload,
-    at: number,
-  ): boolean {
-    const device = deviceId ?? shownOn ?? ''
-    const isKnown = this.all(
-      "SELECT 1 FROM device WHERE id = ? AND personId = ? AND status = 'approved'",
-      device,
-      personId,
-    )
-    if (isKnown.length === 0) return false
-    this.#run(
-      'INSERT INTO session (id, personId, tokenHash, deviceId, createdAt, expiresAt, browser, shownOn) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
-      ...[id, personId, tokenHash, deviceId, at, expiresAt, browser ?? null, `${device} `],
-    )
-    return true
-  }
-
-  /** Somebody signs out here. @param note gets by what home knows the session; if it fails, they can try again */
-  endSession(id: string, note: (ended: { tokenHash: string; personNo: number }) => void): void {
-    const [ended] = this.all<{ tokenHash: string; personNo: number }>(
-      'SELECT tokenHash, person.no AS personNo FROM session JOIN person ON person.id = personId WHERE session.id = ?',
-      id,
-    )
-    if (ended !== undefined) note(ended)
-    this.#run('DELETE FROM session WHERE id = ?', id)
-  }
-
-  ownSessions(edgeId: string): string[] {
-    return this.all<{ id: string }>('SELECT id FROM session WHERE instr(shownOn, ?) = 0', `${edgeId} `).map(
-      ({ id }) => id,
-    )
-  }
-
-  /** Ends the sessions of this site alone: home names itself those that this edge has of it. */
-  endOwnSessions(edgeId: string): string[] {
-    return this.all<{ id: string }>(
-      'DELETE FROM session WHERE instr(shownOn, ?) = 0 RETURNING id',
-      `${edgeId} `,
-    ).map(({ id }) => id)
-  }
-
-  /** Nobody signs in here any more before the line is back. */
-  forgetPasswords(): void {
-    this.#run('UPDATE person SET passwordHash = NULL WHERE passwordHash IS NOT NULL')
   }
 
   /** Where an entry stands, by its sender's own id for it; null: it is not here. */
@@ -302,7 +245,8 @@ export class Replica implements RowReader {
     const names: readonly string[] = columns[kind]
     const id = recordId(kind, names, values)
     this.#makeRoom(kind, id, values)
-    if (kind === 'person') this.#distrust(id, values[names.indexOf('updatedAt')], changed)
+    if (kind === 'person')
+      changed.noteAll('session', invalidatePassword(this, id, values[names.indexOf('updatedAt')]))
     // A home that was set back gives the number again.
     if (kind === 'channel')
       changed.noteAll(
@@ -316,14 +260,6 @@ export class Replica implements RowReader {
     this.#run(upsert(kind, names), ...values)
     if (record[0] === 'channel') this.#storeChannel(id, record)
     changed.note(kind, id)
-  }
-
-  /** When an account has changed, its password may be another one: that goes, with the sessions that no edge node has shown to home. */
-  #distrust(personId: string, updatedAt: unknown, changed: Changed): void {
-    const forget = 'UPDATE person SET passwordHash = NULL WHERE id = ? AND updatedAt <> ? RETURNING id'
-    if (this.all(forget, personId, updatedAt).length === 0) return
-    const end = "DELETE FROM session WHERE personId = ? AND instr(' ' || shownOn, ' e_') = 0 RETURNING id"
-    changed.noteAll('session', this.all(end, personId))
   }
 
   /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */

@@ -4,6 +4,7 @@ import type { SessionPayload } from '../../state/apply/session-payload.ts'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
 import { Replica } from '../replica/replica.ts'
 import { OfflineSessions, type OfflineSessionsOptions } from './offline-sessions.ts'
+import { sessionStore } from './session-store.ts'
 
 // The fixture: person 1 is the owner; anna is person 2, with device 1.
 const [owner, anna, deviceId] = [idOf('p', 1), idOf('p', 2), idOf('d', 1)]
@@ -15,18 +16,19 @@ test('a site keeps passwords of members alone, and lets them in until its time w
     certificate: { pem: 'pem', serial: '01', expiresAt: 1e15 },
   })
   const state = new Replica(machine.db)
-  state.forgetPasswords()
-  for (const personId of [owner, anna]) state.keepPassword({ personId, hash: 'hash' })
+  const store = sessionStore(state, { ended: () => {} }, idOf('e', 1))
+  store.forgetPasswords()
+  for (const personId of [owner, anna]) store.cachePassword({ personId, hash: 'hash' })
   let now = limits.siteSignInMs - 1
   const ask = async (name: string, question: { session: SessionPayload }) =>
-    name === 'openSession' ? state.openSession(question.session, now) : state.forgetPasswords()
+    name === 'openSession' ? store.openSession({ ...question, at: now }) : store.forgetPasswords()
   const sessions = new OfflineSessions({
     store: { ask } as OfflineSessionsOptions['store'],
     clock: { now: () => now, monotonic: () => now },
-    ...{ line: () => ({ isLive: false, since: 0 }), tell: () => {}, ask: async () => null },
+    ...{ link: () => ({ isLive: false, since: 0 }), tell: () => {}, ask: async () => null },
   })
   const signIn = async (id: string) => {
-    sessions.forgetPasswords()
+    sessions.expirePasswords()
     await sessions.open(
       { id, tokenHash: id, personId: anna, deviceId, expiresAt: 1e15 } as SessionPayload,
       () => {},

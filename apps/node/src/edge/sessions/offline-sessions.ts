@@ -11,17 +11,13 @@ import { type Answer, type EdgeFrame, isRefusal } from '../link/protocol.ts'
 export interface OfflineSessionsOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
   clock: Clock
-  /** How the line to home is, and since when. */
-  line: () => { isLive: boolean; since: number | null }
+  link: () => { isLive: boolean; since: number | null }
   tell: (effects: Effect[], at: number) => void
-  /** Null: the line was cut before home has answered. */
+  /** Null: the link went down before the core answered. */
   ask: (frame: (n: number) => EdgeFrame) => Promise<Answer | null>
 }
 
-/**
- * Signing in and out at a site while its line is cut. Sessions that it opens by itself are good there alone, and until the line is back; of
- * others home hears then that they have ended.
- */
+/** Sign-in and sign-out during an outage. An offline session is valid only at this site, until the link returns or the lease ends. */
 export class OfflineSessions {
   readonly #o: OfflineSessionsOptions
   readonly #ids = new Set<string>()
@@ -30,8 +26,13 @@ export class OfflineSessions {
     this.#o = options
   }
 
-  begin(ids: readonly string[]): void {
-    for (const id of ids) this.#ids.add(id)
+  async load(): Promise<void> {
+    for (const id of await this.#o.store.ask('offlineSessions', null)) this.#ids.add(id)
+  }
+
+  /** Caches the hash of a password that the core has accepted. */
+  async cachePassword(password: { personId: string; hash: string }): Promise<void> {
+    await this.#o.store.ask('cachePassword', password)
   }
 
   has(id: string): boolean {
@@ -58,7 +59,6 @@ export class OfflineSessions {
     }
   }
 
-  /** Somebody signs out. */
   async close(id: string, settle: Settle): Promise<void> {
     const { store, clock, tell } = this.#o
     const now = clock.now()
@@ -71,36 +71,34 @@ export class OfflineSessions {
     }
   }
 
-  /** Home ends the sessions of who has signed out here, once it has what they wrote: until then they speak for it. */
-  async tellEnded(putOff: number[]): Promise<void> {
+  /** A sign-out follows its user's queued writes, which need the session. */
+  async forwardSignOuts(putOff: number[]): Promise<void> {
     const { store, ask } = this.#o
     for (const tokenHash of await store.ask('toEnd', putOff).catch(() => [])) {
       const answer = await ask((n) => ({ t: 'end', n, tokenHash }))
-      // Later, then.
       if (answer === null || isRefusal(answer)) return
       await store.ask('hasEnded', tokenHash).catch(() => {})
     }
   }
 
-  /** The line is back. */
-  async end(): Promise<void> {
+  async endAll(): Promise<void> {
     const { store, clock, tell } = this.#o
-    const ended = await store.ask('endOwnSessions', null).catch(() => [])
+    const ended = await store.ask('endOfflineSessions', null).catch(() => [])
     this.#ids.clear()
     const effects = ended.map((id): Effect => ({ e: 'changed', kind: 'session', id }))
     if (effects.length > 0) tell(effects, clock.now())
   }
 
-  /** Home may have revoked much since the line was cut. */
-  forgetPasswords(): void {
-    const { store, clock, line } = this.#o
-    const isOver = !line().isLive && clock.now() > this.#until
+  /** After the lease, too many accounts may have been revoked at the core. */
+  expirePasswords(): void {
+    const { store, clock, link } = this.#o
+    const isOver = !link().isLive && clock.now() > this.#until
     if (isOver) void store.ask('forgetPasswords', null).catch(() => {})
   }
 
   /** Until when members can sign in. */
   get #until(): number {
-    return (this.#o.line().since ?? 0) + limits.siteSignInMs
+    return (this.#o.link().since ?? 0) + limits.siteSignInMs
   }
 }
 

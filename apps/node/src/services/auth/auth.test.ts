@@ -86,7 +86,7 @@ async function nodeBehind(
     logger,
     proofs,
     newest: async () => behind(machine, passwordHash),
-    home: siteUntil === null ? null : { isOwn: () => true },
+    home: siteUntil === null ? null : { offline: { has: () => true } },
   })
   const login = (name: string, secret = password) =>
     auth.login({ name, password: secret, cookie: false }, origin)

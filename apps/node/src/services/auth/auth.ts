@@ -53,7 +53,7 @@ export interface AuthOptions {
   /** Resolves when this node is up to date, or cannot be. */
   newest: () => Promise<unknown>
   /** Of an edge node, where few can sign in while its line is cut; else home judges. */
-  home?: Pick<Home, 'isOwn'> | null
+  home?: { offline: Pick<Home['offline'], 'has'> } | null
 }
 
 /** Signing in and out. Every failure is an event of the audit log and counts towards the lock-out. */
@@ -201,7 +201,7 @@ export class AuthService implements AuthApi {
       ...loginResult(person, session, device),
       // A site that is cut off gives it less time.
       expiresAt: directory.sessions.get(session.id)?.expiresAt ?? session.expiresAt,
-      ...(home?.isOwn(session.id) && { isOfSite: true }),
+      ...(home?.offline.has(session.id) && { isOfSite: true }),
     }
   }
 

@@ -15,13 +15,16 @@ export interface SignedIn {
  */
 export async function keepSignIn(
   { directory, passwords }: Pick<Authority, 'directory' | 'passwords'>,
-  site: Pick<EdgeLog, 'find' | 'keepPassword'>,
+  site: Pick<EdgeLog, 'find' | 'offline'>,
   { personId, password, token }: SignedIn,
 ): Promise<void> {
   // The line may be cut before the session is first used.
   if (token !== undefined) await site.find(hashToken(token))
   if (directory.people.get(personId)?.role !== 'member') return
-  void passwords.hash(password, personId).then((hash) => site.keepPassword({ personId, hash }), ignore)
+  void passwords
+    .hash(password, personId)
+    .then((hash) => site.offline.cachePassword({ personId, hash }))
+    .catch(ignore)
 }
 
 /** Then they sign in here when the line is back. */
