@@ -73,8 +73,8 @@ function configure(db: Database.Database, options: OpenOptions, writes: boolean)
     db.pragma(`synchronous = ${options.synchronous ?? 'FULL'}`)
     db.pragma(`wal_autocheckpoint = ${options.checkpointPages ?? databaseLimits.checkpointPages}`)
     db.pragma(`journal_size_limit = ${databaseLimits.walBytes}`)
-    // Overwrites deleted text inside pages that are written anyhow, so that an erased message does not linger in the file.
-    db.pragma('secure_delete = FAST')
+    // Overwrites deleted text with zeros. FAST would skip freed pages, which hold long messages and index segments.
+    db.pragma('secure_delete = ON')
   } else {
     db.pragma('query_only = ON')
   }

@@ -2,6 +2,7 @@
 import { dirname } from 'node:path'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
+import { purgeWal, textTables } from '../log/wal-purge.ts'
 import { answerCalls } from '../platform/thread-calls.ts'
 import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
 import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
@@ -20,6 +21,7 @@ const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMA
 const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
 const state = new Replica(stateDb)
 const outbox = new Outbox(outboxDb)
+const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]
 
 /** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
 let hasGap = true
@@ -114,6 +116,7 @@ answerCalls<EdgeThreadCalls>({
     takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),
   },
   close: () => {
+    for (const stop of purges) stop()
     stateDb.close()
     outboxDb.close()
   },

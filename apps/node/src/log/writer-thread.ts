@@ -6,6 +6,7 @@ import { isDiskFull } from '../platform/disk.ts'
 import { type Applied, StateMachine } from '../state/machine.ts'
 import { type LogEntry, LogGapError } from '../state/sequencer.ts'
 import { decodeEntry } from './etcd/batch-codec.ts'
+import { purgeWal, textTables } from './wal-purge.ts'
 import type { AppliedBatch, EncodedEntry, FromWriter, ToWriter, WriterData } from './writer-protocol.ts'
 
 const port = parentPort
@@ -21,6 +22,8 @@ const machine = new StateMachine(db, (commit) => {
 })
 machine.load()
 if (run !== undefined) machine.startRun(run)
+let areCheckpointsHeld = false
+const stopPurging = purgeWal(db, textTables, () => areCheckpointsHeld || shrinking !== null)
 const tell = (message: FromWriter): void => port.postMessage(message)
 tell({
   t: 'ready',
@@ -49,6 +52,7 @@ port.on('message', (message: ToWriter) => {
   else if (message.t === 'hold-checkpoints') holdCheckpoints(message.held)
   else {
     if (shrinking) clearInterval(shrinking)
+    stopPurging()
     if (run !== undefined) attempt(0, () => machine.endRun())
     db.pragma('wal_checkpoint(TRUNCATE)')
     db.close()
@@ -101,6 +105,7 @@ const shrinkMs = 2000
 let shrinking: NodeJS.Timeout | null = null
 
 function holdCheckpoints(held: boolean): void {
+  areCheckpointsHeld = held
   if (shrinking) clearInterval(shrinking)
   shrinking = null
   db.pragma(`wal_autocheckpoint = ${held ? 0 : databaseLimits.checkpointPages}`)

@@ -3,13 +3,17 @@ import type Database from 'better-sqlite3'
 /** Work per step: words that are checked, and pages that a merge writes. */
 const stepWords = 2000
 const stepPages = 250
+/** A purge rewrites the whole index, so a requested one waits this many times the working time of the previous one. */
+const pauseFactor = 200
 
 /**
  * Removes deleted terms from the index file, where they otherwise stay in FTS5 segments and in `compound`. It runs in small steps
- * and continues after a restart: the table `purge` has a row while it runs.
+ * and continues after a restart: the table `purge` has a row while it runs, and `purge_request` while one waits.
  */
 export class IndexPurge {
   readonly #index: Database.Database
+  #workedMs = 0
+  #notBefore = 0
 
   constructor(index: Database.Database) {
     this.#index = index
@@ -20,18 +24,37 @@ export class IndexPurge {
     this.#index.exec('INSERT OR REPLACE INTO purge (one, wordId, isMerging) VALUES (1, 0, 0)')
   }
 
+  /** Asks for a purge after the running one and its pause. */
+  request(): void {
+    this.#index.exec('INSERT OR IGNORE INTO purge_request (one) VALUES (1)')
+  }
+
   /** False when there was nothing to do. */
   step(): boolean {
     const index = this.#index
+    const startedAt = performance.now()
     const state = index
       .prepare<[], { wordId: number; isMerging: number }>('SELECT wordId, isMerging FROM purge')
       .get()
-    if (state === undefined) return false
+    if (state === undefined) return startedAt >= this.#notBefore && this.#beginRequested()
     const isDone = index.transaction(() => !this.#dropWords(state.wordId) && !this.#merge(state.isMerging))()
+    this.#workedMs += performance.now() - startedAt
     if (isDone) {
+      this.#notBefore = performance.now() + this.#workedMs * pauseFactor
+      this.#workedMs = 0
       index.exec('DELETE FROM purge')
       index.pragma('wal_checkpoint(TRUNCATE)')
     }
+    return true
+  }
+
+  #beginRequested(): boolean {
+    const index = this.#index
+    if (index.prepare('SELECT 1 FROM purge_request').get() === undefined) return false
+    index.transaction(() => {
+      index.exec('DELETE FROM purge_request')
+      this.begin()
+    })()
     return true
   }
 

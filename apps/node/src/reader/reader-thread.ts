@@ -13,6 +13,8 @@ import { OutdatedIndexError, SearchIndex } from './search-index.ts'
 const retryMs = 5000
 /** A checkpoint flushes all that the index wrote since the last one, and messages wait for the same disk: 1 MB at a time. */
 const checkpointPages = 256
+/** How often an idle index is checked for a purge whose pause has ended. */
+const purgeCheckMs = 10_000
 
 const { databaseFile, searchFile } = workerData as ReaderData
 const cluster = openDatabase(databaseFile, { role: 'reader' })
@@ -123,3 +125,4 @@ answerCalls<ReaderCalls>({
   },
 })
 stepSoon()
+setInterval(() => stepSoon(), purgeCheckMs).unref()

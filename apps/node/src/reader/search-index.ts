@@ -65,6 +65,8 @@ export class SearchIndex {
       CREATE VIRTUAL TABLE IF NOT EXISTS inside USING fts5(word, content='compound', content_rowid='id', tokenize='trigram', detail=none);
       CREATE TABLE IF NOT EXISTS change_cursor (one INTEGER PRIMARY KEY, json TEXT NOT NULL) STRICT;
       CREATE TABLE IF NOT EXISTS purge (one INTEGER PRIMARY KEY, wordId INTEGER NOT NULL, isMerging INTEGER NOT NULL) STRICT;
+      CREATE TABLE IF NOT EXISTS purge_request (one INTEGER PRIMARY KEY) STRICT;
+      INSERT INTO inside (inside, rank) VALUES ('secure-delete', 1);
       PRAGMA user_version = ${format};
     `)
     const stored = this.index.prepare<[], string>('SELECT json FROM change_cursor').pluck().get()
@@ -148,6 +150,7 @@ export class SearchIndex {
           .prepare('DELETE FROM entry WHERE rowid > ? AND rowid <= ?')
           .run(messageKey(no, head), messageKey(no, seq))
         index.prepare('UPDATE position SET seq = ? WHERE channelNo = ?').run(head, no)
+        this.purge.request()
       }
       index.prepare('INSERT OR REPLACE INTO branch (one, id) VALUES (1, ?)').run(current)
     })()
@@ -192,9 +195,11 @@ export class SearchIndex {
     }
     const indexedKinds = kindsWith('isIndexed')
     let room = chunkEntries
+    let hasRemoved = false
     for (const { no, floor, seq, indexedFloor } of positions) {
       const hasExpired = floor > (indexedFloor ?? 1)
       if (hasExpired) expire.run(messageKey(no, indexedFloor ?? 1), messageKey(no, floor))
+      hasRemoved ||= hasExpired
       let last = Math.max(seq ?? 0, floor - 1)
       const rows = read.all(messageKey(no, last), messageKey(no + 1, 0), room) as EntryRow[]
       for (const row of rows) {
@@ -205,6 +210,7 @@ export class SearchIndex {
         } else if (indexedKinds.includes(row.kind) && row.target !== null && row.target >= floor) {
           const key = messageKey(no, row.target)
           remove.run(key)
+          hasRemoved = true
           if (row.targetBody !== null) keep(key, row.targetBody, row.targetFiles)
         }
       }
@@ -213,6 +219,7 @@ export class SearchIndex {
       // What has expired may have been any number of entries.
       if (room === 0 || hasExpired) break
     }
+    if (hasRemoved) this.purge.request()
     this.keepCompounds(words)
     return words
   }

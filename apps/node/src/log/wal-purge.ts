@@ -1,0 +1,52 @@
+import { databaseLimits } from '@holdfast/db'
+import type Database from 'better-sqlite3'
+
+const intervalMs = 10_000
+/** The writer waits this long for readers. After that, the next interval tries again. */
+const busyTimeoutMs = 50
+
+/** The tables of cluster.db that hold message text in the column `body`. */
+export const textTables = { message: 'body', set_aside: 'body' }
+
+/**
+ * Empties a database's write-ahead log soon after text was deleted or replaced, because the log keeps earlier versions of
+ * each page. Temporary triggers notice every such statement and cost inserts nothing.
+ * @param tables the text column of each table
+ * @param isHeld whether checkpoints must wait
+ * @returns the function that stops it
+ */
+export function purgeWal(
+  db: Database.Database,
+  tables: Record<string, string>,
+  isHeld = () => false,
+): () => void {
+  // The previous process may have been killed before its purge.
+  let isDue = true
+  db.function('text_removed', () => {
+    isDue = true
+    return null
+  })
+  // Otherwise INSERT OR REPLACE fires no delete trigger.
+  db.pragma('recursive_triggers = ON')
+  for (const [table, column] of Object.entries(tables))
+    db.exec(`
+      CREATE TEMP TRIGGER ${table}_deleted AFTER DELETE ON main.${table} BEGIN SELECT text_removed(); END;
+      CREATE TEMP TRIGGER ${table}_replaced AFTER UPDATE OF ${column} ON main.${table} BEGIN SELECT text_removed(); END;
+    `)
+  const timer = setInterval(() => {
+    if (isDue && !isHeld()) isDue = !truncate(db)
+  }, intervalMs).unref()
+  return () => clearInterval(timer)
+}
+
+function truncate(db: Database.Database): boolean {
+  db.pragma(`busy_timeout = ${busyTimeoutMs}`)
+  try {
+    return db.pragma('wal_checkpoint(TRUNCATE)', { simple: true }) === 0
+  } catch {
+    // A failed checkpoint loses nothing, and the next commit reports a full or failing disk.
+    return false
+  } finally {
+    db.pragma(`busy_timeout = ${databaseLimits.busyTimeoutMs}`)
+  }
+}
