@@ -58,10 +58,11 @@ async function importFile(file: string, flags: CourierFlags): Promise<void> {
   const done = await ask<CourierImported>('local.courierImport', flags)
   if (done.isHome) await take(flags, file)
   if (flags.json) return printJson(done)
-  print(`The core processed ${count(done.entries, 'message or change', 'messages and changes')}.`)
+  const stored = count(Math.max(0, done.entries - done.refused), 'message or change', 'messages and changes')
+  print(`The core stored ${stored} and rejected ${done.refused}.`)
   if (done.refused > 0)
     print(
-      `It rejected ${done.refused}. The senders can see their undelivered messages, with the reason, on the core: holdfast undelivered`,
+      'The senders can see their undelivered messages, with the reason, on the core: holdfast undelivered',
     )
   if (done.isHome) print(`${file} now contains the reply. Import it on the edge node.`)
 }

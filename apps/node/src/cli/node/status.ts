@@ -1,10 +1,12 @@
 import type { BackupStatus } from '@holdfast/api/contract/backups'
+import type { EdgeView } from '@holdfast/api/contract/edges'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import type { Command } from 'commander'
 import { newestText } from '../backup/text.ts'
 import { disconnectedText } from '../messages/conversation.ts'
 import { age, bytes, count, dateTime, facts, print, printJson, red } from '../output.ts'
-import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { openRemote, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 export function statusCommand(): Command {
   return remoteCommand('status').action(status)
@@ -13,20 +15,54 @@ export function statusCommand(): Command {
 async function status(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { api } = remote
-  const view = await api.overview.status.query()
+  const view = await api.overview.status.query().catch((error: unknown) => showLink(remote, flags, error))
+  if (view === null) return
   // An edge node answers by itself only while it cannot ask.
   const backups = view.home ? null : await api.backups.status.query()
-  if (flags.json) printJson({ ...view, backups })
-  else show(view, backups)
+  const disconnected = view.home ? [] : await disconnectedEdges(remote)
+  if (flags.json) printJson({ ...view, backups, disconnected })
+  else show(view, backups, disconnected)
 }
 
-function show(view: StatusView, backups: BackupStatus | null): void {
+const hasCode = (error: unknown, code: HoldfastError['code']) =>
+  error instanceof HoldfastError && error.code === code
+
+/** A member may not read the node's status, but every client of an edge node is told the state of its link. */
+async function showLink(remote: Remote, { json }: RemoteFlags, refusal: unknown): Promise<null> {
+  if (!hasCode(refusal, 'forbidden')) throw refusal
+  const { home } = await remote.connect({ follow: () => false })
+  if (!home) throw refusal
+  const connected = `connected to the core, ${count(home.waiting, 'message')} queued`
+  if (json) printJson({ home })
+  else print(`Link: ${home.isConnected ? connected : disconnectedText(home)}`)
+  return null
+}
+
+type Disconnected = Pick<EdgeView, 'name' | 'since'>
+
+async function disconnectedEdges({ api }: Remote): Promise<Disconnected[]> {
+  const edges = await api.edges.list.query().catch((error: unknown) => {
+    // Version 0.1.0 has no edge nodes.
+    if (hasCode(error, 'not-found')) return []
+    throw error
+  })
+  // Gateways come and go with the load.
+  return edges
+    .filter((edge) => edge.state === 'cut' && !edge.isGateway)
+    .map(({ name, since }) => ({ name, since }))
+}
+
+function show(view: StatusView, backups: BackupStatus | null, disconnected: Disconnected[]): void {
   const { sample, devices, home } = view
   const atHome = <T>(value: T): T | null => (home ? null : value)
   const lines = facts([
     ['Facility', view.facility],
     ['Node', `${view.nodeName} (${view.nodeId}), version ${view.version}`],
     ...(home ? [['Link', disconnectedText(home)] as const] : []),
+    ...disconnected.map(
+      ({ name, since }) =>
+        ['Disconnected', since === null ? name : `${name} (for ${age(since, view.now)})`] as const,
+    ),
     ['Uptime', age(view.startedAt, view.now)],
     ['Addresses', view.addresses.join(' ')],
     ['CA fingerprint', view.caFingerprint],

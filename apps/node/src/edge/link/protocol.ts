@@ -247,7 +247,7 @@ export const isMute = (answer: Answer): boolean => isRefusal(answer) && answer[1
 /** Home can neither store the entry nor set it aside: after how long it is said again, while others go on. Null: it is not so. */
 export const putOffMs = (answer: Answer): number | null => (isRefusal(answer) ? answer[3] : null)
 
-/** Why home refuses what waited of somebody whom it does not have. It cannot set that aside. */
+/** The core's answer to a write by a user that it lacks. Never reword it: 0.2.0 sends and compares this exact text. */
 export const unknownWriter = 'Home was set back to an earlier state, which lacks who wrote this.'
 
 /** The entry stays in the outbox. */
