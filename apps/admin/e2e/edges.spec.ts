@@ -1,6 +1,6 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { runHoldfast, startNode } from './node.ts'
+import { owner, runHoldfast, startNode } from './node.ts'
 
 test('an owner invites an edge node for some channels, and takes it back', async ({
   page,
@@ -74,6 +74,56 @@ test('an owner says since when an edge node was lost, and takes it back', async 
   await dialog.getByLabel('Lost since').fill('2026-01-02T03:04')
   await dialog.getByRole('button', { name: 'Mark as lost' }).click()
   await expect(dialog).toHaveCount(0)
+})
+
+test("an owner sees who can sign in at a site, and has a member's pages there during an outage", async ({
+  page,
+  context,
+}) => {
+  await using core = await startNode()
+  const ana = await addPerson(core, { displayName: 'Ana Lindqvist-Oyelaran' })
+  const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  const list = `${core.url}/nodes?id=pier&tab=offline-sign-in`
+  await signIn(context, core)
+  await page.goto(list)
+  await expect(page.getByText('Nobody has signed in at this site')).toBeVisible()
+  await page.goto(`${core.url}/settings`)
+  await page.getByLabel('Offline sign-in lease').fill('96')
+  await page.getByLabel('Approve automatically').check()
+  await page.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByText('Facility policy saved')).toBeVisible()
+  await signIn(context, pier, ana)
+  await signIn(context, pier)
+  await page.goto(`${pier.url}/messages`)
+  await page.getByRole('button', { name: 'This browser' }).click()
+  await page.getByRole('textbox', { name: 'Name of this browser' }).fill('Control room')
+  await page.getByRole('button', { name: 'Enrol this browser' }).click()
+  await expect(page.getByRole('dialog')).toContainText('Approved')
+  await page.goto(list)
+  await expect(page.getByText('1 person can sign in at this site for up to 96 hours')).toBeVisible()
+  await expect(page.getByRole('row', { name: /Ana/ })).toContainText('No approved device')
+  await expectAccessible(page)
+  await pier.stop()
+  await page.reload()
+  await expect(page.getByText('this is the last known list')).toBeVisible()
+
+  await core.stop()
+  await pier.start()
+  await context.clearCookies()
+  await page.goto(`${pier.url}/login`)
+  await page.getByRole('textbox', { name: /name/i }).fill(owner.name)
+  await page.locator('input[type=password]').fill(owner.password)
+  await page.keyboard.press('Enter')
+  await expect(page.getByText('you have a member’s rights only')).toBeVisible()
+  await expect(page).toHaveURL(/messages/)
+  await expect(page.getByRole('link', { name: 'Nodes' })).toHaveCount(0)
+  await page.goto(`${pier.url}/nodes`)
+  await expect(page.getByText('not available in a session that was opened during an outage')).toBeVisible()
+  await core.start()
+  await expect(page).toHaveURL(/login/)
 })
 
 test('regression: at a site whose line is cut the messages open again, and what is written waits or comes back with the reason', async ({

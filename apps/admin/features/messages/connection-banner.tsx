@@ -51,7 +51,7 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
       </Trans>{' '}
       {signInUntil !== undefined &&
         (signInUntil > nodeTime
-          ? t`Members can sign in here until ${{ time: formatDateTime(signInUntil) }}.`
+          ? t`Offline sign-in is available until ${{ time: formatDateTime(signInUntil) }}.`
           : t`No one can sign in here until then.`)}
     </Alert>
   )

@@ -20,7 +20,9 @@ export function NodePage({ name, nodes }: { name: string; nodes: NodeRow[] | und
   const may = useAllowed()
   const wanted = usePageQuery().get('tab')
   const node = nodes?.find((each) => each.name === name)
-  const tabs = nodeTabs.filter(({ action }) => may(action))
+  const tabs = nodeTabs.filter(
+    ({ action, isEdgeOnly }) => may(action) && (!isEdgeOnly || node?.kind === 'edge'),
+  )
   const active = tabs.find(({ key }) => key === wanted) ?? tabs[0]
   const obstacle =
     nodes !== undefined && node === undefined

@@ -6,6 +6,7 @@ import { LogsTab } from './logs/logs-tab.tsx'
 import { NetworkTab } from './machine/network-tab.tsx'
 import { PowerTab } from './machine/power-tab.tsx'
 import { TimeTab } from './machine/time-tab.tsx'
+import { OfflineSignInTab } from './offline-sign-in-tab.tsx'
 import { SettingsTab } from './settings/settings-tab.tsx'
 import { StatusTab } from './status/status-tab.tsx'
 
@@ -15,6 +16,7 @@ export interface NodeTab {
   title: string
   /** The tab is shown to roles that may do this. */
   action: Action
+  isEdgeOnly?: true
   /** Section of the manual. */
   help: string
   Content: ComponentType<{ node: string }>
@@ -42,6 +44,14 @@ export const nodeTabs: NodeTab[] = [
     action: 'nodeConfig.inputs',
     help: 'operating/node-settings#inputs',
     Content: InputsTab,
+  },
+  {
+    key: 'offline-sign-in',
+    title: t`Offline sign-in`,
+    action: 'offlineSignIn.sites',
+    isEdgeOnly: true,
+    help: 'operating/edge#offline-sign-in',
+    Content: OfflineSignInTab,
   },
   {
     key: 'network',

@@ -66,9 +66,14 @@ const groups: { title: string; entries: Entry[] }[] = [
 ]
 
 /** The groups of the sidebar that `role` has anything in. */
-export function navigationFor(role: Role) {
+export function navigationFor(role: Role, accountRole = role) {
   return groups
-    .map((group) => ({ ...group, entries: group.entries.filter((entry) => allowed(entry.action, role)) }))
+    .map((group) => ({
+      ...group,
+      entries: group.entries.filter(
+        (entry) => allowed(entry.action, role) && allowed(entry.action, accountRole),
+      ),
+    }))
     .filter((group) => group.entries.length > 0)
 }
 

@@ -1,6 +1,6 @@
 'use client'
 
-import { type Role, roleTitles } from '@holdfast/api/contract/policy'
+import { allowed, type Role, roleTitles } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -38,10 +38,11 @@ import { UrgentAlert } from '../messages/urgent/urgent-alert.tsx'
 import { useNotices } from '../notices/notices.tsx'
 import { NewCaBanner } from '../trust/new-ca-banner.tsx'
 import { actionOfPage, homeOf, navigationFor } from './navigation.ts'
+import { OfflineBanner } from './offline-banner.tsx'
 import { ProofDialog } from './proof-dialog.tsx'
 import { useAttendance } from './use-attendance.ts'
 import { useNodeName } from './use-node-name.ts'
-import { SessionContext, useAllowed } from './use-session.ts'
+import { SessionContext, useAllowed, useSession } from './use-session.ts'
 
 /** An idle page finds out within this time that its session was ended elsewhere. */
 const sessionCheckMs = 30_000
@@ -132,7 +133,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
       <MessagingProvider>
         <UrgentAlert />
         <AppShell
-          groups={navigationFor(role).map((group) => ({
+          groups={navigationFor(role, me.data.accountRole).map((group) => ({
             ...group,
             entries: group.entries.map((entry) => ({
               ...entry,
@@ -150,6 +151,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
             <div className="hf-banners">
               <UnreachableBanner />
               <QuorumBanner />
+              <OfflineBanner />
               <NewCaBanner />
               <FactorBanner />
             </div>
@@ -236,6 +238,7 @@ function PageLoading() {
 function PageGate({ page, role, children }: { page: string; role: Role; children: ReactNode }) {
   const router = useRouter()
   const may = useAllowed()
+  const { accountRole = role } = useSession()
   const action = actionOfPage(page)
   const isRefused = action !== null && !may(action)
   const leadsHome = isRefused && page === paths.overview()
@@ -248,9 +251,14 @@ function PageGate({ page, role, children }: { page: string; role: Role; children
       <PageSection>
         <EmptyState headingLevel="h1" icon={LockIcon} titleText={t`You do not have access to this page`}>
           <EmptyStateBody>
-            <Trans>
-              Your role is {ph({ role: roleTitles[role] })}. An owner or security officer can change it.
-            </Trans>
+            {allowed(action, accountRole) ? (
+              <Trans>This page is not available in a session that was opened during an outage.</Trans>
+            ) : (
+              <Trans>
+                Your role is {ph({ role: roleTitles[accountRole] })}. An owner or security officer can change
+                it.
+              </Trans>
+            )}
           </EmptyStateBody>
         </EmptyState>
       </PageSection>

@@ -21,6 +21,6 @@ export function useSession(): Session {
 
 /** Whether the signed-in person may do `action` of the policy table; buttons ask this before they show themselves. */
 export function useAllowed(): (action: string) => boolean {
-  const { role } = useSession()
-  return (action) => allowed(action, role)
+  const { role, accountRole = role } = useSession()
+  return (action) => allowed(action, role) && allowed(action, accountRole)
 }

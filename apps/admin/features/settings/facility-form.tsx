@@ -66,6 +66,12 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           unit={t`days`}
           help={t`Does not apply to sessions that are bound to an enrolled device.`}
         />
+        <NumberField
+          field={form.field('offlineSignInHours')}
+          label={t`Offline sign-in lease`}
+          unit={t`hours`}
+          help={t`How long people can sign in at an edge node after its link fails, up to 720 hours. The site learns of no suspensions meanwhile. 0 turns offline sign-in off.`}
+        />
         <FactorRulesField
           field={form.field('factorRules')}
           label={t`Second factor requirement`}

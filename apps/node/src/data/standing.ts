@@ -1,5 +1,4 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
-import { limits } from '@holdfast/api/contract/limits'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
 import type { EdgeLog, LinkState } from '../edge/edge-log.ts'
 import type { BesideLog } from '../log/beside/beside-log.ts'
@@ -11,13 +10,13 @@ import type { Holds } from './holds.ts'
 export type Home = Pick<EdgeLog, 'find' | 'hourBytes' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
 
 /** What people are told of the line home. */
-export function homeLine({ isLive, since, waiting, refused }: LinkState): HomeLine {
+export function homeLine({ isLive, since, waiting, refused, signInUntil }: LinkState): HomeLine {
   return {
     isConnected: isLive,
     ...(since !== null && { since }),
     waiting,
     ...(refused !== null && { refused }),
-    ...(!isLive && since !== null && refused === null && { signInUntil: since + limits.siteSignInMs }),
+    ...(!isLive && since !== null && refused === null && { signInUntil }),
   }
 }
 

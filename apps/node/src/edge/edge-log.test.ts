@@ -47,6 +47,7 @@ async function site(folder: string, urls: string[], authorities = '') {
     ...{ edgeId: 'e_1', version: '1', key: await deviceKeyOf(await generateKeyPair({ extractable: false })) },
     clock: new FacilityTime({ clock, logger }),
     shares: { refusal: () => null, takes: () => {} },
+    leaseMs: () => 0,
     urls: () => urls,
     authorities: () => authorities,
     onLine: () => told.resolve(),

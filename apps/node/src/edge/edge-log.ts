@@ -42,6 +42,8 @@ export interface EdgeLogOptions
   outboxFile: string
   /** Whether it takes entries while the line is cut. */
   keepsEntries: boolean
+  /** The lease for offline sign-in. */
+  leaseMs: () => number
   shares: EntryShares
   clock: FacilityTime
   logger: Logger
@@ -61,6 +63,7 @@ export interface LinkState {
   waiting: number
   /** Why home does not accept this edge any more, so that nothing is taken here; null: it does, as far as is known. */
   refused: string | null
+  signInUntil: number
 }
 
 /**
@@ -112,7 +115,9 @@ export class EdgeLog implements Log {
       store: this.#store,
       clock,
       tell,
-      link: () => this.state,
+      leaseMs: options.leaseMs,
+      isLive: () => this.#isLive,
+      onRenewed: options.onLine,
       ask: (frame) => this.#ask(frame),
     })
     this.#waiting = new QueuedWrites({
@@ -163,6 +168,7 @@ export class EdgeLog implements Log {
       url: this.#line.url,
       waiting: this.#waiting.total,
       refused: this.#refused,
+      signInUntil: this.offline.leaseEndsAt,
     }
   }
 
@@ -187,7 +193,7 @@ export class EdgeLog implements Log {
     await this.offline.load()
     this.#line.start()
     this.#watch = setInterval(() => {
-      this.offline.expirePasswords()
+      void this.offline.checkLease()
       // What had to wait for the next hour, or for the share of its writer.
       if (this.#isLive) void this.#replay()
     }, watchMs)
@@ -419,6 +425,7 @@ export class EdgeLog implements Log {
     for (const answered of unanswered) answered(null)
     if (!wasLive || this.#isStopping) return
     this.#since = this.#o.clock.now()
+    this.offline.renewLease()
     this.#o.logger.warn({ home: this.#line.url }, 'the link to the core is down')
     this.#o.onLine()
     this.peers.cut()

@@ -44,10 +44,9 @@ export class ClientFrames {
     const person = connection.personNo === 0 ? null : this.o.directory.peopleByNo.get(connection.personNo)
     const action = `frame.${frame.t}`
     // A connection is opened only by people whose password is their own; see SessionGuard.authenticateSocket.
-    const refusal = refusalOf(
-      action,
-      person ? { role: person.role, ...(person.can && { can: person.can }) } : null,
-    )
+    const refusal =
+      refusalOf(action, person ? { role: person.role, ...(person.can && { can: person.can }) } : null) ??
+      (connection.isOffline ? refusalOf(action, { role: 'member' }) : null)
     if (refusal === null) return
     if (!person) throw new HoldfastError('unauthenticated', 'Send an auth frame first.')
     const { id, name, role } = person

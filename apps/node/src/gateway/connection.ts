@@ -45,6 +45,8 @@ export class Connection {
   kinds: readonly string[] = []
   /** What the person was when the connection was admitted. */
   role: Role = 'member'
+  /** Its session was opened at this edge node during an outage. */
+  isOffline = false
   /** Whether it gets what is written in the person's channels; an auditor does not, nor a program that may only post. */
   listens = false
   /** The protocol is for talk: policy may demand the proof of a device. */

@@ -68,14 +68,15 @@ export class SessionFrames {
       connection.client = frame.client ?? connection.meta.userAgent
       if (frame.ordered) connection.order = new WriteOrder()
       connection.kinds = knownKinds(frame.kinds)
-      connection.role = person.role
+      connection.role = caller.role
+      connection.isOffline = caller.accountRole !== undefined
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)
       connection.branch = this.o.channelViews.branch()
       const { nodes, homeLine } = gateway
       gateway.ready(connection, {
         t: 'ready',
-        person: { id: person.id, name: person.name, displayName: person.displayName, role: person.role },
+        person: { id: person.id, name: person.name, displayName: person.displayName, role: caller.role },
         session: caller.sessionId,
         device: caller.deviceId,
         channels: takesPart(person.role) ? this.o.channelViews.all(person, frame.branch) : [],

@@ -13,8 +13,8 @@ import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
+import { edgeSignIns } from '../services/auth/offline/edge-sign-ins.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
-import { keepSignIn } from '../services/auth/site-sign-in.ts'
 import { defineNodeFolders } from '../services/backup/targets/node-folder.ts'
 import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
@@ -32,6 +32,7 @@ import { overviewPart } from '../services/overview/overview.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { edgeClock } from '../services/time/edge-clock.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
+import { offlineLeaseMs } from '../state/facility-settings.ts'
 import { loadEdgeKey } from '../trust/edge-key.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 import { Role } from './role.ts'
@@ -58,6 +59,7 @@ export async function edge(
     databaseFile: folder.clusterFile,
     outboxFile: folder.outboxFile,
     keepsEntries: !isGateway,
+    leaseMs: () => (isGateway ? 0 : offlineLeaseMs(core.directory)),
     shares: {
       refusal: (personNo, isUrgent) => shared.lineShares.entryRefusal(idOf(personNo), isUrgent),
       takes: (personNo, isUrgent, bytes) => shared.lineShares.entryTakes(idOf(personNo), isUrgent, bytes),
@@ -79,7 +81,7 @@ export async function edge(
     shares: shared.lineShares,
     isOpen: () => log.state.isLive,
     whenSilent: (onSilence) => log.whenSilent(onSilence),
-    onSignIn: isGateway ? null : (signedIn) => keepSignIn(core, log, signedIn),
+    onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),
   })
   const web: Web = new Web(shared, { listeningSockets, home: requests })
   defineNodeFolders(shared)

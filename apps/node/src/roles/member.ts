@@ -18,6 +18,7 @@ import { version } from '../platform/version.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
+import { SiteReports } from '../services/auth/offline/site-reports.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { Backups, backupsPart } from '../services/backup/backups.ts'
 import { caPart } from '../services/ca/ca.ts'
@@ -144,6 +145,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new SettingsService(shared),
     overviewPart(shared),
     ...diagnosticsParts({ ...shared, nodeConfig }),
+    new SiteReports(shared),
     new Retention(shared),
     backupsPart(backups),
     updates,

@@ -12,6 +12,7 @@ import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
+import { SiteReports } from '../services/auth/offline/site-reports.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { Backups, backupsPart } from '../services/backup/backups.ts'
 import { SetupRestore } from '../services/backup/setup-restore.ts'
@@ -135,6 +136,7 @@ export function single({
     new SettingsService(shared),
     overviewPart(shared),
     ...diagnosticsParts({ ...shared, nodeConfig }),
+    new SiteReports(shared),
     new Retention(shared),
     backupsPart(backups),
     new SetupRestore({

@@ -39,6 +39,10 @@ export const edgePayloads = {
     remote: fc.constantFrom('', '10.0.0.7'),
   }),
   'edge.shown': fc.record({ edge: edgeId, session: pick('s', 4) }),
+  'edge.offlineUsers': fc.record({
+    id: edgeId,
+    report: fc.constant({ leaseHours: 72, users: [[2, 1, 1, 0]] }),
+  }),
   'edge.line': fc.record({
     id: edgeId,
     line: fc.constantFrom({ kbits: 64, hourlyKb: { text: null, marks: 100, files: 5000 } }, {}, 'x'),

@@ -8,6 +8,7 @@ export const defaultPolicy = {
   deviceRequired: false,
   sessionDays: limits.sessionMs / 86_400_000,
   sessionIdleDays: 7,
+  offlineSignInHours: limits.siteSignInMs / 3_600_000,
   lockoutAttempts: 5,
   passwordMinLength: limits.passwordMinLength,
   defaultRetentionDays: null,
@@ -26,6 +27,9 @@ export const defaultPolicy = {
 
 /** The domain that was chosen for the facility, in ASCII; null: an older one that has none. */
 export const facilityDomain = (directory: Directory): string | null => directory.setting('domain', null)
+
+export const offlineLeaseMs = (directory: Directory): number =>
+  facilitySettings(directory).offlineSignInHours * 3_600_000
 
 /** What was last made of the settings, and of which rows. */
 interface Made {

@@ -28,9 +28,20 @@ export const deviceRequired = () =>
 /** Why the call is refused; null: it is not. `input` is as it came: what it means for the check is checked again after. */
 export function refusalOf(
   action: string,
-  caller: Pick<Caller, 'role' | 'can' | 'mustChange' | 'deviceMissing' | 'factorDue' | 'isProven'> | null,
+  caller: Pick<
+    Caller,
+    'role' | 'accountRole' | 'can' | 'mustChange' | 'deviceMissing' | 'factorDue' | 'isProven'
+  > | null,
   input?: unknown,
 ): HoldfastError | null {
+  if (caller?.accountRole !== undefined) {
+    if (!allowed(action, caller.accountRole)) return refusalOf(action, { role: caller.accountRole })
+    if (!allowed(action, caller.role))
+      return new HoldfastError(
+        'forbidden',
+        `You signed in during an outage, so you have a member's rights only, which do not permit this action (${action}). Sign in again when the link to the core is restored.`,
+      )
+  }
   if (!allowed(action, caller?.role ?? null))
     return caller === null
       ? new HoldfastError('unauthenticated', 'Sign in first.')

@@ -65,7 +65,7 @@ export interface LoginResult {
   deviceId: string | null
   deviceStatus: 'approved' | 'pending' | null
   expiresAt: number
-  /** It is good at this site alone, and until the site's line to the facility is back. */
+  /** An offline session: valid only at this site until its link returns, with the role member whatever the account's role. */
   isOfSite?: true
 }
 

@@ -28,6 +28,8 @@ export interface Caller {
   name: string
   displayName: string
   role: Role
+  /** Only in an offline session, whose `role` is member: the account's own role. An action needs the permission of both. */
+  accountRole?: Role
   /** A program calls with a token that was made for this; absent: a person, or a service with a password. */
   can?: readonly Ability[]
   deviceId: string | null

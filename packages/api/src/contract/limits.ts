@@ -70,7 +70,7 @@ export const limits = {
   /** A connection that sends nothing for so long is pinged, and closed when it stays silent as long again. */
   silenceMs: 45_000,
   sessionMs: 30 * 24 * 3600_000,
-  /** So long after its line was cut people can sign in at an edge node: what home has revoked since is not known there. */
+  /** The default of the facility setting `offlineSignInHours`. */
   siteSignInMs: 72 * 3600_000,
   retentionDaysMax: 3650,
   /** A signed checkpoint of the audit log with all its lines. */

@@ -231,6 +231,7 @@ export const policy = {
   'edges.cost': { who: allButMembers, result: 'shows' },
   'edges.line': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'edges.remove': { who: ['owner', 'security', 'operator'], result: 'erases' },
+  'offlineSignIn.sites': { who: staff, result: 'shows' },
   'topology.get': { who: allButMembers, result: 'shows' },
   'topology.test': { who: allButMembers, result: 'runs' },
   'topology.arrange': { who: ['owner', 'operator', 'installer'], result: 'runs' },

@@ -24,6 +24,7 @@ import type { NodeLogsApi } from './node-logs.ts'
 import type { NodeStatusApi } from './node-status.ts'
 import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
+import type { OfflineSignInApi } from './offline-sign-in.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
 import type { PresenceApi } from './presence.ts'
@@ -78,6 +79,7 @@ export interface Services {
   discovery: DiscoveryApi
   cluster: ClusterApi
   edges: EdgesApi
+  offlineSignIn: OfflineSignInApi
   topology: TopologyApi
   copies: CopiesApi
   grants: GrantsApi

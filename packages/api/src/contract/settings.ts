@@ -35,6 +35,8 @@ export const settingsUpdate = z.object({
   sessionDays: z.int().min(1).max(365).optional(),
   /** Days after which a session that nobody uses ends; one that is bound to a device does not. */
   sessionIdleDays: z.int().min(1).max(365).optional(),
+  /** The lease: how long after its last contact with the core an edge node lets users sign in; 0: never. */
+  offlineSignInHours: z.int().min(0).max(720).optional(),
   lockoutAttempts: z.int().min(3).max(100).optional(),
   passwordMinLength: z.int().min(8).max(128).optional(),
   defaultRetentionDays: retentionDaysSchema.optional(),

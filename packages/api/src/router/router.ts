@@ -22,6 +22,7 @@ import { nodeLogs } from './node-logs.ts'
 import { nodeStatus } from './node-status.ts'
 import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
+import { offlineSignIn } from './offline-sign-in.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
@@ -64,6 +65,7 @@ export const appRouter = router({
   discovery,
   cluster,
   edges,
+  offlineSignIn,
   topology,
   copies,
   grants,

@@ -16,6 +16,7 @@ import { findChannel, findGroup, idsIn } from '../resolve.ts'
 import { ask } from '../secrets.ts'
 import { joinEdgeCommand } from './join.ts'
 import { pathsCommand } from './paths.ts'
+import { usersCommand } from './users.ts'
 
 export function edgeCommand(): Command {
   return new Command('edge')
@@ -89,6 +90,7 @@ export function edgeCommand(): Command {
         )
         .action(line),
     )
+    .addCommand(usersCommand())
     .addCommand(pathsCommand())
     .addCommand(
       provenCommand(remoteCommand('remove'))

@@ -134,6 +134,7 @@ async function login(flags: LoginFlags): Promise<void> {
   // Others have no connection for messages, and each try would be an event of the audit log.
   if (allowed('frame.sync', done.session.person.role)) await learnNodes(flags.profile, profile, nodes)
   tell(done, nodes.best, flags)
+  if (profile.former && !flags.json) print('Commands use your previous session instead while it is valid.')
   await tellFactorDue(api)
 }
 
@@ -410,7 +411,7 @@ function tell(done: Login, origin: string, flags: LoginFlags): void {
   )
   if (session.isOfSite)
     print(
-      'The link to the core is down. This session is valid only at this site and ends when the link is restored.',
+      "The link to the core is down. This session has a member's rights only, is valid only at this site and ends when the link is restored.",
     )
   if (binding === 'bound') print('The session is bound to the key of this device.')
   if (binding === 'pending')

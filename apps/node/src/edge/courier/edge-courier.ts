@@ -46,6 +46,7 @@ export function edgeCourier({
         )
       const before = log.state.waiting
       const refused = await log.carried.fromHome(header, frames as AsyncIterable<StateFrame>)
+      await log.offline.courierImported()
       return { isHome: false, entries: Math.max(0, before - log.state.waiting), refused }
     },
   }

@@ -35,7 +35,7 @@ const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   channel: 'name',
 }
 /** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
-const followedSetting = 'followed'
+export const followedSetting = 'followed'
 const refusedSetting = 'refused'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 

@@ -1,5 +1,4 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { limits } from '@holdfast/api/contract/limits'
 import type { Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
@@ -11,7 +10,10 @@ import { type Answer, type EdgeFrame, isRefusal } from '../link/protocol.ts'
 export interface OfflineSessionsOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
   clock: Clock
-  link: () => { isLive: boolean; since: number | null }
+  leaseMs: () => number
+  isLive: () => boolean
+  /** A courier has moved the end of the lease. */
+  onRenewed: () => void
   tell: (effects: Effect[], at: number) => void
   /** Null: the link went down before the core answered. */
   ask: (frame: (n: number) => EdgeFrame) => Promise<Answer | null>
@@ -21,6 +23,7 @@ export interface OfflineSessionsOptions {
 export class OfflineSessions {
   readonly #o: OfflineSessionsOptions
   readonly #ids = new Set<string>()
+  #leaseStart = 0
 
   constructor(options: OfflineSessionsOptions) {
     this.#o = options
@@ -28,6 +31,7 @@ export class OfflineSessions {
 
   async load(): Promise<void> {
     for (const id of await this.#o.store.ask('offlineSessions', null)) this.#ids.add(id)
+    this.#leaseStart = await this.#o.store.ask('leaseStart', null)
   }
 
   /** Caches the hash of a password that the core has accepted. */
@@ -42,7 +46,7 @@ export class OfflineSessions {
   async open(session: SessionPayload, settle: Settle): Promise<void> {
     const { store, clock, tell } = this.#o
     const now = clock.now()
-    const until = this.#until
+    const until = this.leaseEndsAt
     try {
       const isOpen =
         now < until &&
@@ -84,21 +88,43 @@ export class OfflineSessions {
   async endAll(): Promise<void> {
     const { store, clock, tell } = this.#o
     const ended = await store.ask('endOfflineSessions', null).catch(() => [])
-    this.#ids.clear()
+    // A session that could not be deleted must stay limited to a member's rights.
+    for (const id of ended) this.#ids.delete(id)
     const effects = ended.map((id): Effect => ({ e: 'changed', kind: 'session', id }))
     if (effects.length > 0) tell(effects, clock.now())
   }
 
-  /** After the lease, too many accounts may have been revoked at the core. */
-  expirePasswords(): void {
-    const { store, clock, link } = this.#o
-    const isOver = !link().isLive && clock.now() > this.#until
-    if (isOver) void store.ask('forgetPasswords', null).catch(() => {})
+  /** Called every minute. After the lease, too many accounts may have been revoked at the core. */
+  async checkLease(): Promise<void> {
+    if (this.#o.isLive()) this.renewLease()
+    if (!this.isLeaseOver) return
+    await this.#o.store.ask('forgetPasswords', null).catch(() => {})
+    await this.endAll()
   }
 
-  /** Until when members can sign in. */
-  get #until(): number {
-    return (this.#o.link().since ?? 0) + limits.siteSignInMs
+  /** The link was up until now. The time is stored, so that a restart does not change the lease. */
+  renewLease(): void {
+    this.#leaseStart = this.#o.clock.now()
+    if (this.leaseMs > 0) void this.#o.store.ask('renewLease', this.#leaseStart).catch(() => {})
+  }
+
+  /** A courier brings the core's revocations, so the lease restarts at the time of its state. */
+  async courierImported(): Promise<void> {
+    await this.load()
+    await this.checkLease()
+    if (!this.#o.isLive()) this.#o.onRenewed()
+  }
+
+  get leaseMs(): number {
+    return this.#o.leaseMs()
+  }
+
+  get leaseEndsAt(): number {
+    return this.#leaseStart + this.leaseMs
+  }
+
+  get isLeaseOver(): boolean {
+    return this.leaseMs === 0 || this.#o.clock.now() >= this.leaseEndsAt
   }
 }
 

@@ -12,7 +12,7 @@ export function sessionStore(replica: RowReader, outbox: Pick<Outbox, 'ended'>, 
   return {
     cachePassword: ({ personId, hash }: { personId: string; hash: string }) =>
       ids(
-        "UPDATE person SET passwordHash = ? WHERE id = ? AND role = 'member' AND kind = 'person' AND mustChange = 0 RETURNING id",
+        "UPDATE person SET passwordHash = ? WHERE id = ? AND kind = 'person' AND mustChange = 0 RETURNING id",
         hash,
         personId,
       ),
@@ -35,6 +35,16 @@ export function sessionStore(replica: RowReader, outbox: Pick<Outbox, 'ended'>, 
       if (ended !== undefined) outbox.ended(ended)
       return ids('DELETE FROM session WHERE id = ? RETURNING id', id)
     },
+    renewLease: (at: number) =>
+      ids(
+        "INSERT OR REPLACE INTO setting (key, value, updatedAt) VALUES ('lease-renewed', 'null', ?) RETURNING key AS id",
+        at,
+      ),
+    /** The last contact with the core: a live link, or its state from a courier. */
+    leaseStart: () =>
+      replica.all<{ at: number }>(
+        "SELECT max(at, coalesce((SELECT updatedAt FROM setting WHERE key = 'lease-renewed'), 0)) AS at FROM applied",
+      )[0]?.at ?? 0,
     offlineSessions: () => ids(`SELECT id FROM session WHERE ${isOffline}`, edgeId),
     endOfflineSessions: () => ids(`DELETE FROM session WHERE ${isOffline} RETURNING id`, edgeId),
   }

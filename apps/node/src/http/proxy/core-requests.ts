@@ -9,7 +9,7 @@ import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
 import type { Meter, StreamAbout } from '../../edge/link/link-streams.ts'
-import type { SignedIn } from '../../services/auth/site-sign-in.ts'
+import type { SignedIn } from '../../services/auth/offline/edge-sign-ins.ts'
 import { everybody } from '../../services/budgets/budgets.ts'
 import {
   type LineShares,

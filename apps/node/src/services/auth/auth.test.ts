@@ -24,8 +24,8 @@ const failures = "SELECT count(*) FROM audit_event WHERE action = 'auth.login-fa
 /** Signs in at a node that has not applied yet what `behind` does. */
 async function nodeBehind(
   behind: (machine: TestMachine, passwordHash: string) => void,
-  /** Until when a session lives that a site opens by itself; null: this is no site. */
-  siteUntil: number | null = null,
+  /** Only of an edge node. */
+  offline?: { leaseMs: number; isLeaseOver: boolean },
 ) {
   const machine = new TestMachine().setUp()
   const clock = new TestClock()
@@ -43,9 +43,7 @@ async function nodeBehind(
     propose: (command, settle) => {
       const refusal = refusals.get(JSON.parse(command)[1])
       if (refusal) return settle(refusal, null, 0)
-      const [type, name, actor, payload] = JSON.parse(command)
-      if (siteUntil !== null && name === 'session.create') payload.expiresAt = siteUntil
-      const { outcomes, at } = machine.apply([[type, name, actor, payload]])
+      const { outcomes, at } = machine.apply([JSON.parse(command)])
       const [outcome] = outcomes
       settleOne(settle, outcome, at)
     },
@@ -86,7 +84,7 @@ async function nodeBehind(
     logger,
     proofs,
     newest: async () => behind(machine, passwordHash),
-    home: siteUntil === null ? null : { offline: { has: () => true } },
+    home: offline ? { offline: { ...offline, has: () => true } } : null,
   })
   const login = (name: string, secret = password) =>
     auth.login({ name, password: secret, cookie: false }, origin)
@@ -127,15 +125,16 @@ test('a wrong password, and a name that nobody has, are refused and counted', as
   expect(node.failed()).toBe(2)
 })
 
-test('regression: a site that is cut off says until when a session is good, and calls no password wrong that it cannot know', async () => {
-  const until = Date.UTC(2026, 10, 24)
-  using site = await nodeBehind(add, until)
-  expect(await site.login('nora')).toMatchObject({ expiresAt: until, isOfSite: true })
-  const refused = { code: 'no-quorum', message: expect.stringContaining('Staff'), retryAfterMs: null }
+test.each([
+  ['turned off', { leaseMs: 0, isLeaseOver: true }],
+  ['2-hour lease', { leaseMs: 7_200_000, isLeaseOver: true }],
+  ['approved device', { leaseMs: 7_200_000, isLeaseOver: false }],
+])('an edge node refuses with "%s" for every name, and counts no guess', async (reason, offline) => {
+  using site = await nodeBehind(add, offline)
+  const refused = { code: 'no-quorum', message: expect.stringContaining(reason), retryAfterMs: null }
   for (const name of ['nora', 'nobody'])
-    await expect(site.login(name, 'wrong')).rejects.toMatchObject(refused)
-  // They are counted all the same.
-  expect(site.failed()).toBe(2)
+    for (let i = 0; i < 6; i++) await expect(site.login(name)).rejects.toMatchObject(refused)
+  expect([site.failed(), site.asked.hashes]).toEqual([0, 0])
 })
 
 test('regression: names are known by no answer, however often one guesses, and by no work', async () => {

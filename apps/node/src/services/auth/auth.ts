@@ -34,8 +34,10 @@ import { type FactorsService, time } from '../factors/factors.ts'
 import { type Attempt, type Attempts, isWrong } from './attempts.ts'
 import { LateRefusals } from './late-refusals.ts'
 import { loginResult, newSession } from './new-session.ts'
+import { cachedPasswordDiffers, offlineRefusal } from './offline/refusals.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import { sessionViews } from './session-views.ts'
+import { notYourKey, ownDevice, type ShownDevice } from './shown-device.ts'
 
 export interface AuthOptions {
   directory: Directory
@@ -52,8 +54,8 @@ export interface AuthOptions {
   proofs: Pick<ProofsHere, 'add'>
   /** Resolves when this node is up to date, or cannot be. */
   newest: () => Promise<unknown>
-  /** Of an edge node, where few can sign in while its line is cut; else home judges. */
-  home?: { offline: Pick<Home['offline'], 'has'> } | null
+  /** Only at an edge node, which checks sign-ins itself only during an outage. */
+  home?: { offline: Pick<Home['offline'], 'has' | 'leaseMs' | 'isLeaseOver'> } | null
 }
 
 /** Signing in and out. Every failure is an event of the audit log and counts towards the lock-out. */
@@ -84,6 +86,7 @@ export class AuthService implements AuthApi {
     const shown = await this.shownDevice(value, 'auth.login')
     const known = this.knownPlace(value.name, { browser: origin.browser, shown })
     return this.judge({ name: value.name, remote: origin.remote, known }, async () => {
+      this.admitOffline(value, shown, origin)
       const asked =
         known === null
           ? ({ rank: 'stranger', who: addressKey(origin.remote) } as const)
@@ -104,8 +107,27 @@ export class AuthService implements AuthApi {
         await this.rehash({ person, hash, password: value.password, sessionId: session.sessionId })
       return { ...session, mustChange }
     }).catch((error: unknown) => {
-      throw this.o.home && isWrong(error) ? notKnownHere() : error
+      throw this.o.home && isWrong(error) ? cachedPasswordDiffers() : error
     })
+  }
+
+  private admitOffline(
+    { name, cookie }: LoginInput,
+    { device, refusal }: ShownDevice,
+    { remote }: Origin,
+  ): void {
+    const { home, logger } = this.o
+    if (!home) return
+    // An invalid proof has its own reason, such as a wrong clock.
+    if (!cookie && refusal instanceof HoldfastError && refusal.message !== notYourKey) throw refusal
+    const person = this.activePerson(name)
+    const error = offlineRefusal(home.offline, {
+      hasDevice: device?.status === 'approved' && device.personId === person?.id,
+      hasPassword: this.passwordHash.get(person?.id ?? '') != null,
+    })
+    if (error === null) return
+    logger.info({ name: person?.name ?? '', remote, reason: error.message }, 'offline sign-in refused')
+    throw error
   }
 
   /** What the person shows besides the password; null for those who have no factor. */
@@ -196,12 +218,13 @@ export class AuthService implements AuthApi {
     const { session, secrets } = newSession(person, device, { ...origin, ...this.life() })
     const { proposer, directory, home } = this.o
     await proposer.propose('session.create', actorOf(person, origin), session)
+    const isOffline = home?.offline.has(session.id) === true
     return {
       ...secrets,
-      ...loginResult(person, session, device),
+      ...loginResult(isOffline ? { ...person, role: 'member' } : person, session, device),
       // A site that is cut off gives it less time.
       expiresAt: directory.sessions.get(session.id)?.expiresAt ?? session.expiresAt,
-      ...(home?.offline.has(session.id) && { isOfSite: true }),
+      ...(isOffline && { isOfSite: true }),
     }
   }
 
@@ -325,7 +348,9 @@ export class AuthService implements AuthApi {
     const person = this.activePerson(name)
     // What nobody is called may be a password in the wrong field.
     const known = person?.name ?? ''
-    const { proposer, directory, attempts, logger } = this.o
+    const { proposer, directory, attempts, logger, home } = this.o
+    if (home)
+      return logger.warn({ name: known, remote }, 'offline sign-in refused: the cached password differs')
     try {
       await proposer.propose(
         'login.failed',
@@ -440,38 +465,12 @@ export class AuthService implements AuthApi {
   }
 }
 
-interface ShownDevice {
-  device?: DeviceRecord
-  refusal?: unknown
-}
-
-/** The device that was shown, if it is the person's; a browser may have the key of somebody else who uses it, too. */
-function ownDevice(
-  { device, refusal }: ShownDevice,
-  { person, isBrowser }: { person: PersonRecord; isBrowser: boolean },
-): DeviceRecord | null {
-  const isOwn = device?.personId === person.id
-  if (isBrowser) return isOwn && device.status !== 'revoked' ? device : null
-  if (refusal !== undefined) throw refusal
-  if (device === undefined) return null
-  if (!isOwn) throw new HoldfastError('proof-invalid', notYourKey)
-  if (device.status === 'revoked')
-    throw new HoldfastError('device-revoked', `The device ${device.name} was revoked; ask an administrator.`)
-  return device
-}
-
 const actorOf = (person: PersonRecord, origin: Origin): Actor => ({
   id: person.id,
   name: person.name,
   remote: origin.remote,
 })
 
-/** The password may be right: of staff, and of those who never signed in here, a site cannot know. It says the same of every name. */
-const notKnownHere = () =>
-  new HoldfastError(
-    'no-quorum',
-    'The link to the core is down, and this site cannot verify this name and password. Members who have signed in here before can still sign in. Staff and all other users must wait until the link is restored.',
-  )
 const wrongRecovery = 'The name or recovery code is wrong, or the code was already used.'
 const wrongFactor = {
   passkey: () => 'This passkey belongs to another user.',
@@ -487,5 +486,4 @@ const factorNeeded = (isPasskey: boolean) =>
         'Your passkey is also required. Version 0.1 clients do not support passkeys and must be updated.',
       )
     : new HoldfastError('code-needed', codeNeeded)
-const notYourKey = 'This key does not belong to any of your devices. Sign in without it and enrol the device.'
 const wrong = (message: string) => new HoldfastError('wrong-credentials', message)

@@ -7,6 +7,8 @@ const questionBytes = 200
 
 /** Home, as the guard of an edge node asks it. */
 export interface HomeSessions extends Pick<Home, 'proven'> {
+  /** Whether the edge node opened this session during an outage. */
+  isOffline(sessionId: string): boolean
   /**
    * Asks for the session of a token that this node does not know.
    * @returns whether home has answered
@@ -22,6 +24,7 @@ export function homeSessions(
 ): HomeSessions {
   return {
     proven: (voice, deviceId) => home.proven(voice, deviceId),
+    isOffline: (sessionId) => home.offline.has(sessionId),
     find: async (tokenHash, remote) => {
       if (!home.state.isLive) return false
       using question = await lineShares.ask(remote, { bytes: questionBytes })

@@ -2,10 +2,10 @@ import { deviceRequired, mustChangePassword, proofMs } from '@holdfast/api/contr
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
-import { limits } from '@holdfast/api/contract/limits'
 import type { FacilityTime } from '../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
+import { offlineLeaseMs } from '../../state/facility-settings.ts'
 import { factorDue } from '../../state/factor-demand.ts'
 import { sessionLife } from '../../state/session-life.ts'
 import type { DpopExpectation, DpopVerifier } from '../../trust/dpop.ts'
@@ -161,7 +161,9 @@ export class SessionGuard {
     isOfEntry?: boolean
   }): Promise<DeviceRecord> {
     const { proof, nonce } = shown
-    const [method, maxAgeMs] = isOfEntry ? ['POST', Number.POSITIVE_INFINITY] : ['GET', limits.siteSignInMs]
+    const [method, maxAgeMs] = isOfEntry
+      ? ['POST', Number.POSITIVE_INFINITY]
+      : ['GET', offlineLeaseMs(this.directory)]
     const expected = { nonce, method, path: clientPath, maxAgeMs }
     const { thumbprint, at } = await this.dpop.verify(proof, expected)
     const device = this.directory.devicesByThumbprint.get(thumbprint)
@@ -209,7 +211,7 @@ export class SessionGuard {
     const person = directory.people.get(session.personId)
     if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
       return { error: factorRequired(), mayReturn: !open.talks }
-    if (person?.role !== open.role)
+    if (person === undefined || (this.home?.isOffline(session.id) ? 'member' : person.role) !== open.role)
       return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
     if (person.mustChange && !open.mustChange) return { error: mustChangePassword(), mayReturn: true }
     return null
@@ -362,15 +364,18 @@ export class SessionGuard {
     this.use?.used(session)
     const due = factorDue(this.directory, person, this.home !== null)
     const { can } = person
+    const isOffline = this.home?.isOffline(session.id) === true
     const isProven =
       can === null &&
+      !isOffline &&
       (this.clock.now() - (session.provenAt ?? session.createdAt) < proofMs || this.proofs?.has(session.id))
     return {
       sessionId: session.id,
       personId: person.id,
       name: person.name,
       displayName: person.displayName,
-      role: person.role,
+      // Neither the core nor a second factor has vouched for an offline session.
+      ...(isOffline ? { role: 'member', accountRole: person.role } : { role: person.role }),
       ...(can !== null && { can }),
       deviceId,
       remote,

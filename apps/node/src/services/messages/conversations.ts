@@ -35,6 +35,8 @@ export interface Participant {
   readonly personNo: number
   readonly personId: string
   readonly sessionId?: string
+  /** Acts in an offline session, which has a member's rights whatever the account's role. */
+  readonly isOffline?: boolean
   /** How far the person has read, by number of the channels that are written to from here. */
   readonly ownRead: Map<number, number>
   readonly closed: boolean
@@ -136,7 +138,7 @@ export class Conversations {
     else {
       const channelNo = this.options.directory.channels.get(frame.channel)?.no ?? 0
       const operation = { ...operationOf(frame, channelNo, by.personNo), ...facts, edge: by.edge }
-      if (this.isAdmitted(operation, settled)) this.propose(by, operation, settled)
+      if (this.isAdmitted(by, operation, settled)) this.propose(by, operation, settled)
     }
   }
 
@@ -156,7 +158,7 @@ export class Conversations {
       writtenAt,
       edge: by.edge,
     }
-    if (!this.isAdmitted(operation, settled)) return
+    if (!this.isAdmitted(by, operation, settled)) return
     const startedAt = clock.monotonic()
     const propose = () =>
       this.propose(by, operation, (error, stored, at) => {
@@ -175,9 +177,9 @@ export class Conversations {
    * lost connection must learn that its message is safe.
    * @throws HoldfastError
    */
-  private isAdmitted(operation: Operation, settled: Settled): boolean {
+  private isAdmitted(by: Participant, operation: Operation, settled: Settled): boolean {
     try {
-      this.check(operation)
+      this.check(operation, by)
       return true
     } catch (refusal) {
       const { channelNo, personNo, clientId, name } = operation
@@ -190,15 +192,13 @@ export class Conversations {
   }
 
   /** Refuses an operation that this node knows to be forbidden, so that an edge node never queues or shows it. */
-  private check(operation: Operation): void {
+  private check(operation: Operation, { isOffline }: Participant): void {
     const { directory, isDisconnected } = this.options
     const { name, channelNo, personNo, target, queued } = operation
     const rule = operations[name]
-    const by = admit(
-      rule.permission,
-      directory.channelsByNo.get(channelNo),
-      directory.peopleByNo.get(personNo),
-    )
+    const person = directory.peopleByNo.get(personNo)
+    const acting = isOffline && person ? { ...person, role: 'member' as const } : person
+    const by = admit(rule.permission, directory.channelsByNo.get(channelNo), acting)
     const since = versionFor(operation)
     if (since !== operations.send.since && !allNodesKnow(directory, since))
       throw new HoldfastError(
@@ -210,7 +210,8 @@ export class Conversations {
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
     // A node may lag behind the client, and an edge node may lack old messages.
     const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
-    if (row !== undefined) admitTarget(operation, row, by)
+    // The state machine knows only the account's role, so an offline session is checked here in full.
+    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by)
   }
 
   mark(

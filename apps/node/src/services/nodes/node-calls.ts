@@ -40,10 +40,16 @@ export class NodeCalls {
     return async (name, input) => {
       const node = this.find(name)
       if (node.id === this.#self().id) return await handler(input)
-      if (this.#transport === null)
-        throw new HoldfastError('busy', `The node ${node.name} cannot be reached from this node.`)
-      return (await this.#transport(node, operation, input)) as Result
+      return (await this.call(node.id, operation, input)) as Result
     }
+  }
+
+  /** Runs an operation on another node, whether or not this one defines it. */
+  async call(name: string, operation: string, input: unknown): Promise<unknown> {
+    const node = this.find(name)
+    if (this.#transport === null)
+      throw new HoldfastError('busy', `The node ${node.name} cannot be reached from this node.`)
+    return await this.#transport(node, operation, input)
   }
 
   /** @throws HoldfastError `not-found`, or `conflict` for a name that a member and an edge node share */

@@ -2,6 +2,7 @@
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
+import { storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
 import { awayMs, endSessionsThrough, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
 import { noteShown } from './places.ts'
@@ -136,6 +137,13 @@ const shown: Handler<{ edge: string; session: string }> = (applying, p) => {
   )
 }
 
+export const offlineUsersSetting = (edgeId: string): string => `offline-users:${edgeId}`
+
+/** The edge node's latest report on who can sign in there during an outage. */
+const offlineUsers: Handler<{ id: string; report: object }> = (applying, p) => {
+  storeSetting(applying, offlineUsersSetting(edgeOf(applying, p.id).id), p.report)
+}
+
 /** What its line carries. */
 const line: Handler<{ id: string; line: LineSettings }> = (applying, p, actor) => {
   const { name } = edgeOf(applying, p.id)
@@ -192,6 +200,8 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
 function forget(applying: Applying, id: string): void {
   applying.run('DELETE FROM edge WHERE id = ?', id)
   applying.changed('edge', id)
+  if (applying.run('DELETE FROM setting WHERE key = ?', offlineUsersSetting(id)).changes > 0)
+    applying.changed('setting', offlineUsersSetting(id))
 }
 
 /** @param by name of who made them; absent: all */
@@ -211,6 +221,7 @@ export const edgeHandlers = {
   'edge.join': { apply: join, by: 'node', since: '0.2.0' },
   'edge.met': { apply: met, by: 'node', since: '0.2.0' },
   'edge.shown': { apply: shown, by: 'node', since: '0.2.0' },
+  'edge.offlineUsers': { apply: offlineUsers, by: 'node', since: '0.3.0' },
   'edge.line': { apply: line, by: 'person', since: '0.2.0' },
   'edge.remove': { apply: remove, by: 'person', since: '0.2.0' },
 } satisfies Handlers

@@ -167,11 +167,11 @@ export class Feed {
     return ids.map((id) => ({ kind: 'set_aside', id }))
   }
 
-  /** Ids of the members who have signed in at an edge node and have an approved device, so they can do so again during an outage. */
+  /** Ids of the users who have signed in at an edge node and have an approved device, so they can do so again during an outage. */
   offlineUsersOf(edgeId: string): string[] {
     return this.#db
       .prepare(
-        `SELECT p.id FROM edge_person e JOIN person p ON p.id = e.personId WHERE e.edgeId = ? AND p.role = 'member' AND p.status = 'active'
+        `SELECT p.id FROM edge_person e JOIN person p ON p.id = e.personId WHERE e.edgeId = ? AND p.status = 'active'
            AND p.id IN (SELECT personId FROM device WHERE status = 'approved')`,
       )
       .pluck()

@@ -190,9 +190,9 @@ export class ForwardedWrites {
     const refused = (error: HoldfastError) => this.#refuse(operation, { ...waited, settled }, error)
     while (isOpen()) {
       try {
-        await this.#demandWriter(operation, waited)
+        const isOffline = await this.#demandWriter(operation, waited)
         const decided = Promise.withResolvers<void>()
-        this.#propose(operation, waited, (error, stored, at) => {
+        this.#propose(operation, { ...waited, isOffline }, (error, stored, at) => {
           if (error === null || this.waitsFor(error)) settled(error, stored, at)
           else void refused(error)
           decided.resolve()
@@ -212,9 +212,10 @@ export class ForwardedWrites {
   /**
    * An entry counts by the session in which it was written, not by another one of its person: that one may have been a thief's. A session that
    * the edge opened by itself proves nothing but the device, which therefore signs each entry.
+   * @returns whether it was written in such an offline session
    * @throws HoldfastError
    */
-  async #demandWriter(operation: Operation, { proof, writer }: WaitedEntry): Promise<void> {
+  async #demandWriter(operation: Operation, { proof, writer }: WaitedEntry): Promise<boolean> {
     const { directory, sessions } = this.#o
     const { channelNo, personNo } = operation
     const [person, channel] = [directory.peopleByNo.get(personNo), directory.channelsByNo.get(channelNo)]
@@ -226,16 +227,19 @@ export class ForwardedWrites {
         'conflict',
         "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
       )
-    if (person === undefined || channel === undefined) return
+    if (person === undefined || channel === undefined) return false
     const speaker = this.#speakers.get(personNo)
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
-    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return
+    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return false
     // The site has let them in by the password that it knew.
     if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
       const nonce = await writtenDigest(frameOf(operation, channel.id))
       const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
-      if (device?.personId === person.id) return this.#believeDevice(device)
+      if (device?.personId === person.id) {
+        this.#believeDevice(device)
+        return true
+      }
     }
     if (isOpen) throw notHeard()
     throw new HoldfastError(
@@ -251,7 +255,11 @@ export class ForwardedWrites {
   }
 
   /** @throws HoldfastError */
-  #propose(operation: Operation, { writtenAt, writer }: WaitedEntry, settled: Settled): void {
+  #propose(
+    operation: Operation,
+    { writtenAt, writer, isOffline }: WaitedEntry & { isOffline: boolean },
+    settled: Settled,
+  ): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
     const { channelNo, personNo, clientId: id, target } = operation
     const speaker = this.#speakers.get(personNo)
@@ -279,7 +287,7 @@ export class ForwardedWrites {
       ...(person.can && { can: person.can }),
     })
     if (refusal !== null) throw refusal
-    const { participant } = speaker
+    const participant = isOffline ? { ...speaker.participant, isOffline } : speaker.participant
     log.admit(participant.lane ?? person.id)
     if (writtenAt === null) conversations.perform(participant, frame, settled)
     else {

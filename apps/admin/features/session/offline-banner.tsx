@@ -1,0 +1,22 @@
+'use client'
+
+import { allowed, roleTitles } from '@holdfast/api/contract/policy'
+import { t } from '@lingui/core/macro'
+import { Banner } from '@patternfly/react-core'
+import { useSession } from './use-session.ts'
+
+/** Tells staff why their administration pages are missing in an offline session. */
+export function OfflineBanner() {
+  const { accountRole } = useSession()
+  if (accountRole === undefined || accountRole === 'member') return null
+  const role = roleTitles[accountRole]
+  return (
+    <Banner status="info" screenReaderText={t`Offline session`}>
+      <span className="hf-banner">
+        {allowed('frame.sync', accountRole)
+          ? t`You signed in during an outage, so you have a member’s rights only. Sign in again when the link is restored to use your role (${role}).`
+          : t`You signed in during an outage. Your role (${role}) has no access to messages, and its pages need the link to the core.`}
+      </span>
+    </Banner>
+  )
+}
