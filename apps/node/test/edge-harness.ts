@@ -14,7 +14,7 @@ export interface TestEdge extends AsyncDisposable {
   id: string
 }
 
-interface EdgeOptions extends Pick<NodeOptions, 'env' | 'program'> {
+interface EdgeOptions extends Pick<NodeOptions, 'env' | 'flags' | 'program'> {
   name?: string
   channels?: string[] | null
   groups?: string[] | null
@@ -26,7 +26,15 @@ interface EdgeOptions extends Pick<NodeOptions, 'env' | 'program'> {
 /** Invites an edge node at home, has it join over a line that can be cut, and starts it. */
 export async function startEdge(
   home: TestNode,
-  { name = 'pier', channels = null, groups = null, isRelay = false, env = {}, ...options }: EdgeOptions = {},
+  {
+    name = 'pier',
+    channels = null,
+    groups = null,
+    isRelay = false,
+    env = {},
+    flags = [],
+    ...options
+  }: EdgeOptions = {},
 ): Promise<TestEdge> {
   const line = await CutLine.open(() => home.port)
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-edge-'))
@@ -38,7 +46,7 @@ export async function startEdge(
     running,
   )
   if (joined.code !== 0) throw new Error(`the edge node could not join: ${joined.stderr}`)
-  const node = await startNode({ dataDir, env, setUp: false, ...running })
+  const node = await startNode({ dataDir, env, flags, setUp: false, ...running })
   return {
     ...{ node, line, id },
     [Symbol.asyncDispose]: async () => {

@@ -118,6 +118,8 @@ export interface HttpDependencies {
   relayKeys: () => readonly string[]
   /** At an edge node: home, which answers what this node does not. */
   home?: CoreProxy
+  /** At an edge node with an outbox: whether the site has a channel, by id or name, with this member. */
+  isSiteMember?: (personId: string, channel: string) => boolean
   /** The other processes of this node, which answer for services that this one lacks. */
   others?: WorkerProxy
   readiness(): Readiness

@@ -48,7 +48,10 @@ export interface WebOptions {
 
 /** What differs between roles: where requests come from, and who answers those that are no calls of the API. */
 export interface WebRoutes
-  extends Pick<HttpDependencies, 'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'home'> {
+  extends Pick<
+    HttpDependencies,
+    'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'home' | 'isSiteMember'
+  > {
   /** Takes the lines of edge nodes. */
   edges?: Pick<Edges, 'accept'>
   /** The other processes of this node. */

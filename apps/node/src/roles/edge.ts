@@ -21,6 +21,8 @@ import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { EdgeTrust } from '../services/enrolment/edge-trust.ts'
+import { warnOfInputs } from '../services/intake/input-ports.ts'
+import { siteIntake } from '../services/intake/site-intake.ts'
 import { edgeMachinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { nodeConfigPart } from '../services/node-config/node-config.ts'
@@ -83,10 +85,12 @@ export async function edge(
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),
   })
-  const web: Web = new Web(shared, { listeningSockets, home: requests })
+  const site = isGateway ? null : siteIntake(shared)
+  if (isGateway) warnOfInputs(config, logger, 'gateway')
+  const web: Web = new Web(shared, { listeningSockets, home: requests, ...site?.routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
-  const nodeConfig = nodeConfigPart(shared, null)
+  const nodeConfig = nodeConfigPart(shared, site?.intake ?? null)
   const list = [
     edgeClock(host),
     edgeMachinePart(shared),
@@ -101,6 +105,7 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
+    ...(site?.parts ?? []),
     nodeConfig,
     devicesPart(shared),
     overviewPart(shared),

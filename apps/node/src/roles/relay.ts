@@ -4,6 +4,7 @@ import { PassThrough } from '../http/proxy/pass-through.ts'
 import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { version } from '../platform/version.ts'
 import { RelayCore, type RelayPlace } from '../services/enrolment/relay-core.ts'
+import { warnOfInputs } from '../services/intake/input-ports.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
@@ -16,6 +17,7 @@ export async function relay(
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
   const { edgeId } = place
+  warnOfInputs(config, logger, 'relay')
   const home = new RelayCore(host, place)
   const { urls, authorities, members } = home
   const line = new RelayLink({

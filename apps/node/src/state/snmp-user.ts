@@ -1,4 +1,4 @@
-/** A device's SNMPv3 user is a replicated setting of its program. Edge nodes do not receive it. */
+/** A device's SNMPv3 user is a replicated setting of its program. Edge nodes receive its keys in place of the passwords. */
 import type { SnmpUserView } from '@holdfast/api/contract/snmp-users'
 import type { Applying } from './applying.ts'
 import type { Directory } from './directory.ts'
@@ -10,7 +10,13 @@ export interface StoredSnmpUser {
   sealed: string
 }
 
-export const snmpUserKey = (programId: string): string => `snmp.user.${programId}`
+const keyPrefix = 'snmp.user.'
+
+export const snmpUserKey = (programId: string): string => `${keyPrefix}${programId}`
+
+/** Null: the key is that of another setting. */
+export const programOfSnmpUser = (key: string): string | null =>
+  key.startsWith(keyPrefix) ? key.slice(keyPrefix.length) : null
 
 export const snmpUserOf = (directory: Pick<Directory, 'setting'>, programId: string): StoredSnmpUser | null =>
   directory.setting<StoredSnmpUser | null>(snmpUserKey(programId), null)

@@ -26,6 +26,9 @@ export function hashToken(token: string): string {
   return hash('sha256', token)
 }
 
+/** Lets an edge node recognize a token without holding its hash, which is the proof that the core asks for. */
+export const verifierOf = (tokenHash: string): string => `verifier ${hash('sha256', tokenHash)}`
+
 /** Whether the text has the form of a session token, so that anything else is refused before it is hashed. */
 export function isSessionToken(text: string): boolean {
   return tokenPattern.test(text)

@@ -50,6 +50,8 @@ export interface PostedView {
   at: number
   /** It had been stored before; this is its place. */
   duplicate?: true
+  /** An edge node has queued it on its disk and shows it at the site; the core stores it later. `seq` is 0. */
+  pending?: true
 }
 
 export const messagesExport = z.object({

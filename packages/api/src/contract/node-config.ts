@@ -110,7 +110,7 @@ export interface InputsView {
   platform: Platform
   /** The node's addresses that devices can send to. */
   addresses: string[]
-  /** Null on an edge node, which has no inputs. */
+  /** Null on a gateway or an edge node before 0.3.0, which have no inputs. */
   inputs: InputView[] | null
 }
 

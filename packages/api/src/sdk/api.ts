@@ -26,6 +26,8 @@ export interface SendOptions extends CancelOptions {
   id?: string
   /** Ids of files that `upload` gave, or of a message that this program reads. */
   files?: readonly string[]
+  /** Resolves as soon as an edge node has queued the message, instead of waiting for the end of an outage. */
+  acceptQueued?: boolean
 }
 
 export interface UploadOptions extends CancelOptions {
@@ -60,6 +62,8 @@ export interface Stored {
   at: Date
   /** It had been stored before, and this is its place. */
   duplicate: boolean
+  /** Only with `acceptQueued`: an edge node has queued it, and `seq` is 0. */
+  pending?: true
 }
 
 export interface Message {

@@ -79,6 +79,8 @@ class Client:
     def send(self, channel, text, priority="normal", reply=None, id=None, files=(), timeout=None):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
+        During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
+
         Until then it is repeated with the same id, which makes the facility store it once. Give your own `id` for an alarm that
         you may send again after a restart. `files` are ids that `upload` gave. After `timeout` seconds without an answer the last
         error is raised.

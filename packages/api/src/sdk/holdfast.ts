@@ -2,6 +2,8 @@
 import { type Client, type ClientOptions, connect as connectClient } from '../client/client.ts'
 import { deferred } from '../client/deferred.ts'
 import { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
+import { handOver } from '../client/hand-over.ts'
+import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
@@ -63,6 +65,7 @@ export async function connectWith(options: ConnectOptions, platform: Platform): 
 }
 
 class ProgramClient implements Holdfast {
+  readonly #nextId = createMessageIds()
   readonly #client: Client
   readonly #writer: ProgressWriter
   readonly #fetch: Fetch
@@ -139,7 +142,20 @@ class ProgramClient implements Holdfast {
     const onDelayed: OnDelayed = ({ code, message }) => {
       if (options.files !== undefined) this.#fail(new HoldfastError(code, message))
     }
-    return this.#stored(this.#client.send(this.#find(channel).id, text, { ...options, onDelayed }))
+    const send = (more = {}) =>
+      this.#client.send(this.#find(channel).id, text, { ...options, onDelayed, ...more })
+    if (!options.acceptQueued) return this.#stored(send())
+    const id = options.id ?? this.#nextId()
+    const sent = send({ id })
+    this.#save()
+    const done = await handOver(
+      this.#client,
+      id,
+      () => sent,
+      (error) => this.#fail(error),
+    )
+    if (!('pending' in done)) return this.#stored(sent)
+    return { id, seq: 0, at: new Date(done.at), duplicate: false, pending: true }
   }
 
   async edit(channel: string, seq: number, text: string, options: CancelOptions = {}): Promise<Stored> {

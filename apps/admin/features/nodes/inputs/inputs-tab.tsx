@@ -45,8 +45,8 @@ export function InputsTab({ node }: { node: string }) {
     return query.error ? failure : <Skeleton height="20rem" screenreaderText={t`Loading the inputs`} />
   if (view.inputs === null)
     return (
-      <Alert variant="info" isInline component="h2" title={t`Edge nodes have no inputs`}>
-        <Trans>Send syslog, SNMP traps, mail and MQTT to a core node.</Trans>
+      <Alert variant="info" isInline component="h2" title={t`Gateways have no inputs`}>
+        <Trans>Send syslog, SNMP traps, mail and MQTT to a core node or an edge node.</Trans>
       </Alert>
     )
   const refusals = view.inputs

@@ -18,6 +18,7 @@ import { methodAllowed } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { sdkPrefix, serveSdk } from '../static/sdk-files.ts'
 import { answerCall, fieldsOf, textOf } from './plain-call.ts'
+import { channelsOfInput, localPosts, postProcedure } from './site-posts.ts'
 import { type Called, findCaller, requestContext } from './trpc-context.ts'
 
 export const apiPrefix = '/api/v1/'
@@ -36,11 +37,13 @@ export async function handleApi(
     return
   }
   if (!methodAllowed(request, response, ['POST'])) return
+  const channelsIn = name === postProcedure ? channelsOfInput : name === 'auth.me' ? () => [] : null
   let called: Called = { caller: null, refusal: null }
   await answerCall(admission, {
     request,
     response,
     onward,
+    isLocal: channelsIn ? localPosts(dependencies, channelsIn) : undefined,
     tooLarge,
     maxBytes: limits.httpBodyBytes,
     caller: async () => {

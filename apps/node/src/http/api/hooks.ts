@@ -2,8 +2,8 @@
  * Messages by one plain request, for alarm systems and scripts: `POST /hooks/CHANNEL/TOKEN`, or `/hooks/CHANNEL` with the token
  * in the header. A cookie does not count here, so a page from elsewhere sends nothing in the name of who looks at it.
  *
- * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, and the answer
- * says where.
+ * 1. The token says whose budget this uses · 2. the body is read, within its bound · 3. the message is stored, or queued at an
+ * edge node, and the answer says which.
  */
 import type { IncomingMessage } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
@@ -20,6 +20,7 @@ import { decodePath, headerToken, originOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
 import type { HookRefusals } from './hook-refusals.ts'
 import { answerCall } from './plain-call.ts'
+import { localPosts } from './site-posts.ts'
 
 export const hooksPrefix = '/hooks/'
 
@@ -37,6 +38,7 @@ export async function handleHook(
     request,
     response,
     onward,
+    isLocal: localPosts(dependencies, () => [channel]),
     maxBytes,
     tooLarge: () => new HoldfastError('too-large', `The request body exceeds ${maxBytes} bytes.`),
     caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),

@@ -12,12 +12,14 @@ import { handOn } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
 import { readBody } from '../request.ts'
 import { answerJson, sayWhen } from '../server/answers.ts'
+import type { IsLocal } from './site-posts.ts'
 
 export interface PlainCall {
   request: IncomingMessage
   response: ServerResponse
   /** Who does the work, if not this process. */
   onward: Onward | null
+  isLocal: IsLocal | undefined
   maxBytes: number
   /** The refusal of a body that is over it. */
   tooLarge: () => HoldfastError
@@ -42,9 +44,11 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     const isRefused = found instanceof HoldfastError
     if (isRefused && !onward?.judges(found)) throw found
     if (isTooLarge) throw call.tooLarge()
-    if (onward && (await handOn(onward, { request, response }, caller))) return
+    const body = call.isLocal && caller?.can ? await readBody(request, call) : undefined
+    const isLocal = caller && body && call.isLocal?.(caller, body)
+    if (onward && !isLocal && (await handOn(onward, { request, response, body }, caller))) return
     if (isRefused) throw found
-    answerJson(response, await call.work(found, await readBody(request, call)))
+    answerJson(response, await call.work(found, body ?? (await readBody(request, call))))
   } catch (thrown) {
     const error = asRefusal(thrown)
     call.refused?.(caller, error)

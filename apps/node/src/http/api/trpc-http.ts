@@ -15,9 +15,10 @@ import { httpBounds } from '../limits/bounds.ts'
 import { dropBody, pauseBeyond } from '../limits/unread-bodies.ts'
 import { handOn, type Routed } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
-import { decodePath } from '../request.ts'
+import { decodePath, readBody } from '../request.ts'
 import { answer, answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
+import { channelsOfInput, localPosts, postProcedure } from './site-posts.ts'
 import { type Called, findCaller, requestContext, turnOf } from './trpc-context.ts'
 
 export const trpcPrefix = '/trpc/'
@@ -40,7 +41,7 @@ export async function handleTrpc(
     request,
     response,
     path,
-    onward,
+    onward: routed,
     refusal: refused,
   }: Routed & {
     /** Why nobody answers it. */
@@ -57,6 +58,11 @@ export async function handleTrpc(
     answer(response, { status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
     return
   }
+  const isLocal = names.every((name) => name === postProcedure)
+    ? localPosts(dependencies, (body) => channelsOfInput(body, isBatch(request)))
+    : undefined
+  // During an outage too, only the caller and the body tell whether a post needs the core.
+  const onward = (isLocal && dependencies.home) ?? routed
   let called: Called = { caller: null, refusal: null }
   let maxBytes = bodyBound(null, true)
   let refusal: TRPCError | null = null
@@ -75,10 +81,17 @@ export async function handleTrpc(
     })
     if (fault !== null) throw fault
     if (isTooLarge) throw called.refusal ?? tooLarge(maxBytes)
-    if (
+    const { caller } = called
+    const body =
+      isLocal && caller?.can
+        ? await readBody(request, { maxBytes, tooLarge: () => tooLarge(maxBytes) })
+        : undefined
+    // tRPC takes a body that was read from this property.
+    if (caller && body && isLocal?.(caller, body)) Object.assign(request, { body: body.toString() })
+    else if (
       onward &&
       goesOn(onward, names, called) &&
-      (await handOn(onward, { request, response }, called.caller))
+      (await handOn(onward, { request, response, body }, caller))
     )
       return
   } catch (error) {
@@ -128,10 +141,12 @@ function refuse(
   const of = (path: string | undefined) => ({
     error: getTRPCErrorShape({ config, error, type: 'unknown', path, input: undefined, ctx: undefined }),
   })
-  const isBatch = /[?&]batch=1(&|$)/.test(request.url ?? '') && names.length <= httpBounds.batchCalls
+  const isList = isBatch(request) && names.length <= httpBounds.batchCalls
   const one = of(names.length === 1 ? names[0] : undefined)
-  answerJson(response, isBatch ? names.map(of) : one, one.error.data.httpStatus)
+  answerJson(response, isList ? names.map(of) : one, one.error.data.httpStatus)
 }
+
+const isBatch = ({ url = '' }: IncomingMessage): boolean => /[?&]batch=1(&|$)/.test(url)
 
 /** Calls that all need a session are refused here when there is none. One that is not known here may need none in a newer version. */
 function goesOn(onward: Onward, names: readonly string[], { caller, refusal }: Called): boolean {

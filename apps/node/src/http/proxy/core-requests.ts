@@ -128,7 +128,10 @@ export class CoreRequests implements CoreProxy {
   }
 
   /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
-  async #send({ request, response, openBody, personId }: Admitted, isKnownHere: boolean): Promise<Sent> {
+  async #send(
+    { request, response, openBody, body, personId }: Admitted,
+    isKnownHere: boolean,
+  ): Promise<Sent> {
     const path = pathOf(request)
     const use = isKnownHere ? 'knownHere' : path === signOutPath ? 'signOut' : 'call'
     const asked = this.#ask(request, personId, use)
@@ -145,7 +148,7 @@ export class CoreRequests implements CoreProxy {
       asked.once('response', resolve)
       asked.once('error', () => resolve(null))
       if (openBody !== null) asked.end(openBody)
-      else if (isKnownHere) asked.end()
+      else if (isKnownHere || body) asked.end(body)
       else request.pipe(asked)
     })
     // Not before: a stranger who leaves at once would get any number of questions on their way.

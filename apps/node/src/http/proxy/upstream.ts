@@ -6,6 +6,8 @@ import type { HoldfastError } from '@holdfast/api/contract/errors'
 export interface Exchange {
   request: IncomingMessage
   response: ServerResponse
+  /** The body of an authenticated request, if it was read already. */
+  body?: Buffer | undefined
 }
 
 /** A request that was admitted. */

@@ -7,9 +7,10 @@ import { addressesOf, Networks } from '../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
 import { offlineLeaseMs } from '../../state/facility-settings.ts'
 import { factorDue } from '../../state/factor-demand.ts'
+import { newestToken } from '../../state/newest-token.ts'
 import { sessionLife } from '../../state/session-life.ts'
 import type { DpopExpectation, DpopVerifier } from '../../trust/dpop.ts'
-import { hashToken, isSessionToken, looksLikeProgramToken } from '../../trust/tokens.ts'
+import { hashToken, isSessionToken, looksLikeProgramToken, verifierOf } from '../../trust/tokens.ts'
 import type { SecurityEvents } from '../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
 import type { HomeSessions } from './home-sessions.ts'
@@ -123,7 +124,20 @@ export class SessionGuard {
     if (deviceId !== null)
       await this.demandProof(session, origin.remote, proof, { tokenHash: hashToken(token), method, path })
     else if (proof !== null) deviceId = await this.shownDevice(session, proof, { method, path })
-    return this.caller(session, origin.remote, deviceId)
+    const caller = this.caller(session, origin.remote, deviceId)
+    if (caller.can !== undefined && this.home !== null) {
+      const personNo = this.directory.people.get(caller.personId)?.no ?? 0
+      this.home.proven({ personNo, tokenHash: hashToken(token), proof: null, nonce: '' }, null)
+    }
+    return caller
+  }
+
+  /** Whether an edge node may post a device's alarms as this program. A device has no secret that the edge node could present. */
+  admitsAlarms({ id, can, status }: PersonRecord): boolean {
+    if (status !== 'active' || !can?.includes('device')) return false
+    const token = newestToken(this.directory.sessions, id, this.clock.now())
+    if (token !== undefined) this.use?.used(token)
+    return token !== undefined
   }
 
   /**
@@ -254,7 +268,9 @@ export class SessionGuard {
     unknown = () => unknownSession(this.restoredAt()),
     remote = '',
   ): Promise<SessionRecord> {
-    const find = () => this.directory.sessionsByHash.get(tokenHash)
+    const { sessionsByHash } = this.directory
+    const find = () =>
+      sessionsByHash.get(tokenHash) ?? (this.home ? sessionsByHash.get(verifierOf(tokenHash)) : undefined)
     let session = find()
     if (session === undefined) {
       const certain = await (this.home?.find(tokenHash, remote) ?? this.newest())
@@ -263,7 +279,7 @@ export class SessionGuard {
         throw new HoldfastError(
           'no-quorum',
           this.home
-            ? 'The link to the core is down, so this site cannot verify your session. Sign in here again.'
+            ? 'The link to the core is down, so this site cannot verify your session or token. Sign in here again; a program must wait for the link.'
             : 'This node cannot reach the other nodes to verify your session. Try another node.',
           { retryAfterMs: 1000 },
         )
@@ -342,7 +358,7 @@ export class SessionGuard {
   }
 
   /** A token that is used where it should not be has been copied: the audit log says so. */
-  private demandNetwork({ id, name, networks }: PersonRecord, remote: string): void {
+  demandNetwork({ id, name, networks }: PersonRecord, remote: string): void {
     if (networks.length === 0) return
     // An edge node hands on what it has refused, for the audit log: so what it says of its client has to fit, too.
     const [known, told = known] = addressesOf(remote)

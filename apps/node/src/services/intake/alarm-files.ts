@@ -17,12 +17,11 @@ export interface StoredAttachments {
 
 /**
  * Uploads an alarm's attachments as its program, and the whole text if it does not fit a message.
- * @param uploads null where the files service runs in another process
  * @throws on a temporary failure, such as an unavailable malware scanner: the device should send the alarm again
  */
 export async function storeAttachments(
   { text, files }: Received,
-  uploads: Pick<FileUploads, 'begin'> | null,
+  { uploads, isEdge }: { uploads: Pick<FileUploads, 'begin'> | null; isEdge: boolean },
   caller: Caller,
 ): Promise<StoredAttachments> {
   const stored: StoredAttachments = { ids: [], notes: [] }
@@ -30,6 +29,7 @@ export async function storeAttachments(
   const upload = async ({ name, type, content }: Attachment) => {
     const refuse = (why: string) =>
       void stored.notes.push(`Attachment ${shortName(name)} was not stored. ${why}`)
+    if (isEdge) return refuse('Edge nodes do not store attachments from devices.')
     if (uploads === null) return refuse('The files service runs in a separate process.')
     try {
       const { id } = await uploads.begin(

@@ -12,7 +12,7 @@ import type { Clock } from '../../platform/clock.ts'
 import { seqOf } from '../../state/keys.ts'
 import { hashOf, protocolNames, type Received } from './alarm.ts'
 
-const historyLimits = {
+export const historyLimits = {
   /** A device that repeats its latest alarm is posted again after this time. */
   repeatMs: 60_000,
   /** Messages of a stream that are read; more than one burst of the rate limit. */
@@ -39,7 +39,14 @@ export interface Lookup {
   isRelayed: boolean
 }
 
-export class AlarmHistory {
+export interface History {
+  /** @param next in a cluster, the alarm from the same address that waits behind this one */
+  lookUp(alarm: Received, channel: string, next?: Received): Lookup
+  /** Records that this node has received the alarm of a message. */
+  advance(alarm: Received, channel: string, message: { id: string; seq: number }): void
+}
+
+export class AlarmHistory implements History {
   readonly #read: Database.Statement
   readonly #clock: Pick<Clock, 'now'>
   /** By stream, the sequence number of the latest message whose alarm this node has received itself. */
@@ -53,31 +60,23 @@ export class AlarmHistory {
     )
   }
 
-  /** @param next in a cluster, the alarm from the same address that waits behind this one */
   lookUp(alarm: Received, channel: string, next?: Received): Lookup {
     const stream = streamOf(alarm, channel)
     const entries = this.#entries(alarm.program.no, stream)
     const { protocol, device, fingerprint } = originOf(alarm)
-    // MQTT clients share topics, so one client's message can outdate another's. A device without a name may be any of them.
-    const isOtherDevice = (entry: Entry) =>
-      alarm.protocol !== 'mqtt' &&
-      entry.protocol === protocol &&
-      entry.device !== device &&
-      entry.device !== '' &&
-      device !== ''
-    const latest = entries.findLast((entry) => !isOtherDevice(entry))
+    const isOther = isOtherDevice(alarm)
+    const latest = entries.findLast((entry) => !isOther(entry))
     const copied = next && this.#copied(entries, stream, [alarm, next])
     const repeated = copied ?? (latest?.isRecent && latest.fingerprint === fingerprint ? latest : undefined)
     const previous = (entries.at(-1)?.seq ?? 0).toString(36).padStart(7, '0')
     return {
       newId: [stream, previous, protocol, device, fingerprint].join('.'),
       repeats: repeated ? { id: repeated.id, seq: repeated.seq, isLatest: copied === undefined } : null,
-      isRelayed: entries.some(isOtherDevice),
+      isRelayed: entries.some(isOther),
     }
   }
 
-  /** Records that this node has received the alarm of the message `seq`. */
-  advance(alarm: Received, channel: string, seq: number): void {
+  advance(alarm: Received, channel: string, { seq }: { seq: number }): void {
     const stream = streamOf(alarm, channel)
     const position = Math.max(seq, this.#positions.get(stream) ?? 0)
     this.#positions.delete(stream)
@@ -117,9 +116,17 @@ export class AlarmHistory {
   }
 }
 
-const streamOf = ({ address }: Received, channel: string) => `in.${hashOf([channel, address]).slice(0, 16)}`
+/** MQTT clients share topics, so one client's message can outdate another's. A device without a name may be any of them. */
+export function isOtherDevice(alarm: Received): (entry: Pick<Entry, 'protocol' | 'device'>) => boolean {
+  const { protocol, device } = originOf(alarm)
+  const isNamed = alarm.protocol !== 'mqtt' && device !== ''
+  return (entry) => isNamed && entry.protocol === protocol && entry.device !== device && entry.device !== ''
+}
 
-const originOf = ({ protocol, device, fingerprint }: Received) => ({
+export const streamOf = ({ address }: Received, channel: string) =>
+  `in.${hashOf([channel, address]).slice(0, 16)}`
+
+export const originOf = ({ protocol, device, fingerprint }: Received) => ({
   protocol: String(protocolNames.indexOf(protocol)),
   device: device && hashOf([device]).slice(0, 8),
   fingerprint: fingerprint.slice(0, 22),

@@ -6,12 +6,14 @@ import type Database from 'better-sqlite3'
 import type { Clock } from '../../platform/clock.ts'
 import { may } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
+import { deviceSession } from '../../state/newest-token.ts'
 import type { FileUploads } from '../files/upload/file-uploads.ts'
 import type { Received } from './alarm.ts'
 import { type StoredAttachments, storeAttachments } from './alarm-files.ts'
-import { AlarmHistory } from './alarm-history.ts'
+import { AlarmHistory, type History } from './alarm-history.ts'
 import { messageText } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
+import { SiteHistory } from './site-history.ts'
 
 const postLimits = {
   /** A temporary failure is retried for this long after the alarm arrived, because the device may send only once. */
@@ -28,6 +30,7 @@ export interface AlarmPosterOptions {
   directory: Directory
   messages: Pick<MessagesApi, 'post'>
   uploads: Pick<FileUploads, 'begin'> | null
+  isEdge: boolean
   drops: Pick<Drops, 'add'>
   clock: Pick<Clock, 'monotonic' | 'now'>
   sleep: (ms: number) => Promise<void>
@@ -43,16 +46,16 @@ export interface Delivery {
   next: () => Received | undefined
 }
 
-/** Stores an alarm in its channels, unless it is a repeat. */
+/** Stores an alarm in its channels, unless it is a repeat. At an edge node, an alarm in the outbox counts as stored. */
 export class AlarmPoster {
   readonly #o: AlarmPosterOptions
-  readonly #history: AlarmHistory
+  readonly #history: History
   /** This node has applied everything that the cluster committed before this monotonic time. */
   #currentAt = Number.NEGATIVE_INFINITY
 
   constructor(options: AlarmPosterOptions) {
     this.#o = options
-    this.#history = new AlarmHistory(options)
+    this.#history = options.isEdge ? new SiteHistory(options.clock) : new AlarmHistory(options)
   }
 
   /** As far as this node knows now. */
@@ -63,10 +66,10 @@ export class AlarmPoster {
   /** @returns whether every one of its channels has the alarm */
   async post(delivery: Delivery): Promise<boolean> {
     const { alarm } = delivery
-    const { drops, uploads } = this.#o
+    const { drops } = this.#o
     let uploading: Promise<StoredAttachments> | undefined
     const attachments = () =>
-      (uploading ??= storeAttachments(alarm, uploads, callerOf(alarm)).then((stored) => {
+      (uploading ??= storeAttachments(alarm, this.#o, callerOf(alarm)).then((stored) => {
         for (const note of stored.notes) drops.add(alarm, 'attachment', note)
         return stored
       }))
@@ -94,7 +97,7 @@ export class AlarmPoster {
   }
 
   get #isCluster(): boolean {
-    return this.#o.directory.nodes.size > 1
+    return !this.#o.isEdge && this.#o.directory.nodes.size > 1
   }
 
   #lookUp({ alarm, next }: Delivery, channel: string) {
@@ -113,19 +116,19 @@ export class AlarmPoster {
       const isRepeat = repeats !== null && !(isForced && attempt === 0)
       const isCurrent = !this.#isCluster || attempt > 0 || this.#currentAt > alarm.receivedAt
       if (isRepeat && (isCurrent || !repeats.isLatest)) {
-        this.#history.advance(alarm, channel, repeats.seq)
+        this.#history.advance(alarm, channel, repeats)
         return 'repeat'
       }
       // Another node may have stored a newer state that this one has not applied yet. Sending the stored id again is a read barrier.
       if (isRepeat) await sleep(Math.max(0, this.#currentAt + postLimits.verifyEveryMs - clock.monotonic()))
       const { ids, notes } = isRepeat ? { ids: [], notes: [] } : await attachments()
+      const id = isRepeat ? repeats.id : newId
       const send = async (files: string[], ...more: string[]) => {
         const { text, isTruncated } = messageText({
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
           notes: [...notes, ...more, ...delivery.notes],
         })
-        const id = isRepeat ? repeats.id : newId
         const message = { channel, id, text, priority: alarm.priority, ...(files.length > 0 && { files }) }
         return { ...(await this.#store(message, alarm)), isTruncated }
       }
@@ -138,7 +141,7 @@ export class AlarmPoster {
       })
       // A duplicate does not show that the alarm is still the device's latest one.
       if (duplicate) continue
-      this.#history.advance(alarm, channel, seq)
+      this.#history.advance(alarm, channel, { id, seq })
       return isTruncated ? 'truncated' : 'stored'
     }
     throw new Error('repeated conflicts with other nodes that store alarms from this address')
@@ -162,7 +165,7 @@ export class AlarmPoster {
 }
 
 const callerOf = ({ program, address }: Received): Caller => ({
-  sessionId: '',
+  sessionId: deviceSession,
   personId: program.id,
   name: program.name,
   displayName: program.displayName,

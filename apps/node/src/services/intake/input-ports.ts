@@ -5,6 +5,7 @@ import { ConfigError } from '../../config/errors.ts'
 import type { SettingsFile } from '../../config/settings-file.ts'
 import type { Alerts } from '../../platform/alerts.ts'
 import { listenProblem, withIPv4Fallback } from '../../platform/listen-problem.ts'
+import type { Logger } from '../../platform/logger.ts'
 
 const alertCode = 'input-port'
 
@@ -22,6 +23,20 @@ interface Listener {
   port: number
   close: (() => void) | null
   error: string | null
+}
+
+/** Not an error: gateways may share their settings with the core nodes. */
+export function warnOfInputs(
+  config: Pick<Config, InputKey>,
+  logger: Logger,
+  kind: 'gateway' | 'relay',
+): void {
+  const settings = inputKeys.filter((key) => config[key] !== 0)
+  if (settings.length > 0)
+    logger.warn(
+      { settings },
+      `a ${kind} has no inputs and does not open these ports; send alarms to a core node or an edge node`,
+    )
 }
 
 /** The listeners of the inputs, which can be replaced while the node runs. */

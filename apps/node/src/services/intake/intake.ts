@@ -10,12 +10,12 @@ import type { Metrics } from '../../platform/metrics.ts'
 import { Networks } from '../../platform/networks.ts'
 import { bridgeFor, knownNames } from '../../state/ca-change.ts'
 import type { Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
+import { newestToken } from '../../state/newest-token.ts'
 import type { Trust } from '../../trust/files.ts'
+import type { SnmpCredentials } from '../../trust/snmp-keys.ts'
 import type { SessionUse } from '../auth/session-use.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import type { FileUploads } from '../files/upload/file-uploads.ts'
-import { newestToken } from '../tokens/newest-token.ts'
-import type { SnmpUsers } from '../tokens/snmp-users.ts'
 import { Activity } from './activity.ts'
 import { type ProtocolName, receive } from './alarm.ts'
 import { AlarmPoster } from './alarm-poster.ts'
@@ -40,13 +40,14 @@ export interface IntakeOptions extends InputPortsOptions {
   directory: Directory
   db: Database.Database
   messages: Pick<MessagesApi, 'post'>
-  /** Null where the files service runs in another process. */
+  /** Null at an edge node, and where the files service runs in another process. */
   uploads: Pick<FileUploads, 'begin'> | null
+  isEdge?: boolean
   metrics: Pick<Metrics, 'alarmsDropped'>
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
-  snmpUsers: Pick<SnmpUsers, 'of'>
+  snmpUsers: { of(programId: string): SnmpCredentials | null }
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
   /** Replaced in tests. */
@@ -78,7 +79,7 @@ export class Intake implements Part {
       const intake = this.forProtocol(inputKinds[key].protocol)
       return await listen({ port, host, intake, logger: options.logger, trust: () => this.#trust() })
     })
-    const shared = { sleep: (ms: number) => sleep(ms), ...options, drops: this.#drops }
+    const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
     this.#queueOptions = { ...shared, poster: new AlarmPoster(shared) }
   }
 

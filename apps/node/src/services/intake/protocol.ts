@@ -1,6 +1,6 @@
-import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
 import type { Logger } from '../../platform/logger.ts'
 import type { Trust } from '../../trust/files.ts'
+import type { SnmpCredentials } from '../../trust/snmp-keys.ts'
 import type { Alarm } from './alarm.ts'
 import type { DropReason } from './drops.ts'
 
@@ -8,12 +8,12 @@ import type { DropReason } from './drops.ts'
 export interface ProtocolIntake {
   /** Whether a device with this address may send. A refusal is counted and logged. */
   knows(address: string): boolean
-  /** @returns whether the alarm is stored in all of its channels, now or as the message that it repeats */
+  /** @returns whether the alarm is stored in all of its channels or in an edge node's outbox, now or as the message that it repeats */
   take(alarm: Alarm, address: string): Promise<boolean>
   /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
   drop(address: string, reason: DropReason, detail: string): void
   /** The SNMPv3 user of the program with this address. */
-  snmpUserAt(address: string): SnmpUser | null
+  snmpUserAt(address: string): SnmpCredentials | null
 }
 
 export interface ProtocolOptions {

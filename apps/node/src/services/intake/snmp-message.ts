@@ -8,9 +8,8 @@
  * alarm is lost after a restart or a clock correction on either side. The price is that replays are not detected.
  */
 import { timingSafeEqual } from 'node:crypto'
-import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
+import { type Engine, type SnmpCredentials, SnmpKeys } from '../../trust/snmp-keys.ts'
 import { BerReader, type Element, encode, encodeInteger, MalformedSnmp, tags } from './snmp-ber.ts'
-import { type Engine, SnmpKeys } from './snmp-keys.ts'
 import { isNotification, report, requestIdOf } from './snmp-pdu.ts'
 
 export type Opened =
@@ -35,7 +34,7 @@ const counters = {
   decryptionError: usmStats(6),
 }
 const empty = Buffer.alloc(0)
-const keysByUser = new WeakMap<SnmpUser, SnmpKeys>()
+const keysByUser = new WeakMap<SnmpCredentials, SnmpKeys>()
 
 interface V3Header {
   id: number
@@ -57,7 +56,7 @@ interface ScopedPdu {
  * @param userOf returns the SNMPv3 user of the sender's program
  * @throws MalformedSnmp
  */
-export function openMessage(datagram: Buffer, userOf: () => SnmpUser | null): Opened {
+export function openMessage(datagram: Buffer, userOf: () => SnmpCredentials | null): Opened {
   const reader = new BerReader(datagram).sequence()
   const version = reader.integer()
   if (version === 3) return openV3(datagram, reader, userOf())
@@ -66,7 +65,7 @@ export function openMessage(datagram: Buffer, userOf: () => SnmpUser | null): Op
   return { kind: 'pdu', pdu: reader.next(), wrap: (reply) => encode(tags.sequence, ...header, reply) }
 }
 
-function openV3(datagram: Buffer, reader: BerReader, user: SnmpUser | null): Opened {
+function openV3(datagram: Buffer, reader: BerReader, user: SnmpCredentials | null): Opened {
   const header = readHeader(reader)
   const { level, engine, userName } = header
   const isEncrypted = (level & flags.priv) !== 0

@@ -157,14 +157,17 @@ export class MessagesService {
     })
   }
 
-  /** Resolves when the message is stored for good. */
+  /** Resolves when the message is stored, or queued on an edge node's disk. */
   async post(
     { channel: reference, text: body, priority, reply, id = newId('m'), files }: MessagePost,
     caller: Caller,
   ): Promise<PostedView> {
     const channel = this.channelId(reference)
-    const { seq, at, duplicate } = await this.send({ channel, id, body, priority, reply, files }, caller)
-    return { channel, seq, id, at, ...(duplicate && { duplicate }) }
+    const { seq, at, duplicate, pending } = await this.send(
+      { channel, id, body, priority, reply, files },
+      caller,
+    )
+    return { channel, seq, id, at, ...(duplicate && { duplicate }), ...(pending && { pending: true }) }
   }
 
   async export({ channel: reference, from, to }: MessagesExport, caller: Caller): Promise<ExportView> {
@@ -238,6 +241,7 @@ export class MessagesService {
     const by = {
       personNo: this.personNo(caller),
       personId: caller.personId,
+      sessionId: caller.sessionId,
       ownRead: new Map<number, number>(),
       closed: false,
       edge: this.options.directory.edgeOf(caller.remote)?.no,

@@ -56,7 +56,7 @@ test('a new HTTPS port must be fixed, free and usable in a browser', async () =>
 })
 
 test('a port is locked where other nodes, a container or the firewall depend on it', () => {
-  const single = { platform: 'package', isMember: false, isEdge: false, hasEdges: false } as const
+  const single = { platform: 'package', isMember: false, hasInputs: true, hasEdges: false } as const
   expect(lockReason('port', null, single)).toBeNull()
   expect(lockReason('port', null, { ...single, platform: 'container' })).toContain('port mapping')
   expect(lockReason('port', null, { ...single, hasEdges: true })).toContain('Edge nodes')

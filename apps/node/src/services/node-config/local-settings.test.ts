@@ -19,7 +19,7 @@ async function appliance() {
     updates,
     logger: createLogger({ level: 'silent' }),
     inputs: { change: (_key, _port, save) => save() },
-    facts: () => ({ platform: 'appliance', isMember: true, isEdge: false, hasEdges: false }),
+    facts: () => ({ platform: 'appliance', isMember: true, hasInputs: true, hasEdges: false }),
     connections: () => 0,
   })
   return { dataDir, settings, updates }

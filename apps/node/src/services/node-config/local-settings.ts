@@ -34,7 +34,7 @@ export interface LocalSettingsOptions {
   settingsFile: SettingsFile
   updates: Pick<UpdateJournal, 'current'>
   logger: Logger
-  /** Null on an edge node. */
+  /** Null on a gateway. */
   inputs: Pick<InputPorts, 'change'> | null
   facts: () => NodeFacts
   connections: () => number

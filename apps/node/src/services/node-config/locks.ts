@@ -5,7 +5,7 @@ import { type ConfigKey, flagName, settingsFileName, variableName } from '../../
 export interface NodeFacts {
   platform: Platform
   isMember: boolean
-  isEdge: boolean
+  hasInputs: boolean
   /** Edge nodes or relays connect to this node. */
   hasEdges: boolean
 }
@@ -29,7 +29,7 @@ const clusterPort: Lock = (node) =>
     ? 'The other cluster nodes connect to this port. Set it before the node joins a cluster.'
     : applianceFirewall(node)
 
-const input: Lock = ({ isEdge }) => (isEdge ? 'Edge nodes have no inputs.' : null)
+const input: Lock = ({ hasInputs }) => (hasInputs ? null : 'Gateways have no inputs.')
 
 /** Total, so that a new setting does not compile until it is classified. */
 const locks: Record<ConfigKey, Lock> = {

@@ -43,6 +43,8 @@ import {
 
 export interface NodeConfigOptions {
   config: Config
+  /** Set on an edge node or gateway, which only answers the core's calls. */
+  home: object | null
   settingsFile: SettingsFile
   platform: Platform
   folder: Pick<DataFolder, 'identity' | 'membership'>
@@ -64,13 +66,13 @@ export interface NodeConfigPart extends Part {
   effective(): Config
 }
 
-/** @param intake null on an edge node, which only answers the core's calls */
+/** @param intake null on a gateway */
 export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null): NodeConfigPart {
   const operations = defineOperations(options, intake)
   return {
     name: 'node-config',
     effective: operations.effective,
-    api: intake === null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
+    api: options.home !== null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
   }
 }
 
@@ -85,8 +87,8 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
     facts: () => ({
       platform,
       isMember: folder.membership.read() !== null,
-      isEdge: intake === null,
-      hasEdges: intake !== null && directory.edges.size > 0,
+      hasInputs: intake !== null,
+      hasEdges: options.home === null && directory.edges.size > 0,
     }),
   })
   const get = async (): Promise<NodeConfigView> => ({

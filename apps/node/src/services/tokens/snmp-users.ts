@@ -5,6 +5,7 @@ import { randomToken } from '../../platform/random.ts'
 import type { Directory } from '../../state/directory.ts'
 import { type StoredSnmpUser, snmpUserKey, snmpUserOf } from '../../state/snmp-user.ts'
 import { keptAuthorities } from '../../trust/files.ts'
+import { type SnmpCredentials, SnmpKeys } from '../../trust/snmp-keys.ts'
 import { FactorKey } from '../factors/factor-key.ts'
 
 interface SnmpUsersOptions {
@@ -35,6 +36,12 @@ export class SnmpUsers {
       view: { name: user.name, auth: user.auth.protocol, priv: user.priv?.protocol ?? null },
       sealed: await this.#key.seal(JSON.stringify(user), snmpUserKey(programId)),
     }
+  }
+
+  /** The value of the user's setting at an edge node, which cannot decrypt the core's. */
+  forEdge(programId: string): SnmpCredentials | null {
+    const user = this.of(programId)
+    return user && SnmpKeys.withoutPasswords(user)
   }
 
   /** Returns the same object until the user changes. Null: the program has no user, or this node cannot decrypt it. */

@@ -18,6 +18,7 @@ import type { MarkRow } from '../../../state/mark-row.ts'
 import { keyOf } from '../../../state/record-key.ts'
 import type { DeliveryShares } from '../../budgets/line-shares.ts'
 import type { LostAtEdge } from '../../messages/lost-entries.ts'
+import { SitePrograms, type SiteProgramsOptions } from '../../tokens/site-programs.ts'
 import { isInScope } from '../registry/scope.ts'
 import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
@@ -56,6 +57,7 @@ export interface ReplicatorOptions {
   isTextUsedUp: () => boolean
   /** Absent: no entry waits for a share of the hour. */
   shares?: DeliveryShares
+  snmpUsers?: SiteProgramsOptions['snmpUsers']
   /** The edge has entries that this state lacks. */
   onLost?: (lost: LostAtEdge) => void
 }
@@ -72,6 +74,7 @@ export class Replicator {
   readonly #people = new Set<string>()
   readonly #met = new Set<string>()
   readonly #entries: ChannelCursors
+  readonly #programs: SitePrograms
   #takesAnyKind = false
   /** By the numbers of channels, until they begin. */
   readonly #beginnings = new Map<number, Beginning>()
@@ -97,6 +100,8 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     this.#o = options
+    const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
+    this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors({ ...options, edgeNo: this.edge?.no })
   }
 
@@ -291,6 +296,10 @@ export class Replicator {
       if (channel === undefined) return []
       if (!this.#isInScope(channel)) return this.#leave(channel)
       if (!this.has(channel.no)) this.#begin(channel)
+      this.#due.push(...this.#programs.dueWith(channel))
+    } else if (kind === 'setting') {
+      const snmpUser = this.#programs.setting(id)
+      if (snmpUser !== null) return snmpUser
     } else if (kind === 'device') {
       const device = directory.devices.get(id)
       // Of somebody who has signed out the edge may still have it, and would let them in with it while its line is cut.
@@ -298,7 +307,7 @@ export class Replicator {
         return device.status === 'revoked' ? [['gone', kind, id]] : []
     } else if (kind === 'session') {
       const session = directory.sessions.get(id)
-      if (session !== undefined && !wasShownOn(session, edgeId)) return []
+      if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
     }
     const record = feed.record(kind, id)

@@ -36,7 +36,8 @@ export function forwardedWritesFor(
   let hasUnknown = false
   return new ForwardedWrites({
     edge: edge.no,
-    remote,
+    // A token's networks apply to a courier file as they did to the last link.
+    remote: remote === 'courier' ? (directory.edges.get(edge.id)?.remote ?? remote) : remote,
     log,
     clock,
     directory,

@@ -23,7 +23,7 @@ test.each([
       deviceAtEdge: async () => directory.devices.get(device),
     }
     const conversations = {
-      send: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
+      perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
     }
     const speakers = new ForwardedWrites({
       ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },

@@ -8,8 +8,9 @@ import type { Clock } from '../../../platform/clock.ts'
 import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../state/command-shape.ts'
 import { mayRead } from '../../../state/conversation.ts'
-import type { DeviceRecord, Directory, SessionRecord } from '../../../state/directory.ts'
+import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import type { MarkRow } from '../../../state/mark-row.ts'
+import { deviceSession } from '../../../state/newest-token.ts'
 import {
   decodeOperation,
   frameOf,
@@ -19,6 +20,7 @@ import {
 import { allNodesKnow } from '../../../state/present-rules.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../messages/conversations.ts'
+import { isPostingProgram } from '../../tokens/site-programs.ts'
 
 /** Between two tries to propose an entry that is refused for now. */
 const againMs = 100
@@ -128,6 +130,12 @@ export class ForwardedWrites {
   }
 
   #believe(personId: string, by: string, isGood: () => boolean): Speaker {
+    const speaker = this.#speakerOf(personId)
+    speaker.proofs.set(by, isGood)
+    return speaker
+  }
+
+  #speakerOf(personId: string): Speaker {
     const personNo = this.#o.directory.people.get(personId)?.no ?? 0
     const { edge, isGateway } = this.#o
     // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
@@ -137,7 +145,6 @@ export class ForwardedWrites {
       proofs: new Map(),
       devices: new Set(),
     }
-    speaker.proofs.set(by, isGood)
     this.#speakers.set(personNo, speaker)
     return speaker
   }
@@ -232,6 +239,11 @@ export class ForwardedWrites {
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return false
+    const isValid = isOpen || session === deviceSession
+    if (isValid && isAlarm(operation, person) && sessions.admitsAlarms(person)) {
+      this.#speakerOf(person.id)
+      return false
+    }
     // The site has let them in by the password that it knew.
     if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
       const nonce = await writtenDigest(frameOf(operation, channel.id))
@@ -241,6 +253,7 @@ export class ForwardedWrites {
         return true
       }
     }
+    if (isOpen && person.can) sessions.demandNetwork(person, this.#o.remote)
     if (isOpen) throw notHeard()
     throw new HoldfastError(
       'forbidden',
@@ -286,7 +299,7 @@ export class ForwardedWrites {
       role: person.role,
       ...(person.can && { can: person.can }),
     })
-    if (refusal !== null) throw refusal
+    if (refusal !== null && !isAlarm(operation, person)) throw refusal
     const participant = isOffline ? { ...speaker.participant, isOffline } : speaker.participant
     log.admit(participant.lane ?? person.id)
     if (writtenAt === null) conversations.perform(participant, frame, settled)
@@ -320,7 +333,8 @@ export class ForwardedWrites {
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
-    if (!this.#speakers.has(from.no) && !wasThere(from.id)) return answer(notHeard())
+    if (!this.#speakers.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
+      return answer(notHeard())
     const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
     // The sender sees its name: an edge node must not learn by that which channels there are.
     const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : ''
@@ -341,6 +355,9 @@ export class ForwardedWrites {
     answer(await setAside({ from: from.id, channel, id, at, ...text }).then(() => refusal, putOff))
   }
 }
+
+const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
+  name === 'send' && (can?.includes('device') ?? false)
 
 const withoutFiles = ' Only its text is kept; send its files again.'
 

@@ -54,7 +54,7 @@ import type { Topology } from '../../topology/topology.ts'
 import { CourierSocket, carry } from '../courier/courier-socket.ts'
 import { returnQueueOfRemoved } from '../courier/removed-node.ts'
 import { Feed } from '../feed/feed.ts'
-import { Replicator } from '../feed/replicator.ts'
+import { Replicator, type ReplicatorOptions } from '../feed/replicator.ts'
 import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
 import { parseEdgeFrame, spoken } from '../link/edge-frames.ts'
 import { EdgeLink, type EdgeSocket } from '../link/edge-link.ts'
@@ -84,7 +84,7 @@ const goneMs = 24 * 60 * minuteMs
 /** Within the JSON of an entry; quotation marks of its text are escaped. */
 const urgentSign = '"priority":"urgent"'
 
-export interface EdgesOptions {
+export interface EdgesOptions extends Pick<ReplicatorOptions, 'snmpUsers'> {
   folder: DataFolder
   db: Database.Database
   directory: Directory
@@ -424,16 +424,13 @@ export class Edges implements Part, EdgesApi {
     edge: EdgeRecord,
     { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
   ): { line: EdgeLink; streams: LinkStreams } {
-    const { directory, log, clock, version, logger, serve, budgets } = this.#o
+    const { directory, log, clock, logger, serve, budgets } = this.#o
     const hour = { budgets, hourBytes: () => usage.allowedBytes('text') }
     const atSite = (holder: string) => holderAt(holder, directory.edges.get(edge.id) ?? edge)
     const follower = new Replicator({
+      ...this.#o,
       edgeId: edge.id,
       feed: this.#feed,
-      log,
-      directory,
-      clock,
-      version,
       isTextUsedUp: () => usage.isUsedUp('text'),
       shares: deliveryShares(hour, {
         usedBytes: () => usage.lastHour().text,

@@ -1,4 +1,7 @@
-import type { SessionRecord } from '../../state/directory.ts'
+import type { SessionRecord } from './directory.ts'
+
+/** The session id of a device's alarm, which is authorized by any valid token of its program. */
+export const deviceSession = ''
 
 /** The newest token of a program that is good at `now`, in ms since 1970. */
 export function newestToken(

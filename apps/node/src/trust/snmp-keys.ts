@@ -1,6 +1,6 @@
 /** The cryptography of SNMPv3's user-based security model: RFC 3414 (MD5, SHA-1, DES), RFC 3826 (AES) and RFC 7860 (SHA-2). */
 import { createCipheriv, createDecipheriv, createHash, createHmac, randomBytes } from 'node:crypto'
-import type { SnmpAuthProtocol, SnmpPrivProtocol, SnmpUser } from '@holdfast/api/contract/snmp-users'
+import type { SnmpAuthProtocol, SnmpPrivProtocol } from '@holdfast/api/contract/snmp-users'
 
 const hashes: Record<SnmpAuthProtocol, { hash: string; macBytes: number }> = {
   md5: { hash: 'md5', macBytes: 12 },
@@ -32,6 +32,15 @@ export interface Engine {
   time: number
 }
 
+/** A password, or the key that is derived from it (RFC 3414, section A.2) in hex. */
+type Secret = { password: string } | { key: string }
+
+export interface SnmpCredentials {
+  name: string
+  auth: { protocol: SnmpAuthProtocol } & Secret
+  priv?: ({ protocol: SnmpPrivProtocol } & Secret) | undefined
+}
+
 /** A user's keys. Deriving them hashes 1 MB per password, so callers keep the object. */
 export class SnmpKeys {
   readonly macBytes: number
@@ -39,11 +48,22 @@ export class SnmpKeys {
   readonly #authKey: Buffer
   readonly #priv: { protocol: SnmpPrivProtocol; key: Buffer } | null
 
-  constructor({ auth, priv }: SnmpUser) {
+  constructor({ auth, priv }: SnmpCredentials) {
     this.macBytes = hashes[auth.protocol].macBytes
     this.#hash = hashes[auth.protocol].hash
-    this.#authKey = this.#stretch(Buffer.from(auth.password))
-    this.#priv = priv ? { protocol: priv.protocol, key: this.#stretch(Buffer.from(priv.password)) } : null
+    this.#authKey = this.#keyOf(auth)
+    this.#priv = priv ? { protocol: priv.protocol, key: this.#keyOf(priv) } : null
+  }
+
+  /** The same user with keys in place of passwords. */
+  static withoutPasswords(user: SnmpCredentials): SnmpCredentials {
+    const keys = new SnmpKeys(user)
+    const priv = keys.#priv
+    return {
+      name: user.name,
+      auth: { protocol: user.auth.protocol, key: keys.#authKey.toString('hex') },
+      ...(priv && { priv: { protocol: priv.protocol, key: priv.key.toString('hex') } }),
+    }
   }
 
   /** @param message with zeros in place of the code */
@@ -82,6 +102,10 @@ export class SnmpKeys {
     clock.writeUInt32BE(engine.boots >>> 0, 0)
     clock.writeUInt32BE(engine.time >>> 0, 4)
     return [`aes-${keyBytes * 8}-cfb`, key.subarray(0, keyBytes), Buffer.concat([clock, salt])]
+  }
+
+  #keyOf(secret: Secret): Buffer {
+    return 'key' in secret ? Buffer.from(secret.key, 'hex') : this.#stretch(Buffer.from(secret.password))
   }
 
   #stretch(password: Buffer): Buffer {
