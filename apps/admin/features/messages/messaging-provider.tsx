@@ -3,7 +3,7 @@ import { Client } from '@holdfast/api/client'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
 import { useUnloadWarning } from '../../components/unsaved-changes.ts'
 import { useIsAway } from '../../components/use-is-away.ts'
-import { queryClient, trpc } from '../../lib/api.ts'
+import { api, queryClient, trpc } from '../../lib/api.ts'
 import { onRecovery } from '../../lib/reachability.ts'
 import packageJson from '../../package.json' with { type: 'json' }
 import { removeFile, sendFile } from '../files/send-file.ts'
@@ -69,6 +69,12 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
+    const onLinkUp = () => {
+      uploads.retry()
+      // Files, members and pins need the channel at the core. If this fails, the first message creates it.
+      for (const { provisional, peer } of client.channels.values())
+        if (provisional && peer) void api.channels.direct.mutate({ person: peer.id }).catch(() => {})
+    }
     const endings = [
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
@@ -80,10 +86,10 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       }),
       // Files go home first. The line may also have come back while there was no connection.
       client.on('notice', ({ home }) => {
-        if (home?.isConnected) uploads.retry()
+        if (home?.isConnected) onLinkUp()
       }),
       client.on('state', ({ state }) => {
-        if (state === 'live' && client.home?.isConnected) uploads.retry()
+        if (state === 'live' && client.home?.isConnected) onLinkUp()
       }),
       client.on('pending', ({ refused, from }) => {
         if (refused === true && from === client.person?.id)

@@ -9,6 +9,7 @@ export type Changes = Record<RecordKind, string> & {
   audit: EffectOf<'audit'>
   expired: EffectOf<'expired'>
   pending: EffectOf<'pending'>
+  provisionalEnded: EffectOf<'provisionalEnded'>
   stored: EffectOf<'stored'>
   refused: EffectOf<'refused'>
   files: EffectOf<'files'>

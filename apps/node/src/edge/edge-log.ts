@@ -8,6 +8,7 @@ import { StageTimes } from '../log/stage-times.ts'
 import type { Logger } from '../platform/logger.ts'
 import { ThreadCalls } from '../platform/thread-calls.ts'
 import { threadUrl } from '../platform/thread-url.ts'
+import type { DirectPayload } from '../state/apply/channels.ts'
 import type { SessionPayload } from '../state/apply/session-payload.ts'
 import { type Command, commandTypes } from '../state/commands.ts'
 import type { Effect, PendingEffect } from '../state/effects.ts'
@@ -247,7 +248,18 @@ export class EdgeLog implements Log {
     this.admit()
     if (name === 'session.create' && !this.#isLive)
       return void this.offline.open(payload as SessionPayload, settle)
+    if (name === 'channel.direct' && this.#o.keepsEntries)
+      return void this.#openDirect(payload as DirectPayload, settle)
     throw noChanges('The link to the core is down, so this change is not possible; try again later.')
+  }
+
+  #openDirect(payload: DirectPayload, settle: Settle): void {
+    const at = this.#o.clock.now()
+    const opened = (id: string) => {
+      this.#tell([{ e: 'changed', kind: 'channel', id }], { at })
+      settle(null, id, at)
+    }
+    this.#store.ask('openDirect', { payload, at }).then(opened, (error) => settle(error, null, at))
   }
 
   /** @throws HoldfastError `no-quorum` while the line is cut */

@@ -1,3 +1,4 @@
+import type { DirectPayload } from '../state/apply/channels.ts'
 import type { MovedMark } from '../state/effects.ts'
 import type { MarkRow } from '../state/mark-row.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
@@ -37,6 +38,8 @@ export type EdgeThreadCalls = SessionCalls & {
     }
     answer: Kept[]
   }
+  /** Answers with the channel's id. */
+  openDirect: { question: { payload: DirectPayload; at: number }; answer: string }
   sign: { question: Signed; answer: null }
   waiting: {
     question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }

@@ -1,4 +1,5 @@
 /** The one writer of an edge's databases, in a thread of its own, so that a flush never stops the sockets. */
+
 import { dirname } from 'node:path'
 import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
@@ -9,6 +10,7 @@ import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
 import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
+import { ProvisionalChannels } from './replica/provisional-channels.ts'
 import { Replica } from './replica/replica.ts'
 import { sessionStore } from './sessions/session-store.ts'
 
@@ -22,6 +24,7 @@ const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' 
 const state = new Replica(stateDb)
 const outbox = new Outbox(outboxDb)
 const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]
+const provisional = new ProvisionalChannels(stateDb, outbox)
 
 /** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
 let hasGap = true
@@ -39,8 +42,10 @@ function store(frames: StateFrame[]): EdgeThreadCalls['store']['answer'] {
   const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
   keepUnreturned(dirname(outboxFile), state, unreturned)
   const followed = state.store(frames.map(withoutSignedOut))
+  const ended = provisional.reconcile(frames)
+  followed.effects.push(...ended.effects)
   hasGap = false
-  return { ...followed, requeued, unreturned: unreturned.length }
+  return { ...followed, requeued: requeued.concat(ended.requeued), unreturned: unreturned.length }
 }
 
 /** Home sends a session until it has heard of its end. */
@@ -74,10 +79,18 @@ answerCalls<EdgeThreadCalls>({
     at: () => state.at,
     keep: ({ entries, voices }) =>
       outbox.keep(
-        entries.map((entry) => ({ ...entry, writer: writerOf(state, entry, entry.sessionId) })),
+        entries.map((entry) => ({
+          ...entry,
+          writer: writerOf(
+            state,
+            { ...entry, channelNo: provisional.numberOf(entry.channelNo) },
+            entry.sessionId,
+          ),
+        })),
         voices,
         (each) => state.placeOf(each),
       ),
+    openDirect: ({ payload, at }) => provisional.open(payload, at),
     sign: (signed) => {
       outbox.sign(signed)
       return null

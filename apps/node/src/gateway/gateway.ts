@@ -91,6 +91,13 @@ export class Gateway implements Part {
       channel: (ids) => {
         for (const id of ids) this.channelChanged(id)
       },
+      provisionalEnded: (all) => {
+        for (const { id, channelNo } of all) {
+          const { left } = this.fanOut.membershipChanged(channelNo)
+          if (options.directory.channels.has(id)) continue
+          for (const connection of left) connection.send({ t: 'channel', change: 'removed', channel: { id } })
+        }
+      },
       entries: (all) => {
         for (const entries of all) this.fanOut.entries(entries)
       },

@@ -338,7 +338,8 @@ export class Directory {
     if (old) {
       for (const personNo of old.members.keys()) this.channelsOfPerson.get(personNo)?.delete(old)
       this.channels.delete(id)
-      this.channelsByNo.delete(old.no)
+      // After a restore, an edge node may already have another channel under this number.
+      if (this.channelsByNo.get(old.no) === old) this.channelsByNo.delete(old.no)
     }
     if (row) this.putChannel(row)
   }

@@ -12,6 +12,8 @@ export type Effect =
   | { e: 'files'; added: string[]; removed: string[] }
   /** Entries up to this sequence are gone. */
   | { e: 'expired'; channelNo: number; floor: number }
+  /** At an edge node: the core's channel has replaced this provisional one, or it was removed unused. */
+  | { e: 'provisionalEnded'; id: string; channelNo: number }
   | PendingEffect
   /** At an edge node: home has stored what waited there, or had it already. */
   | { e: 'stored'; entry: PendingEffect; seq: number; at: number }

@@ -77,6 +77,10 @@ test.each([
       nodes[updated].program = undefined
       await nodes[updated].restart()
       await sendAtEdge(`edge, outage after the ${updated} update`)
+      if (core.program !== undefined)
+        await expect(
+          site.node.api(atEdge.token).channels.direct.mutate({ person: ownerName }),
+        ).rejects.toThrow('needs version 0.3.0 on every core node')
       site.line.repair()
       await expectReplicated()
       await exchangeMessages(`after the ${updated} update`)

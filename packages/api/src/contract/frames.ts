@@ -131,6 +131,8 @@ export interface ChannelState extends ChannelFacts {
   shared?: number
   /** direct: the other person. */
   peer?: { id: string; name: string; displayName: string }
+  /** direct: opened at this edge node during an outage, and not yet created at the core. */
+  provisional?: true
 }
 
 export interface PresenceState {

@@ -329,6 +329,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'presence.list',
   'channels.list',
   'channels.get',
+  'channels.direct',
   'messages.page',
   'messages.search',
   'messages.marks',

@@ -38,7 +38,8 @@ export async function channelId(client: Client, api: Api, reference: string): Pr
     client.channels.get(reference) ?? findNamed(client.channels.values(), reference.replace(/^#/, ''), nameOf)
   if (reference.startsWith('@')) {
     const person = reference.slice(1)
-    if (known !== undefined && (await isPeer(api, known, person))) return known.id
+    // With the link up, the call creates a provisional channel at the core.
+    if (known !== undefined && !known.provisional && (await isPeer(api, known, person))) return known.id
     return (await api.channels.direct.mutate({ person })).id
   }
   if (known !== undefined) return known.id

@@ -208,6 +208,8 @@ export interface Writer {
   /** When their account had changed last, as far as the edge knew. */
   changedAt: number
   channel: string
+  /** In a direct channel, the id of the other person. Edge nodes before 0.3.0 omit it. */
+  peer?: string | undefined
   /** Null: home had stored the entry, and has lost it. */
   session: string | null
   /** Name of the entry that it changes or answers, as `entryNameSql` gives it. */

@@ -161,6 +161,12 @@ export class Outbox {
       .all(...lists.map((list) => JSON.stringify(list))) as (QueuedWrite & NewEntry)[]
   }
 
+  /** Queues a provisional channel's entries with those of the real one; their commands keep the old number. Returns each entry's author. */
+  renumber(from: number, to: number): number[] {
+    const sql = 'UPDATE waiting SET channelNo = ? WHERE channelNo = ? RETURNING personNo'
+    return this.#db.prepare(sql).pluck().all(to, from) as number[]
+  }
+
   counts(): QueuedCount[] {
     const sql = 'SELECT personNo, channelNo, count(*) FROM waiting GROUP BY 1, 2'
     return this.#db.prepare(sql).raw().all() as QueuedCount[]

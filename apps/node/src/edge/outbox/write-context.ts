@@ -1,6 +1,8 @@
 /** Whose the entries in the outbox are, also when home is set back to an earlier state. */
+
 import { operations } from '@holdfast/api/contract/operations'
 import type { RowReader } from '../../state/authors.ts'
+import { directKeyOf, peerIdOf } from '../../state/direct-pairs.ts'
 import { messageKey } from '../../state/keys.ts'
 import { operationText, parseOperation } from '../../state/operations/codec.ts'
 import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
@@ -9,8 +11,8 @@ import type { NewEntry, QueuedWrite } from './outbox.ts'
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
 
 const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
-  state.all<Omit<Writer, 'session' | 'about' | 'revision'>>(
-    'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel FROM person p, channel c WHERE p.no = ? AND c.no = ?',
+  state.all<Pick<Writer, 'person' | 'changedAt' | 'channel'> & { directKey: string | null }>(
+    'SELECT p.id AS person, p.updatedAt AS changedAt, c.id AS channel, directKey FROM person p, channel c WHERE p.no = ? AND c.no = ?',
     personNo,
     channelNo,
   )[0]
@@ -33,8 +35,10 @@ export function writerOf(
   entry: Numbers & { command?: string },
   session: string | null | undefined,
 ): string | null {
-  const named = namedBy(state, entry)
-  if (named === undefined || session === undefined) return null
+  const found = namedBy(state, entry)
+  if (found === undefined || session === undefined) return null
+  const { directKey, ...ids } = found
+  const named = directKey === null ? ids : { ...ids, peer: peerIdOf(directKey, ids.person) }
   const operation = entry.command === undefined ? null : parseOperation(entry.command)
   if (operation?.target == null || operation.queued) return JSON.stringify({ ...named, session })
   const { name, channelNo, target } = operation
@@ -52,10 +56,12 @@ function revisionOf(state: RowReader, channelNo: number, target: number): Writer
 /** An entry as people here are told of it: nobody is, when its numbers have become those of another person or channel. */
 export function asShown(state: RowReader, entry: QueuedWrite): QueuedWrite {
   if (entry.writer === null) return entry
-  const { person, channel } = JSON.parse(entry.writer) as Writer
+  const { person, channel, peer } = JSON.parse(entry.writer) as Writer
   const now = namedBy(state, entry)
-  if (now?.person === person && now.channel === channel) return entry
-  return { ...entry, command: operationText({ ...parseOperation(entry.command), channelNo: 0, personNo: 0 }) }
+  const isSame =
+    now?.person === person && (peer ? now.directKey === directKeyOf(person, peer) : now.channel === channel)
+  const numbers = isSame ? { channelNo: entry.channelNo } : { channelNo: 0, personNo: 0 }
+  return { ...entry, command: operationText({ ...parseOperation(entry.command), ...numbers }) }
 }
 
 /** What a command has of the files in a message's row. */

@@ -2,6 +2,7 @@ import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { operations } from '@holdfast/api/contract/operations'
 import { noChanges } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
+import { isProvisional } from '../../state/keys.ts'
 import { isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { LinkUsage } from '../link/link-usage.ts'
 import { type Answer, isRefusal } from '../link/protocol.ts'
@@ -54,7 +55,8 @@ export class WriteRouter {
   /** Whether its writer has room on the line. */
   #mayGo(entry: Operation): boolean {
     const personNo = entry.personNo
-    if (this.#underWay.holds(entry.channelNo)) return false
+    // Only a queued write names the peer, which the core needs to create a provisional channel.
+    if (isProvisional(entry.channelNo) || this.#underWay.holds(entry.channelNo)) return false
     if (!this.#isBounded) return true
     if (this.#underWay.bytesOf(personNo) >= aheadOfOthersBytes) return false
     return this.#o.shares.refusal(personNo, isUrgent(entry)) === null

@@ -5,7 +5,7 @@ import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
 import type { Effect, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
-import { messageKey, seqOf } from '../../state/keys.ts'
+import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
@@ -99,10 +99,10 @@ export class Replica implements RowReader {
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',
       branch: currentBranch(this.#db),
-      heads: this.all<{ no: number; head: number }>('SELECT no, head FROM channel').map(({ no, head }) => [
-        no,
-        head,
-      ]),
+      heads: this.all<{ no: number; head: number }>(
+        'SELECT no, head FROM channel WHERE no <= ?',
+        maxChannelNo,
+      ).map(({ no, head }) => [no, head]),
     }
   }
 
@@ -247,13 +247,14 @@ export class Replica implements RowReader {
     this.#makeRoom(kind, id, values)
     if (kind === 'person')
       changed.noteAll('session', invalidatePassword(this, id, values[names.indexOf('updatedAt')]))
-    // A home that was set back gives the number again.
+    // A restored core assigns the number again, and may have another channel for the same pair.
     if (kind === 'channel')
       changed.noteAll(
         kind,
         this.all(
-          'DELETE FROM channel WHERE no = ? AND id <> ? RETURNING id',
+          'DELETE FROM channel WHERE (no = ? OR directKey = ?) AND id <> ? RETURNING id',
           values[names.indexOf('no')],
+          values[names.indexOf('directKey')],
           id,
         ),
       )

@@ -6,8 +6,9 @@ import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../state/branches.ts'
 import { firstReadable, may, mayRead } from '../../state/conversation.ts'
+import { peerIdOf } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
-import { messageKey, seqOf } from '../../state/keys.ts'
+import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
 
 interface MarkRow {
   channelNo: number
@@ -141,6 +142,7 @@ export class ChannelViews {
     if (pins.length > 0) state.pins = pins.map(seqOf)
     const peer = channel.kind === 'direct' ? this.peerOf(channel, person) : undefined
     if (peer) state.peer = peer
+    if (isProvisional(channel.no)) state.provisional = true
     return state
   }
 
@@ -169,8 +171,7 @@ export class ChannelViews {
 
   /** The other person of a direct channel; oneself in the channel with oneself. */
   private peerOf(channel: ChannelRecord, self: PersonRecord): ChannelState['peer'] {
-    const others = (channel.directKey ?? '').split(':').filter((id) => id !== self.id)
-    const person = this.directory.people.get(others[0] ?? self.id)
+    const person = this.directory.people.get(peerIdOf(channel.directKey ?? '', self.id))
     return person && { id: person.id, name: person.name, displayName: person.displayName }
   }
 }

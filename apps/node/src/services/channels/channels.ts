@@ -12,6 +12,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import type { Part } from '../../data/part.ts'
+import type { Home } from '../../data/standing.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
@@ -20,6 +21,7 @@ import { facilitySettings } from '../../state/facility-settings.ts'
 import { refuseLookAlike } from '../../trust/look-alikes.ts'
 import { groupIds, personIds } from '../people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
+import { demandProvisional, openDirect } from './direct-channels.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
 export class ChannelsService implements Part {
@@ -31,11 +33,13 @@ export class ChannelsService implements Part {
   private readonly directory: Directory
   private readonly proposer: Proposer
   private readonly views: ChannelViews
+  private readonly isEdge: boolean
 
-  constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews }) {
+  constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews; home: Home | null }) {
     this.directory = options.directory
     this.proposer = options.proposer
     this.views = options.views
+    this.isEdge = options.home !== null
   }
 
   async list(query: ListQuery, caller: Caller): Promise<Page<ChannelView>> {
@@ -108,12 +112,9 @@ export class ChannelsService implements Part {
 
   async direct({ person }: { person: string }, caller: Caller): Promise<ChannelView> {
     const [other] = personIds(this.directory, [person]) as [string]
-    const payload = {
-      id: newId('c'),
-      people: [caller.personId, other] as [string, string],
-      retentionDays: facilitySettings(this.directory).defaultRetentionDays,
-    }
-    const id = (await this.proposer.propose('channel.direct', callerActor(caller), payload)) as string
+    const { directory, proposer } = this
+    if (this.isEdge) demandProvisional(directory, caller.personId, other)
+    const id = await openDirect({ directory, proposer }, callerActor(caller), other)
     return this.view(this.find(id), caller)
   }
 

@@ -32,6 +32,7 @@ import { demandDevice } from '../auth/device-policy.ts'
 import type { Budgets } from '../budgets/budgets.ts'
 import { demandLine } from '../budgets/line-shares.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
+import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
 import type { Conversations, OutgoingMessage } from './conversations.ts'
 import type { Searches } from './searches.ts'
 
@@ -199,10 +200,14 @@ export class MessagesService {
   async setAside(caller: Caller): Promise<SetAsideView[]> {
     this.personNo(caller)
     const { directory, views } = this.options
+    const addressee = addresseesOf(directory, caller.personId)
     return this.rowsSetAside(caller).map(({ clientId: id, channelId, body, at, node, reason }) => {
       const channel = directory.channels.get(channelId)
       // They wrote into it, even if they are not in it any more.
-      const channelTitle = channel === undefined ? null : views.title(channel, caller.personId)
+      const channelTitle =
+        channel === undefined
+          ? (addressee(channelId)?.displayName ?? null)
+          : views.title(channel, caller.personId)
       return { id, channelTitle, body, at, node, reason }
     })
   }
@@ -213,9 +218,10 @@ export class MessagesService {
     const refused: Refused[] = []
     const settled: string[] = []
     let problem: HoldfastError | null = null
+    const addressee = addresseesOf(this.options.directory, caller.personId)
     for (const row of rows) {
       // A short one must not go before a long one that has to wait.
-      if (post && problem?.code !== 'rate-limited') problem = await this.postAgain(row, caller)
+      if (post && problem?.code !== 'rate-limited') problem = await this.postAgain(row, caller, addressee)
       if (problem === null) settled.push(row.clientId)
       else refused.push({ id: row.clientId, reason: problem.message })
     }
@@ -225,10 +231,16 @@ export class MessagesService {
   }
 
   /** Under its own id, so that it is stored once, however often it is tried; null: it is stored. */
-  private async postAgain(row: SetAsideRow, caller: Caller): Promise<HoldfastError | null> {
-    const { clientId: id, channelId: channel, body, priority } = row
+  private async postAgain(
+    row: SetAsideRow,
+    caller: Caller,
+    addressee: ReturnType<typeof addresseesOf>,
+  ): Promise<HoldfastError | null> {
+    const { clientId: id, channelId, body, priority } = row
     try {
       demandLine(this.options, caller, Buffer.byteLength(body))
+      const peer = this.options.directory.channels.has(channelId) ? undefined : addressee(channelId)
+      const channel = peer ? await openDirect(this.options, callerActor(caller), peer.id) : channelId
       await this.send({ channel, id, body, priority: priorities[priority] }, caller)
       return null
     } catch (error) {

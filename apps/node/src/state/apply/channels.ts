@@ -4,7 +4,8 @@ import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { admit } from '../conversation.ts'
-import type { ChannelRecord } from '../directory.ts'
+import { directKeyOf } from '../direct-pairs.ts'
+import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
 import { allNodesKnow } from '../present-rules.ts'
 import { demandRetentionScope } from './grant-scope.ts'
@@ -119,21 +120,24 @@ const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> 
   })
 }
 
+export interface DirectPayload {
+  id: string
+  people: [string, string]
+  retentionDays: number | null
+}
+
+export function demandDirectMember({ name, role }: Pick<PersonRecord, 'name' | 'role'>): void {
+  if (!allowed('frame.sync', role))
+    refuse('conflict', `${name} cannot read messages (role ${role}), so cannot be a member.`)
+}
+
 /** Returns the id of the one direct channel between two people. */
-const direct: Handler<{ id: string; people: [string, string]; retentionDays: number | null }> = (
-  applying,
-  p,
-  actor,
-) => {
+const direct: Handler<DirectPayload> = (applying, p, actor) => {
   const [a, b] = [...p.people].sort() as [string, string]
-  const directKey = `${a}:${b}`
+  const directKey = directKeyOf(a, b)
   const existing = applying.get<{ id: string }>('SELECT id FROM channel WHERE directKey = ?', directKey)
   if (existing !== undefined) return existing.id
-  for (const id of [a, b]) {
-    const person = personOf(applying, id)
-    if (!allowed('frame.sync', person.role))
-      refuse('conflict', `${person.name} cannot read messages (role ${person.role}), so cannot be a member.`)
-  }
+  for (const id of [a, b]) demandDirectMember(personOf(applying, id))
   insertChannel(
     applying,
     { id: p.id, kind: 'direct', name: null, topic: '', directKey, retentionDays: p.retentionDays },

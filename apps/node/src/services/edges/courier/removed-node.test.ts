@@ -37,6 +37,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     clock: { now: () => 0 },
     wasThere: () => false,
     wasSetAside: () => false,
+    openDirect: async () => {},
     setAside: async (message) => {
       setAside.push(message)
     },

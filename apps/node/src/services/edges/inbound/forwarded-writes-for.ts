@@ -9,6 +9,7 @@ import { systemActor } from '../../../state/commands.ts'
 import type { EdgeRecord } from '../../../state/directory.ts'
 import { messageKey } from '../../../state/keys.ts'
 import type { Budgets } from '../../budgets/budgets.ts'
+import { openDirect } from '../../channels/direct-channels.ts'
 import { ForwardedWrites, type ForwardedWritesOptions } from './forwarded-writes.ts'
 
 interface Home
@@ -33,6 +34,7 @@ export function forwardedWritesFor(
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
   const before = db.prepare(wasSetAsideSql)
   const name = db.prepare<[number], string>(entryNameSql).pluck()
+  const actorOf = (id: string) => ({ id, name: directory.people.get(id)?.name ?? '', remote })
   let hasUnknown = false
   return new ForwardedWrites({
     edge: edge.no,
@@ -53,9 +55,9 @@ export function forwardedWritesFor(
         await proposer.propose('edge.shown', systemActor, { edge: edge.id, session: id })
     },
     endSession: async ({ id, personId }) => {
-      const actor = { id: personId, name: directory.people.get(personId)?.name ?? '', remote }
-      await proposer.propose('session.end', actor, { id, reason: 'signed out' })
+      await proposer.propose('session.end', actorOf(personId), { id, reason: 'signed out' })
     },
+    openDirect: (personId, peerId) => openDirect({ directory, proposer }, actorOf(personId), peerId),
     onUnknown: () => {
       // Once for a line: an edge node must not fill the audit log.
       if (hasUnknown) return

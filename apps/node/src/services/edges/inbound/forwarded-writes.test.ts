@@ -34,6 +34,7 @@ test.each([
       wasSetAside: () => false,
       noteShown: async () => {},
       endSession: async () => {},
+      openDirect: async () => {},
       setAside: async () => {},
     })
     await speakers.show({ tokenHash: '', proof: 'proof', nonce: '' })
@@ -75,6 +76,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     },
     sessions: sessions as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
+    openDirect: async () => {},
     setAside: async ({ id }) => void setAside.push(id),
   })
   await speakers.show({ tokenHash: '', proof: null, nonce: '' })

@@ -8,7 +8,9 @@ import type { Clock } from '../../../platform/clock.ts'
 import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../state/command-shape.ts'
 import { mayRead } from '../../../state/conversation.ts'
-import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { directChannelId, findDirect } from '../../../state/direct-pairs.ts'
+import type { ChannelRecord, DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { isProvisional } from '../../../state/keys.ts'
 import type { MarkRow } from '../../../state/mark-row.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import {
@@ -60,6 +62,8 @@ export interface ForwardedWritesOptions {
   nameAt?: (channelNo: number, seq: number) => string | undefined
   /** An entry is of somebody whom this state does not have, as after a restore. */
   onUnknown?: () => void
+  /** Creates the direct channel that an edge node opened during an outage. @throws HoldfastError */
+  openDirect: (personId: string, peerId: string) => Promise<unknown>
   /** Keeps a message that was refused for its sender. */
   setAside: (message: LeftMessage) => Promise<void>
 }
@@ -198,6 +202,7 @@ export class ForwardedWrites {
     while (isOpen()) {
       try {
         const isOffline = await this.#demandWriter(operation, waited)
+        await this.#createChannel(operation, waited.writer)
         const decided = Promise.withResolvers<void>()
         this.#propose(operation, { ...waited, isOffline }, (error, stored, at) => {
           if (error === null || this.waitsFor(error)) settled(error, stored, at)
@@ -225,16 +230,20 @@ export class ForwardedWrites {
   async #demandWriter(operation: Operation, { proof, writer }: WaitedEntry): Promise<boolean> {
     const { directory, sessions } = this.#o
     const { channelNo, personNo } = operation
-    const [person, channel] = [directory.peopleByNo.get(personNo), directory.channelsByNo.get(channelNo)]
+    const person = directory.peopleByNo.get(personNo)
+    const pair = provisionalPair(channelNo, writer)
+    const channelId = pair ? directChannelId(...pair) : directory.channelsByNo.get(channelNo)?.id
     if (
       writer !== null &&
-      (writer.session === null || writer.person !== person?.id || writer.channel !== channel?.id)
+      (writer.session === null ||
+        writer.person !== person?.id ||
+        !(writer.channel === channelId || (pair && writer.channel === findDirect(directory, ...pair)?.id)))
     )
       throw new HoldfastError(
         'conflict',
         "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
       )
-    if (person === undefined || channel === undefined) return false
+    if (person === undefined || channelId === undefined) return false
     const speaker = this.#speakers.get(personNo)
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
@@ -246,7 +255,7 @@ export class ForwardedWrites {
     }
     // The site has let them in by the password that it knew.
     if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
-      const nonce = await writtenDigest(frameOf(operation, channel.id))
+      const nonce = await writtenDigest(frameOf(operation, writer?.channel ?? channelId))
       const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
       if (device?.personId === person.id) {
         this.#believeDevice(device)
@@ -259,6 +268,18 @@ export class ForwardedWrites {
       'forbidden',
       'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
     )
+  }
+
+  /** The channel of a forwarded write. That of a provisional number is found by its pair. */
+  channelOf(channelNo: number, writer: Writer | null): ChannelRecord | undefined {
+    const { directory } = this.#o
+    const pair = provisionalPair(channelNo, writer)
+    return pair ? findDirect(directory, ...pair) : directory.channelsByNo.get(channelNo)
+  }
+
+  async #createChannel({ channelNo }: Operation, writer: Writer | null): Promise<void> {
+    const pair = provisionalPair(channelNo, writer)
+    if (pair && !this.#o.isRemoved && !this.channelOf(channelNo, writer)) await this.#o.openDirect(...pair)
   }
 
   async #isOpen(sessionId: string): Promise<boolean> {
@@ -274,7 +295,7 @@ export class ForwardedWrites {
     settled: Settled,
   ): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
-    const { channelNo, personNo, clientId: id, target } = operation
+    const { personNo, clientId: id, target } = operation
     const speaker = this.#speakers.get(personNo)
     const person = directory.peopleByNo.get(personNo)
     if (speaker === undefined || person === undefined) throw notHeard()
@@ -282,9 +303,10 @@ export class ForwardedWrites {
       throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
     if (writtenAt !== null && wasSetAside(person.id, id))
       throw new HoldfastError('conflict', 'This message was already returned to its sender as undelivered.')
-    const channel = directory.channelsByNo.get(channelNo)
-    if (channel === undefined || !has(channelNo))
+    const channel = this.channelOf(operation.channelNo, writer)
+    if (channel === undefined || !(isProvisional(operation.channelNo) || has(channel.no)))
       throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
+    const channelNo = channel.no
     // It may have been stored and removed since, and nothing would show that it comes twice.
     if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
       throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
@@ -335,9 +357,13 @@ export class ForwardedWrites {
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
     if (!this.#speakers.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
       return answer(notHeard())
-    const named = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
+    const peer = writer?.peer
+    const byId = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
+    const named = peer ? findDirect(directory, from.id, peer) : byId
+    // The derived id identifies the addressee without the channel.
+    const missing = peer ? directChannelId(from.id, peer) : ''
     // The sender sees its name: an edge node must not learn by that which channels there are.
-    const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : ''
+    const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : missing
     // Only the answer may have been lost.
     const sent = conversations.sentBefore(channel, from.no, id, name)
     if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
@@ -358,6 +384,10 @@ export class ForwardedWrites {
 
 const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)
+
+/** The ids of the author and the peer, if the edge node opened the channel during an outage. */
+const provisionalPair = (channelNo: number, writer: Writer | null): [string, string] | null =>
+  isProvisional(channelNo) && writer?.peer ? [writer.person, writer.peer] : null
 
 const withoutFiles = ' Only its text is kept; send its files again.'
 

@@ -61,6 +61,7 @@ async function startSite() {
     sessions: sessions as unknown as SessionGuard,
     firstHead: (no) => new Map(edge.state.place().heads).get(no),
     nameAt: (no, seq) => feed.nameAt(no, seq),
+    openDirect: async () => {},
     setAside: async (message) => void undelivered.push(message),
   })
   for (const no of [anna, ben]) await speakers.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })

@@ -14,6 +14,7 @@ const writer = z.object({
   person: id,
   changedAt: z.int(),
   channel: id,
+  peer: id.optional(),
   session: id.nullable(),
   about: z.string().max(100).optional(),
   revision: z

@@ -148,7 +148,7 @@ export class EdgeLink {
           writtenAt,
           proof,
           writer,
-          settled: this.#settled(n, channelOf(command)),
+          settled: this.#settled(n, () => this.speakers.channelOf(channelOf(command), writer)?.no ?? 0),
           isOpen: () => this.#isOpen,
           meanwhile: () => this.#takeShown(),
         })
@@ -167,9 +167,9 @@ export class EdgeLink {
     await this.#takeShown()
   }
 
-  #settled(n: number, channelNo: number): Settled {
+  #settled(n: number, channelNo: () => number): Settled {
     return (error, { seq, duplicate }, at) => {
-      if (error === null) this.#answer([n, duplicate ? { seq, duplicate } : seq, at], [channelNo, seq])
+      if (error === null) this.#answer([n, duplicate ? { seq, duplicate } : seq, at], [channelNo(), seq])
       // Whether it is stored nobody knows: the edge says it again on its next line, where it is stored once.
       else if (this.speakers.waitsFor(error)) this.#o.socket.terminate()
       else this.#refuse(n, error)

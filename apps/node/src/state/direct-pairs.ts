@@ -1,0 +1,30 @@
+/** How a pair of people identifies its one direct channel. */
+import { createHash } from 'node:crypto'
+import type { ChannelRecord, Directory } from './directory.ts'
+
+const idDigits = 20
+
+export const directKeyOf = (a: string, b: string): string => [a, b].sort().join(':')
+
+/** The other person's id; in the channel with oneself, the person's own. */
+export const peerIdOf = (directKey: string, personId: string): string =>
+  directKey.split(':').find((id) => id !== personId) ?? personId
+
+/**
+ * The id of a new direct channel. It is derived from the pair, so the core and a disconnected edge node choose the same one, and
+ * it still identifies the pair after a restore has lost the channel. Channels created before 0.3.0 have random ids.
+ */
+export function directChannelId(a: string, b: string): string {
+  const hash = createHash('sha256').update(directKeyOf(a, b)).digest('hex')
+  return `c_${BigInt(`0x${hash}`).toString(36).slice(-idDigits)}`
+}
+
+export function findDirect(
+  directory: Directory,
+  personId: string,
+  peerId: string,
+): ChannelRecord | undefined {
+  const key = directKeyOf(personId, peerId)
+  const own = directory.channelsOf(directory.people.get(personId)?.no ?? 0)
+  return [...own].find(({ directKey }) => directKey === key)
+}
