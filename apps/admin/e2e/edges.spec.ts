@@ -179,3 +179,37 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await expect(dialog).toContainText('You are not a member of this channel')
   await expectAccessible(page)
 })
+
+test('a direct conversation started during an outage continues when the link returns', async ({
+  page,
+  context,
+}) => {
+  await using core = await startNode()
+  const [ana, zoe] = [await addPerson(core), 'Zoe Berg']
+  await addPerson(core, { displayName: zoe })
+  const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  await signIn(context, pier, ana)
+  await page.goto(`${pier.url}/messages`)
+  await expect(page.getByRole('banner')).toContainText('· pier')
+  await core.stop()
+  await expect(page.getByText('Link to the core is down').first()).toBeVisible()
+  await page.getByRole('button', { name: 'New conversation' }).click()
+  await page.getByRole('menuitem', { name: 'Send a direct message…' }).click()
+  await page.getByRole('combobox', { name: 'Person' }).fill(zoe)
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('option', { name: new RegExp(zoe) }).click()
+  await dialog.getByRole('button', { name: 'Open', exact: true }).click()
+  await page.getByRole('textbox', { name: /^Message / }).fill('the pump is off')
+  await page.keyboard.press('Enter')
+  const queued = page.getByText('Queued at this site until the link is restored')
+  await expect(queued).toBeVisible()
+  await core.start()
+  await expect(queued).toHaveCount(0)
+  await expect(page.locator('article')).toContainText('the pump is off')
+  await expect(page.getByText('the pump is off')).toHaveCount(1)
+  const list = page.getByRole('navigation', { name: 'Channels' })
+  await expect(list.getByRole('button', { name: zoe })).toHaveCount(1)
+})

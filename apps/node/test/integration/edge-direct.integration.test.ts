@@ -34,34 +34,26 @@ async function commandLine(node: TestNode, user: string) {
     expect(code, stderr).toBe(0)
     return stdout
   }
-  await run(
-    'login',
-    '--url',
-    node.url,
-    '--user',
-    user,
-    '--password-file',
-    password,
-    '--ca',
-    ca,
-    '--no-device',
-  )
-  return run
+  const login = () => run('login', '--url', node.url, '--user', user, '--password-file', password, '--ca', ca)
+  await login()
+  return { run, login }
 }
 
 test('messages are stored once and in order in the channel of their pair, by link and by courier', {
   timeout: 180_000,
 }, async () => {
-  await using core = await startNode()
+  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
   const add = (name: string) => core.newPerson({ name })
   const [annAtCore, boAtCore] = [await add('ann'), await add('bo'), await add('cy'), await add('di')]
   await using edge = await startEdge(core, { channels: [await core.newChannel([annAtCore])] })
   const [ann, bo] = [await edge.node.signIn('ann'), await edge.node.signIn('bo')]
-  const run = await commandLine(edge.node, 'ann')
+  const { run, login } = await commandLine(edge.node, 'ann')
   let bos = await edge.node.connect(bo)
   edge.line.cut()
   await bos.next('notice', ({ code }) => code === 'home')
 
+  // In a session that the site opened, the device signs the message with its channel's id.
+  await login()
   expect(JSON.parse(await run('send', '@bo', 'first', '--json'))).toMatchObject({ pending: true })
   const { channel } = await bos.next('pending', ({ body }) => body === 'first')
   expect(bos.all('channel')).toMatchObject([{ change: 'added', channel: { id: channel, provisional: true } }])
@@ -87,7 +79,8 @@ test('messages are stored once and in order in the channel of their pair, by lin
   expect(await bodiesAt(core, boAtCore, channel)).toEqual(all)
   await anns.next('entry', ({ seq }) => seq === 5)
   expect(anns.all('entry').map(({ seq, body }) => `${seq} ${body}`)).toEqual(all)
-  expect(anns.all('channel')).toMatchObject([{ change: 'added', channel: { id: channel } }])
+  const changes = anns.all('channel').filter((frame) => frame.channel.id === channel)
+  expect(changes.map(({ change }) => change)).toEqual(['added'])
   expect(await bodiesAt(core, boAtCore, withCy)).toEqual(['1 to another site'])
   // A conversation without messages stays usable.
   expect(await bos.say(unused, 'after the outage')).toMatchObject({ channel: unused, seq: 1 })
