@@ -84,6 +84,15 @@ export class FanOut {
     return { joined, left }
   }
 
+  /** Forgets the numbers of provisional channels, and tells their members if no channel has taken over the id. */
+  endProvisional(all: readonly { id: string; channelNo: number }[]): void {
+    for (const { id, channelNo } of all) {
+      const { left } = this.membershipChanged(channelNo)
+      if (this.directory.channels.has(id)) continue
+      for (const connection of left) connection.send({ t: 'channel', change: 'removed', channel: { id } })
+    }
+  }
+
   /** Sends new entries as they are to everybody in the channel, at once or when it has rested; what is urgent waits for nothing. */
   entries({ channelNo, text, count }: EntriesEffect): void {
     const gathering = this.gathering.get(channelNo)

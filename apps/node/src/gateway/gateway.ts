@@ -91,13 +91,7 @@ export class Gateway implements Part {
       channel: (ids) => {
         for (const id of ids) this.channelChanged(id)
       },
-      provisionalEnded: (all) => {
-        for (const { id, channelNo } of all) {
-          const { left } = this.fanOut.membershipChanged(channelNo)
-          if (options.directory.channels.has(id)) continue
-          for (const connection of left) connection.send({ t: 'channel', change: 'removed', channel: { id } })
-        }
-      },
+      provisionalEnded: (all) => this.fanOut.endProvisional(all),
       entries: (all) => {
         for (const entries of all) this.fanOut.entries(entries)
       },

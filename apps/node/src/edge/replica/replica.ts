@@ -7,6 +7,7 @@ import type { Effect, MovedMark } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
+import { followedSetting } from '../../state/present-rules.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
@@ -34,8 +35,7 @@ const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   session: 'tokenHash',
   channel: 'name',
 }
-/** Settings of the edge's own: the version of home of which it has all records, and why home does not accept it any more. */
-export const followedSetting = 'followed'
+/** A setting of this edge node alone: why the core no longer accepts it. */
 const refusedSetting = 'refused'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
 

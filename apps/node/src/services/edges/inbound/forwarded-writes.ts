@@ -9,7 +9,13 @@ import type { LeftMessage } from '../../../state/apply/set-aside.ts'
 import { asCommand } from '../../../state/command-shape.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import { directChannelId, findDirect } from '../../../state/direct-pairs.ts'
-import type { ChannelRecord, DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import type {
+  ChannelRecord,
+  DeviceRecord,
+  Directory,
+  PersonRecord,
+  SessionRecord,
+} from '../../../state/directory.ts'
 import { isProvisional } from '../../../state/keys.ts'
 import type { MarkRow } from '../../../state/mark-row.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
