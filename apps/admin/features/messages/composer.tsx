@@ -1,4 +1,5 @@
 'use client'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
@@ -13,8 +14,8 @@ import { Quote } from './quote.tsx'
 
 export type ComposerMode =
   | { kind: 'new' }
-  | { kind: 'reply'; seq: number; author: string; text: string }
-  | { kind: 'edit'; seq: number; text: string }
+  | { kind: 'reply'; message: MessageRef; author: string; text: string }
+  | { kind: 'edit'; message: MessageRef; text: string }
 
 interface ComposerProps {
   /** Name of the channel, for the label. */
@@ -91,8 +92,8 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
   if (mode.kind === 'new') return null
   const quoted =
     mode.kind === 'reply'
-      ? { seq: mode.seq, author: t`Reply to ${{ author: mode.author }}`, text: mode.text }
-      : { seq: mode.seq, author: t`Edit your message`, text: mode.text }
+      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text }
+      : { author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>
       <Quote quoted={quoted} />

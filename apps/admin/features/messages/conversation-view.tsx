@@ -1,9 +1,11 @@
 'use client'
+import { queuedRevision, refOf } from '@holdfast/api/client/queued'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
+import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Bullseye, Content, HelperText, HelperTextItem, Label, Spinner } from '@patternfly/react-core'
@@ -24,6 +26,7 @@ import { ConnectionBanner } from './connection-banner.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
+import type { AnyMessage } from './queued.tsx'
 import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
 import { ChannelTools } from './tools.tsx'
@@ -68,7 +71,7 @@ export function ConversationView(props: ConversationViewProps) {
   const [mode, setMode] = useState<ComposerMode>({ kind: 'new' })
   /** Of a message that is changed; the draft waits meanwhile. */
   const [changed, setChanged] = useState('')
-  const [removing, setRemoving] = useState<Entry | null>(null)
+  const [removing, setRemoving] = useState<(AnyMessage & Pick<Entry, 'files'>) | null>(null)
   const [opened, setOpened] = useState<FileView | null>(null)
   /** On the way back to the unread line, at which the timeline then begins again. */
   const [isGoingBack, setIsGoingBack] = useState(false)
@@ -146,15 +149,15 @@ export function ConversationView(props: ConversationViewProps) {
   )
   const actions = useMemo(
     () => ({
-      reply: (entry: Entry) =>
+      reply: (entry: AnyMessage) =>
         setMode({
           kind: 'reply',
-          seq: entry.seq,
+          message: refOf(entry),
           author: authorOf(entry.from).displayName,
           text: entry.body,
         }),
-      edit: (entry: Entry) => {
-        setMode({ kind: 'edit', seq: entry.seq, text: entry.body })
+      edit: (entry: AnyMessage) => {
+        setMode({ kind: 'edit', message: refOf(entry), text: entry.body })
         setChanged(entry.body)
       },
       remove: setRemoving,
@@ -178,13 +181,15 @@ export function ConversationView(props: ConversationViewProps) {
     input.current?.focus()
   }
   const told = {
-    onWait: () =>
-      toasts.info(t`Link to the core is down`, t`Your change is queued until the link is restored.`),
-    onRefused: (error: Error) => toasts.failure(failureOf(error)),
+    // The message itself shows that the change is queued.
+    onWait: () => {},
+    onRefused: (error: Error) => {
+      if (error.message !== withdrawnText) toasts.failure(failureOf(error))
+    },
   }
   const change = async (edited: Extract<ComposerMode, { kind: 'edit' }>, text: string) => {
     try {
-      await messaging.edit(id, edited.seq, text, told)
+      await messaging.edit(id, edited.message, text, told)
     } catch (error) {
       toasts.failure(failureOf(error))
       // Nothing that was typed is lost by a refusal.
@@ -199,16 +204,20 @@ export function ConversationView(props: ConversationViewProps) {
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
-    messaging.send(id, { body, priority, reply: mode.kind === 'reply' ? mode.seq : null })
+    messaging.send(id, { body, priority, reply: mode.kind === 'reply' ? mode.message : null })
     onDraft('')
     onJump(null)
     void tried(messaging.showEnd(id))
   }
   const editLast = () => {
-    const own = conversation?.entries.findLast(
-      (entry) => entry.kind === 'text' && entry.from === me && entry.deleted !== true,
+    const own = [...(conversation?.entries ?? []), ...waiting].findLast(
+      (entry) =>
+        entry.kind === 'text' &&
+        entry.from === me &&
+        !('deleted' in entry) &&
+        queuedRevision(waiting, entry)?.kind !== 'delete',
     )
-    if (own !== undefined) actions.edit(own)
+    if (own !== undefined) actions.edit({ ...own, body: queuedRevision(waiting, own)?.body ?? own.body })
   }
   const title = channelTitle(channel)
   const mayWrite = channel.mayPost && !channel.archived
@@ -323,9 +332,9 @@ export function ConversationView(props: ConversationViewProps) {
       {removing !== null && (
         <ConfirmDialog
           isDanger
-          title={t`Delete this message?`}
-          confirm={t`Delete`}
-          run={() => messaging.remove(id, removing.seq, told)}
+          title={removing.seq === undefined ? t`Withdraw this message?` : t`Delete this message?`}
+          confirm={removing.seq === undefined ? t`Withdraw` : t`Delete`}
+          run={() => messaging.remove(id, refOf(removing), told)}
           onClose={() => {
             setRemoving(null)
             input.current?.focus()

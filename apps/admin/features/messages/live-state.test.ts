@@ -169,11 +169,13 @@ test('a message waits at a site that is cut off until it comes, or is refused', 
   expect(bodies(state)).toBeUndefined()
 })
 
-test('regression: an own message that waits is there once, also when it is told before who this is', () => {
+test('an own message counts as queued even if the queue arrives before the user is known', () => {
   const { seq: _, ...about } = entry(5, 'me')
   const send = { id: about.id, body: 'text', priority: 'normal', reply: null, at: 0, failure: null } as const
   const reloaded = initialState(0, new Map([[id, [send]]]))
-  expect(onPending(reloaded, { t: 'pending', ...about }).waiting.size).toBe(0)
+  const state = onPending(onPending(reloaded, { t: 'pending', ...about }), { t: 'pending', ...about })
+  expect(state.sends.get(id)).toMatchObject([{ isKept: true }])
+  expect(state.waiting.get(id)).toHaveLength(1)
 })
 
 test('regression: what is refused after it had waited is shown as set aside, and not as unsent besides', () => {

@@ -3,6 +3,7 @@
  * over one immutable state; live-store.ts keeps it and messaging.ts feeds it.
  */
 import type { Gap } from '@holdfast/api/client'
+import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
 import type { ChannelState, Entry, HomeLine, PresenceState, ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { isChange } from '@holdfast/api/contract/protocol'
@@ -12,7 +13,7 @@ import { discard, keep, type Sends, settle } from './sends.ts'
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
 type MarksFrame = Extract<ServerFrame, { t: 'marks' }>
 type ChannelFrame = Extract<ServerFrame, { t: 'channel' }>
-/** A message that waits at this site, whose line to the facility is cut. */
+/** An operation that is queued at this site. */
 export type WaitingMessage = Extract<ServerFrame, { t: 'pending' }>
 type TypingFrame = Extract<ServerFrame, { t: 'typing' }>
 
@@ -39,7 +40,7 @@ export interface LiveState {
   presence: ReadonlyMap<string, PresenceState>
   conversations: ReadonlyMap<string, Conversation>
   sends: Sends
-  /** Messages that wait at this site and were not sent by this page, by channel. */
+  /** Operations that are queued at this site, in order, by channel. */
   waiting: ReadonlyMap<string, readonly WaitingMessage[]>
   /** At an edge node: its line to the facility. */
   home: HomeLine | null
@@ -160,17 +161,16 @@ function withEntry(channel: ChannelState, entry: Entry, me: string | undefined):
 export const onHome = (state: LiveState, home: HomeLine | null): LiveState => ({ ...state, home })
 
 export function onPending(state: LiveState, entry: WaitingMessage): LiveState {
-  const { channel, id, from, kind, refused } = entry
-  // What waits may be told before it is known who this is: what was sent here is theirs.
+  const { channel, id, from } = entry
+  // The queue may arrive before the user is known.
   const isMine = state.me === null || from === state.me.id
-  const isSentHere = isMine && state.sends.get(channel)?.some((send) => send.id === id) === true
-  // What is refused after it had waited is set aside, and shown with the reason there.
-  const decide = refused === true ? discard : keep
-  if (isSentHere) return { ...state, sends: decide(state.sends, channel, id) }
-  if (refused === true) return { ...state, waiting: arrived(state.waiting, entry) }
-  if (kind !== 'text') return state
-  const others = (state.waiting.get(channel) ?? noneWaiting).filter((known) => known.id !== id)
-  return { ...state, waiting: withKey(state.waiting, channel, [...others, entry]) }
+  // A refused message is listed with its reason among the undelivered messages.
+  const sends = isMine ? (hasEnded(entry) ? discard : keep)(state.sends, channel, id) : state.sends
+  if (hasEnded(entry)) return { ...state, sends, waiting: arrived(state.waiting, entry) }
+  const queue = state.waiting.get(channel) ?? noneWaiting
+  // A resent operation keeps its place in the queue.
+  if (queue.some((known) => isSameMessage(known, entry))) return { ...state, sends }
+  return { ...state, sends, waiting: withKey(state.waiting, channel, [...queue, entry]) }
 }
 
 /** For a channel without any: always the same, so that nothing draws again for it. */

@@ -10,6 +10,7 @@ import { MessageFiles } from '../files/message-files.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
+import { QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
 import { type MemberMark, receipts } from './receipts.ts'
@@ -54,13 +55,14 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         <p className={css.tombstone}>
           <Trans>This message was deleted.</Trans>
         </p>
+        <QueuedMarks message={entry} />
         <Doubt entry={entry} />
       </>
     )
   return (
     <>
       {entry.target !== undefined && (
-        <ReplyQuote channel={entry.channel} seq={entry.target} onJump={actions.jump} />
+        <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
       )}
       <PriorityLabel priority={entry.priority} />
       {body !== fileNames(files) && <MessageBody text={body} />}
@@ -68,6 +70,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         <MessageFiles files={files} tabIndex={active ? 0 : -1} mayRemove={mayChange} onOpen={actions.open} />
       )}
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
+      <QueuedMarks message={entry} />
       {entry.writtenAt !== undefined && (
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
@@ -77,7 +80,8 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
 }
 
 /** One message. Its neighbours do not draw again when it changes. */
-export const Message = memo(function Message(props: MessageProps) {
+export const Message = memo(function Message(stored: MessageProps) {
+  const props = { ...stored, entry: useRevised(stored.entry) }
   const { entry, author, opensGroup, mine, active, highlighted, marks } = props
   const classes = [
     css.message,

@@ -5,6 +5,8 @@
 import type { Acknowledgement, Client } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
+import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
@@ -53,7 +55,7 @@ const newestTries = 3
 export interface Draft {
   body: string
   priority: Priority
-  reply: number | null
+  reply: MessageRef | null
 }
 
 /** What becomes of a change at a site whose line is cut. */
@@ -256,16 +258,20 @@ export class Messaging {
   }
 
   /** Replaces the text of an own message. */
-  edit(channel: string, seq: number, body: string, tell: ChangeTold): Promise<void> {
-    return this.#change((id) => this.#client.edit(channel, seq, body, { id }), tell)
+  edit(channel: string, message: MessageRef, body: string, tell: ChangeTold): Promise<void> {
+    return this.#change((id) => this.#client.edit(channel, message, body, { id }), tell)
   }
 
-  remove(channel: string, seq: number, tell: ChangeTold): Promise<void> {
-    return this.#change((id) => this.#client.delete(channel, seq, { id }), tell)
+  remove(channel: string, message: MessageRef, tell: ChangeTold): Promise<void> {
+    return this.#change((id) => this.#client.delete(channel, message, { id }), tell)
   }
 
   typing(channel: string): void {
     this.#client.typing(channel)
+  }
+
+  pin(pin: Parameters<typeof setPinned>[1], options: PinOptions): Promise<unknown> {
+    return setPinned(this.#client, pin, options)
   }
 
   draft(channel: string): string {

@@ -9,7 +9,10 @@ import type { WaitingMessage as Waiting } from './live-state.ts'
 import { PriorityLabel } from './message.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
+import { type AnyMessage, QueuedMarks, useRevised } from './queued.tsx'
+import { ReplyQuote } from './quote.tsx'
 import type { PendingSend } from './sends.ts'
+import { type MessageActions, MessageTools } from './tools.tsx'
 import { messageKey } from './urgent/urgent-inbox.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
@@ -75,22 +78,49 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
   )
 }
 
-/** A message of somebody else that waits at this site. */
-export function WaitingMessage({ entry, author }: { entry: Waiting; author: Author }) {
+interface WaitingMessageProps {
+  entry: Waiting
+  author: Author
+  mine: boolean
+  mayPost: boolean
+  actions: MessageActions
+}
+
+/** A message that is queued at this site. */
+export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }: WaitingMessageProps) {
   const waitsHere = useWaitsHere()
+  const entry = useRevised<Waiting & AnyMessage>(queued)
+  const answered = entry.queued ?? entry.target
   return (
     <div className={`${css.message} ${css.opens}`} data-queued={messageKey(entry)}>
       <div className={css.gutter}>
         <AuthorDisc author={author} />
       </div>
       <div className={css.content}>
-        <strong>{author.displayName}</strong>
-        <div className={css.pending}>
-          {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
-          <MessageBody text={entry.body} />
-        </div>
-        <span className={css.subtle}>{waitsHere}</span>
+        <header className={css.heading}>
+          <strong dir="auto">{author.displayName}</strong>
+          {mine && <span className={css.subtle}>{t`you`}</span>}
+        </header>
+        {entry.deleted ? (
+          <p className={css.tombstone}>
+            <Trans>This message was deleted.</Trans>
+          </p>
+        ) : (
+          <>
+            {answered !== undefined && (
+              <ReplyQuote channel={entry.channel} message={answered} onJump={actions.jump} />
+            )}
+            <div className={css.pending}>
+              {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
+              <MessageBody text={entry.body} />
+            </div>
+          </>
+        )}
+        <span className={css.subtle}>{waitsHere}</span> <QueuedMarks message={entry} />
       </div>
+      {!entry.deleted && (
+        <MessageTools entry={entry} active mayReply={mayPost} mayChange={mine && mayPost} actions={actions} />
+      )}
     </div>
   )
 }

@@ -1,5 +1,7 @@
 'use client'
-import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import { refOf, withQueuedPins } from '@holdfast/api/client/queued'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Button, List, ListItem, Popover } from '@patternfly/react-core'
 import { ThumbtackIcon } from '@patternfly/react-icons/dist/esm/icons/thumbtack-icon'
@@ -8,35 +10,45 @@ import { useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
+import { noneWaiting } from './live-state.ts'
 import css from './messages.module.css'
+import { type AnyMessage, useQueuedPin } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ToolButton } from './tool-button.tsx'
-import { useLive } from './use-messaging.tsx'
+import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** Pins a message for everybody in the channel, or unpins it; nothing for people who may not. */
-export function PinTool({ entry, tabIndex }: { entry: Entry; tabIndex: number }) {
-  const { channel, seq } = entry
+export function PinTool({ entry, tabIndex }: { entry: AnyMessage; tabIndex: number }) {
+  const { channel, seq = 0 } = entry
+  const messaging = useMessaging()
   const toasts = useToasts()
   const mayPin = useLive((state) => state.channels.get(channel)?.mayPin === true)
-  const isPinned = useLive((state) => state.channels.get(channel)?.pins?.includes(seq) === true)
-  const pin = useMutation(
-    trpc.messages.pin.mutationOptions({ onError: (error) => toasts.failure(failureOf(error)) }),
-  )
+  const isStoredPin = useLive((state) => state.channels.get(channel)?.pins?.includes(seq) === true)
+  const isPinned = useQueuedPin(entry) ?? isStoredPin
+  const { mutateAsync: fallback } = useMutation(trpc.messages.pin.mutationOptions())
+  const onRefused = (error: Error) => {
+    if (error.message !== withdrawnText) toasts.failure(failureOf(error))
+  }
+  const toggle = () =>
+    messaging
+      .pin({ channel, message: refOf(entry), pinned: !isPinned }, { fallback, onRefused })
+      .catch(onRefused)
   if (!mayPin) return null
   return (
     <ToolButton
       label={isPinned ? t`Unpin` : t`Pin`}
       icon={<ThumbtackIcon />}
       tabIndex={tabIndex}
-      isDisabled={pin.isPending}
-      onClick={() => pin.mutate({ channel, seq, pinned: !isPinned })}
+      onClick={() => void toggle()}
     />
   )
 }
 
 /** What is pinned in the channel, the newest message first; choosing one goes to it. */
 export function PinsButton({ channel, onJump }: { channel: ChannelState; onJump: (seq: number) => void }) {
-  const { id, pins = [] } = channel
+  const { id } = channel
+  const queue = useLive((state) => state.waiting.get(id) ?? noneWaiting)
+  const pins = withQueuedPins(channel.pins ?? [], queue)
   const chosen = useRef<number | null>(null)
   const [target, setTarget] = useState<number | null>(null)
   // The popover returns the focus when it is gone; an effect of the same update comes after that.
@@ -58,13 +70,13 @@ export function PinsButton({ channel, onJump }: { channel: ChannelState; onJump:
       onHidden={() => setTarget(chosen.current)}
       bodyContent={(hide) => (
         <List isPlain className={css.members} aria-label={t`Pinned messages`}>
-          {pins.toReversed().map((seq) => (
-            <ListItem key={seq}>
+          {pins.toReversed().map((message) => (
+            <ListItem key={JSON.stringify(message)}>
               <ReplyQuote
                 channel={id}
-                seq={seq}
+                message={message}
                 tabIndex={0}
-                onJump={() => {
+                onJump={(seq) => {
                   chosen.current = seq
                   hide()
                 }}

@@ -1,7 +1,9 @@
 'use client'
+import { isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import css from './messages.module.css'
+import { type AnyMessage, useRevised } from './queued.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
@@ -34,26 +36,29 @@ export function Quote({ quoted, tabIndex = -1, onJump }: QuoteProps) {
 
 interface ReplyQuoteProps {
   channel: string
-  /** Of the entry that is answered. */
-  seq: number
+  message: MessageRef
   tabIndex?: number
   onJump: (seq: number) => void
 }
 
-/** What a message answers: from the window, or fetched when it stands further back. */
-export function ReplyQuote({ channel, seq, tabIndex = -1, onJump }: ReplyQuoteProps) {
+/** Quotes a message from the window or the site's queue, or fetches an older one. */
+export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuoteProps) {
   const messaging = useMessaging()
   const authorOf = useAuthorOf()
-  const near = useLive((state) =>
-    state.conversations.get(channel)?.entries.find((entry) => entry.seq === seq),
+  const seq = typeof message === 'number' ? message : undefined
+  const isQuoted = (each: AnyMessage) =>
+    typeof message === 'number' ? each.seq === message : isSameMessage(each, message)
+  const near = useLive<AnyMessage | undefined>(
+    (state) =>
+      state.conversations.get(channel)?.entries.find(isQuoted) ?? state.waiting.get(channel)?.find(isQuoted),
   )
   const far = useQuery({
     queryKey: ['entry', channel, seq],
-    queryFn: () => messaging.entry(channel, seq),
-    enabled: near === undefined,
+    queryFn: () => messaging.entry(channel, seq ?? 0),
+    enabled: near === undefined && seq !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
   })
-  const entry = near ?? far.data
+  const entry = useRevised(near ?? (seq === undefined ? null : far.data))
   if (entry === undefined)
     return (
       <Quote
@@ -64,5 +69,7 @@ export function ReplyQuote({ channel, seq, tabIndex = -1, onJump }: ReplyQuotePr
     return <Quote quoted={{ author: t`Reply`, text: t`This message is no longer available.` }} />
   const text = entry.deleted === true ? t`This message was deleted.` : entry.body
   const quoted = { author: authorOf(entry.from).displayName, text }
-  return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(seq)} />
+  const stored = entry.seq
+  if (stored === undefined) return <Quote quoted={quoted} />
+  return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(stored)} />
 }

@@ -1,4 +1,5 @@
 /** Messages of this person that are not known to be stored, by channel. Pure, like the conversations beside which they are shown. */
+import type { MessageRef } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 
@@ -7,7 +8,7 @@ export interface PendingSend {
   id: string
   body: string
   priority: Priority
-  reply: number | null
+  reply: MessageRef | null
   /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */
   withFiles?: boolean
   at: number

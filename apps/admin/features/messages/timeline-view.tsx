@@ -50,7 +50,7 @@ interface TimelineViewProps {
   conversation: Conversation
   /** Own messages that are not known to be stored. */
   sends: readonly PendingSend[]
-  /** Messages of others that wait at this site. */
+  /** Operations that are queued at this site. */
   waiting: readonly Waiting[]
   me: string
   marks: readonly MemberMark[]
@@ -78,6 +78,8 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     () => timeline(conversation.entries, props.unreadAfter, me),
     [conversation.entries, props.unreadAfter, me],
   )
+  const queued = waiting.filter(({ kind }) => kind === 'text')
+  const unqueued = sends.filter(({ id }) => !queued.some((entry) => entry.id === id && entry.from === me))
   const content = useMemo(() => [items, sends, waiting], [items, sends, waiting])
   const { scroller, onScroll, toEnd, toElement } = useAnchoredScroll({
     content,
@@ -211,10 +213,17 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
             />
           )
         })}
-        {waiting.map((entry) => (
-          <WaitingMessage key={`${entry.from} ${entry.id}`} entry={entry} author={authorOf(entry.from)} />
+        {queued.map((entry) => (
+          <WaitingMessage
+            key={`${entry.from} ${entry.id}`}
+            entry={entry}
+            author={authorOf(entry.from)}
+            mine={entry.from === me}
+            mayPost={props.mayPost}
+            actions={all}
+          />
         ))}
-        {sends.map((send) => (
+        {unqueued.map((send) => (
           <PendingMessage
             key={send.id}
             send={send}

@@ -11,12 +11,13 @@ import { LeaveButton } from './leave-button.tsx'
 import { MembersButton } from './members-button.tsx'
 import css from './messages.module.css'
 import { PinsButton, PinTool } from './pins.tsx'
+import type { AnyMessage } from './queued.tsx'
 import { ToolButton } from './tool-button.tsx'
 
 export interface MessageActions {
-  reply(entry: Entry): void
-  edit(entry: Entry): void
-  remove(entry: Entry): void
+  reply(message: AnyMessage): void
+  edit(message: AnyMessage): void
+  remove(message: AnyMessage): void
   jump(seq: number): void
   /** Shows a file on the whole page. */
   open(file: FileView): void
@@ -32,7 +33,8 @@ export interface MessageToolsProps {
   actions: MessageActions
 }
 
-export function MessageTools({ entry, active, mayReply, mayChange, actions }: MessageToolsProps) {
+export function MessageTools(props: Omit<MessageToolsProps, 'entry'> & { entry: Entry | AnyMessage }) {
+  const { entry, active, mayReply, mayChange, actions } = props
   const tabIndex = active ? 0 : -1
   return (
     <div className={css.tools}>
@@ -54,7 +56,7 @@ export function MessageTools({ entry, active, mayReply, mayChange, actions }: Me
             onClick={() => actions.edit(entry)}
           />
           <ToolButton
-            label={t`Delete`}
+            label={entry.seq === undefined ? t`Withdraw` : t`Delete`}
             icon={<TrashIcon />}
             tabIndex={tabIndex}
             onClick={() => actions.remove(entry)}

@@ -1,6 +1,7 @@
 import type { DirectPayload } from '../state/apply/channels.ts'
 import type { MovedMark } from '../state/effects.ts'
 import type { MarkRow } from '../state/mark-row.ts'
+import type { Operation } from '../state/operations/codec.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
@@ -40,6 +41,7 @@ export type EdgeThreadCalls = SessionCalls & {
   }
   /** Answers with the channel's id. */
   openDirect: { question: { payload: DirectPayload; at: number }; answer: string }
+  withdraw: { question: Operation; answer: number[] }
   sign: { question: Signed; answer: null }
   waiting: {
     question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }

@@ -38,7 +38,8 @@ test('regression: a courier carries a sign-out behind what was written, and home
   const { db, store } = await startStore()
   const [sessionId, sessions] = [idOf('s', 1), db.prepare(`SELECT ${columns.session} FROM session`).raw()]
   const session = sessions.get() as unknown[]
-  const entry = { personNo: 2, channelNo: 1, clientId: 'last', command: '[]', at: 1, isUrgent: false }
+  const command = JSON.stringify([0, 1, 2, 'last', 'text', 0, null])
+  const entry = { personNo: 2, channelNo: 1, clientId: 'last', command, at: 1, isUrgent: false }
   await store.ask('keep', { entries: [{ ...entry, sessionId }], voices: [] })
   await store.ask('endSession', sessionId)
   const { frames } = await new CourierFrames({

@@ -5,10 +5,12 @@ import { workerData } from 'node:worker_threads'
 import { openDatabase } from '@holdfast/db'
 import { purgeWal, textTables } from '../log/wal-purge.ts'
 import { answerCalls } from '../platform/thread-calls.ts'
+import { parseOperation } from '../state/operations/codec.ts'
 import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
 import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
 import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
+import { Withdrawals } from './outbox/withdrawals.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
 import { ProvisionalChannels } from './replica/provisional-channels.ts'
 import { Replica } from './replica/replica.ts'
@@ -25,6 +27,7 @@ const state = new Replica(stateDb)
 const outbox = new Outbox(outboxDb)
 const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]
 const provisional = new ProvisionalChannels(stateDb, outbox)
+const withdrawals = new Withdrawals(outboxDb, state)
 
 /** Each frame builds on those before. After one that failed, also with an earlier thread, home has to go on from `place`. */
 let hasGap = true
@@ -88,9 +91,10 @@ answerCalls<EdgeThreadCalls>({
           ),
         })),
         voices,
-        (each) => state.placeOf(each),
+        (each) => state.placeOf(each) ?? withdrawals.refusal(parseOperation(each.command)),
       ),
     openDirect: ({ payload, at }) => provisional.open(payload, at),
+    withdraw: (deletion) => withdrawals.withdraw(deletion),
     sign: (signed) => {
       outbox.sign(signed)
       return null

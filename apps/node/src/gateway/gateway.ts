@@ -28,7 +28,7 @@ import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
 import { FanOut } from './fan-out.ts'
 import { type Frames, parseFrames } from './frames.ts'
-import { knowsKind, lineNotice, pendingText, tellChannel, tellPending } from './home-notices.ts'
+import { knowsKind, lineNotice, pendingText, tellApplied, tellChannel, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
 import { type People, presenceFrame } from './presence-frames.ts'
 
@@ -104,6 +104,7 @@ export class Gateway implements Part {
       },
       stored: (all) => {
         for (const { entry, seq, at } of all) this.acknowledge(entry, seq, at)
+        for (const { entry } of all) tellApplied(this.fanOut, options.directory, entry)
       },
       refused: (all) => {
         for (const { entry, code, message } of all) {

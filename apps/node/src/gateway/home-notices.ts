@@ -2,7 +2,7 @@
 
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
-import { operations, ruleOf } from '@holdfast/api/contract/operations'
+import { kindNumber, operations, ruleOf } from '@holdfast/api/contract/operations'
 import { type Home, homeLine } from '../data/standing.ts'
 import type { LinkState } from '../edge/edge-log.ts'
 import { mayRead } from '../state/conversation.ts'
@@ -29,7 +29,7 @@ export function lineNotice(state: LinkState): ServerFrame {
 export function pendingText(
   { channelsByNo, peopleByNo }: Directory,
   entry: PendingEffect,
-  more: { refused?: true; sign?: true } = {},
+  more: { refused?: true; applied?: true; sign?: true } = {},
 ): string {
   const { channelNo, personNo, clientId, priority, target, queued, at, name, body, data } = entry
   return JSON.stringify({
@@ -54,6 +54,12 @@ export const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boole
 /** Sends the `pending` frame of a queued operation to the channel's clients that know its kind. */
 export function tellChannel(fanOut: FanOut, { channelNo, name }: PendingEffect, text: string): void {
   fanOut.toChannel(channelNo, text, undefined, operations[name].kind)
+}
+
+/** An entry ends the `pending` frame of its operation. An operation that stores none needs a frame of its own. */
+export function tellApplied(fanOut: FanOut, directory: Directory, entry: PendingEffect): void {
+  if (kindNumber(operations[entry.name].kind) < 0)
+    tellChannel(fanOut, entry, pendingText(directory, entry, { applied: true }))
 }
 
 /** Tells somebody who has come what waited here before. */

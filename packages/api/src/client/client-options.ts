@@ -3,6 +3,7 @@ import type { Priority } from '../contract/names.ts'
 import type { ConnectionOptions, StateChange } from './connection.ts'
 import type { Gap } from './entry-feed.ts'
 import type { OnDelayed } from './outbox.ts'
+import type { MessageRef } from './queued.ts'
 
 export interface ClientOptions extends ConnectionOptions {
   /** The newest sequence the application has, by channel id: the client goes on behind it. */
@@ -35,8 +36,8 @@ export interface ChangeOptions {
 
 export interface SendOptions extends ChangeOptions {
   priority?: Priority
-  /** Sequence of the entry this answers. */
-  reply?: number
+  /** The message that this answers. */
+  reply?: MessageRef
   /** Ids of uploaded files that it carries. */
   files?: readonly string[]
   /** Told each time that a node refuses it for now; it is sent again all the same. */

@@ -20,6 +20,7 @@ import { type Acknowledgement, type NewOperation, type OnDelayed, Outbox, type S
 import { OutboxPump } from './outbox-pump.ts'
 import { faultOf, messageFrame } from './outgoing.ts'
 import { type BranchOf, Places } from './places.ts'
+import { type MessageRef, targetFields } from './queued.ts'
 import { type HistoryPage, type HistoryRange, Requests } from './requests.ts'
 import { Signatures } from './signed.ts'
 import { syncFrames } from './sync-frames.ts'
@@ -189,14 +190,14 @@ export class Client {
     return this.#submit(messageFrame(channel, id, body, options), options.signal, options.onDelayed)
   }
 
-  /** Replaces the text of an own entry. */
-  edit(channel: string, seq: number, body: string, options: ChangeOptions = {}): Promise<Acknowledgement> {
-    return this.perform({ t: 'edit', channel, seq, body }, options)
+  /** Replaces the text of an own message. */
+  edit(channel: string, seq: MessageRef, body: string, options?: ChangeOptions): Promise<Acknowledgement> {
+    return this.perform({ t: 'edit', channel, ...targetFields(seq), body }, options)
   }
 
-  /** Deletes an entry: its text goes, its place stays. */
-  delete(channel: string, seq: number, options: ChangeOptions = {}): Promise<Acknowledgement> {
-    return this.perform({ t: 'delete', channel, seq }, options)
+  /** Deletes a message's text, or withdraws an own queued message. */
+  delete(channel: string, seq: MessageRef, options?: ChangeOptions): Promise<Acknowledgement> {
+    return this.perform({ t: 'delete', channel, ...targetFields(seq) }, options)
   }
 
   /** Submits any operation of contract/operations.ts, with the guarantees of `send`. */
@@ -414,11 +415,7 @@ export class Client {
       case 'error':
         this.#refused(frame)
         return
-      case 'hello':
-      case 'ready':
-      case 'pong':
-        // The connection has handled these.
-        return
+      // The connection has handled `hello`, `ready` and `pong`.
     }
   }
 

@@ -1,6 +1,7 @@
 import type { Acknowledgement, Client } from './client.ts'
 import { deferred } from './deferred.ts'
 import { ConnectionStoppedError } from './errors.ts'
+import { hasEnded } from './queued.ts'
 
 /** A message or change that the node of a site keeps until its line to the facility is back. */
 export interface Waiting {
@@ -24,8 +25,9 @@ export async function handOver(
   onRefused: (error: Error) => void = () => {},
 ): Promise<Acknowledgement | Waiting> {
   const waits = deferred<Waiting>()
-  const off = client.on('pending', ({ id: of, from, channel, at, refused }) => {
-    if (of === id && from === client.person?.id && refused !== true)
+  const off = client.on('pending', (frame) => {
+    const { channel, at } = frame
+    if (frame.id === id && frame.from === client.person?.id && !hasEnded(frame))
       waits.resolve({ id, channel, at, pending: true })
   })
   const stored = submit(id).finally(off)

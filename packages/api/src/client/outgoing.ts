@@ -24,7 +24,8 @@ export function messageFrame(
     id,
     body,
     ...(priority === undefined ? {} : { priority }),
-    ...(reply === undefined ? {} : { reply }),
+    ...(typeof reply === 'number' && { reply }),
+    ...(typeof reply === 'object' && { queued: { from: reply.from, id: reply.id } }),
     ...(files === undefined ? {} : { files: [...files] }),
   }
 }

@@ -202,6 +202,8 @@ export type ServerFrame =
       t: 'pending'
       /** The facility has refused it: it waits no more. */
       refused?: true
+      /** The core has applied an operation that stores no entry, such as a pin. */
+      applied?: true
       /** The site has opened the sender's session by itself: home takes the entry by the signature of their device alone. */
       sign?: true
       kind: OperationKind

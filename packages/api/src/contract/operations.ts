@@ -54,6 +54,8 @@ export interface OperationRule {
   isIndexed: boolean
   /** Whether it replaces the text of its target. */
   revises: boolean
+  /** Whether its author cancels a queued message with it; see edge/outbox/withdrawals.ts. */
+  withdraws?: true
   /**
    * Plain text for an operation without a text of its own. An entry stores it, so its wording must never change.
    * @param target such as "message 3"
@@ -105,6 +107,7 @@ export const operations = {
     isUnread: false,
     isIndexed: true,
     revises: true,
+    withdraws: true,
   },
   pin: {
     schema: z.object({ t: z.literal('pin'), ...onMessage, pinned: z.boolean() }),

@@ -333,6 +333,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'messages.page',
   'messages.search',
   'messages.marks',
+  'messages.pin',
   'messages.setAside',
   'devices.mine',
   'overview.status',

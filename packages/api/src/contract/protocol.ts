@@ -21,5 +21,8 @@ export type EntryKind = (typeof entryKinds)[number]
 export const operationKinds = [...entryKinds, 'pin'] as const
 export type OperationKind = (typeof operationKinds)[number]
 
+/** The error message for a queued message that its author withdrew, and for the operations on it. */
+export const withdrawnText = 'The message was withdrawn by its author.'
+
 /** Whether an entry only changes an earlier one: nobody has to read it. */
 export const isChange = (kind: OperationKind): boolean => kind !== 'text' && kind !== 'notice'

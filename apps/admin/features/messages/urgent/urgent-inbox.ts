@@ -87,7 +87,8 @@ export class UrgentInbox {
       }),
       client.on('pending', (entry) => {
         if (entry.refused === true) this.#known.get(entry.channel)?.delete(messageKey(entry))
-        else this.#add(entry, null)
+        else if (entry.kind === 'text') this.#add(entry, null)
+        else this.#revise(entry)
         this.#refresh()
       }),
       client.on('gap', ({ channel }) => {
@@ -130,9 +131,15 @@ export class UrgentInbox {
 
   /** @returns whether the entry may have changed the messages */
   #receive(entry: Entry): boolean {
-    if (entry.kind === 'text') return this.#add(entry, entry.seq)
+    return entry.kind === 'text' ? this.#add(entry, entry.seq) : this.#revise(entry)
+  }
+
+  #revise(entry: Entry | WaitingMessage): boolean {
     const known = this.#known.get(entry.channel)
-    const target = [...(known?.values() ?? [])].find(({ seq }) => seq === entry.target)
+    const queued = 'queued' in entry && entry.queued && messageKey({ ...entry, ...entry.queued })
+    const target = [...(known?.values() ?? [])].find(({ key, seq }) =>
+      queued ? key === queued : seq === entry.target,
+    )
     if (target === undefined) return false
     if (entry.kind === 'delete') known?.delete(target.key)
     if (entry.kind === 'edit') known?.set(target.key, { ...target, body: entry.body })

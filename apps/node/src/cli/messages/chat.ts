@@ -11,6 +11,7 @@ import type { Acknowledgement, Client } from '@holdfast/api/client'
 import type { Api } from '@holdfast/api/client/api'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import type { PresenceState } from '@holdfast/api/contract/frames'
 import type { Command } from 'commander'
 import { integer } from '../arguments.ts'
@@ -27,6 +28,7 @@ import {
   type ShownEntry,
   tellOfConnection,
 } from './conversation.ts'
+import { findMessage, messageArgument } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 interface ChatFlags extends RemoteFlags {
@@ -49,6 +51,7 @@ const help = [
   '/urgent TEXT      send an urgent message',
   '/who              show who is online',
   '/quit             exit (or press Ctrl-D)',
+  'For a queued message, use its ID as SEQ.',
 ]
 
 export function chatCommand(): Command {
@@ -179,7 +182,8 @@ class ChatRoom {
     const command = /^\/(\w+)\s*([\s\S]*)$/.exec(text)
     if (!command) return this.#send(line)
     const [, name, rest = ''] = command
-    const [seq, words] = splitSeq(rest)
+    const [, typed = '', words = ''] = /^(\S*)\s*([\s\S]*)$/.exec(rest) ?? []
+    const find = () => findMessage(this.#client, this.#waiting, this.#channel, messageArgument(typed))
     switch (name) {
       case 'help':
         for (const row of help) this.#tell(row)
@@ -191,17 +195,21 @@ class ChatRoom {
       case 'urgent':
         return this.#send(rest, { priority: 'urgent' })
       case 'reply':
-        return this.#send(words, { reply: seq })
-      case 'edit':
-        return this.#submit((id) => this.#client.edit(this.#channel, seq, words, { id }))
-      case 'delete':
-        return this.#submit((id) => this.#client.delete(this.#channel, seq, { id }))
+        return this.#send(words, { reply: await find() })
+      case 'edit': {
+        const message = await find()
+        return this.#submit((id) => this.#client.edit(this.#channel, message, words, { id }))
+      }
+      case 'delete': {
+        const message = await find()
+        return this.#submit((id) => this.#client.delete(this.#channel, message, { id }))
+      }
       default:
         this.#tell(`Unknown command /${name}. /help lists the commands.`)
     }
   }
 
-  #send(body: string, options: { reply?: number; priority?: 'urgent' } = {}): Promise<void> {
+  #send(body: string, options: { reply?: MessageRef; priority?: 'urgent' } = {}): Promise<void> {
     return this.#submit((id) => this.#client.send(this.#channel, body, { ...options, id }))
   }
 
@@ -278,9 +286,4 @@ class ChatRoom {
     print(text)
     if (process.stdout.isTTY) this.#lines.prompt(true)
   }
-}
-
-function splitSeq(text: string): [number, string] {
-  const match = /^(\d{1,10})\s*([\s\S]*)$/.exec(text)
-  return match ? [Number(match[1]), match[2] ?? ''] : [Number.NaN, text]
 }

@@ -5,15 +5,19 @@ import type { Api } from '@holdfast/api/client/api'
 import { MissingEntryError } from '@holdfast/api/client/errors'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-text'
+import type { QueuedTarget } from '@holdfast/api/contract/operations'
 import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { CommandError } from '../errors.ts'
 import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { allRows } from '../resolve.ts'
+import { findMessage, type TypedMessage } from './message-argument.ts'
+import { WaitingEntries } from './waiting-entries.ts'
 
 /** As the command line names a channel: `name`, or `@person` for a direct one. */
 const nameOf = ({ name, peer }: ChannelState): string | null => name ?? (peer ? `@${peer.name}` : null)
@@ -88,7 +92,7 @@ export function demandStore({ home }: Pick<Client, 'home'>, { withFiles = false 
 }
 
 /** How long a command waits for the node to store an edit or a deletion. */
-const changeTimeoutMs = 30_000
+export const changeTimeoutMs = 30_000
 
 export interface ChangeFlags extends RemoteFlags {
   id?: string
@@ -96,18 +100,27 @@ export interface ChangeFlags extends RemoteFlags {
 
 /** Changes a message of a channel, and says what became of that. */
 export async function change(
-  reference: string,
+  { reference, typed }: { reference: string; typed: TypedMessage },
   flags: ChangeFlags,
-  make: (client: Client, channel: string, options: ChangeOptions) => Promise<Acknowledgement>,
+  make: (
+    client: Client,
+    channel: string,
+    message: MessageRef,
+    options: ChangeOptions,
+  ) => Promise<Acknowledgement>,
 ): Promise<void> {
   await using remote = await openRemote(flags)
-  const client = await remote.connect({ follow: () => false })
+  const waiting = new WaitingEntries()
+  const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
   demandStore(client)
   const channel = await channelId(client, remote.api, reference)
+  const message = await findMessage(client, waiting, channel, typed)
   const signal = AbortSignal.timeout(changeTimeoutMs)
-  const submit = (id: string) => make(client, channel, { id, signal })
+  const submit = (id: string) => make(client, channel, message, { id, signal })
   await submitAndTell(client, submit, flags)
 }
+
+export const queuedText = 'Queued at this site. It will be sent as soon as the link allows.'
 
 /** Hands over a message or change, and prints its sequence, or that it waits at the node of a site. */
 export async function submitAndTell(
@@ -119,7 +132,7 @@ export async function submitAndTell(
   const done = await handOver(client, id ?? createMessageIds()(), submit)
   if (json) return printJson(done)
   if (!('pending' in done)) return print(String(done.seq))
-  print('Queued at this site. It will be sent as soon as the link allows.')
+  print(queuedText)
   const { home } = client
   // This one is there, although the node may not have said so yet.
   if (home?.isConnected === false)
@@ -213,7 +226,11 @@ const doubt = ({ lostNode }: Pick<Entry, 'lostNode'>): string =>
     : `${nextLine}${red(`sent through ${lostNode} after it was lost; the author cannot be verified`)}`
 
 /** Without a sequence it waits at the node of a site. */
-export type ShownEntry = Omit<Entry, 'seq' | 'kind'> & { seq?: number; kind: OperationKind }
+export type ShownEntry = Omit<Entry, 'seq' | 'kind'> & {
+  seq?: number
+  kind: OperationKind
+  queued?: QueuedTarget
+}
 
 /** One entry as a line of text, with a line more for each file. */
 export const entryLine = (entry: ShownEntry, name: string): string => lineOf(entry, name) + doubt(entry)
@@ -226,15 +243,17 @@ export const entryJson = (entry: ShownEntry, fromName: string) => ({
 })
 
 function lineOf(entry: ShownEntry, name: string): string {
-  const waits = entry.seq === undefined ? ` ${dim('(queued)')}` : ''
+  const waits =
+    entry.seq === undefined ? ` ${dim(entry.kind === 'text' ? `(queued ${entry.id})` : '(queued)')}` : ''
+  const target = entry.queued?.id ?? entry.target
   const head = `${dim(`${String(entry.seq ?? '').padStart(5)}  ${dateTime(entry.at)}`)}  ${bold(name)}${waits}`
   const urgent = entry.priority && entry.priority !== 'normal' ? `${red(`[${entry.priority}]`)} ` : ''
   const body = entry.body.replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
-  if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${entry.target ?? ''}`)}`
+  if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
-  if (entry.kind === 'edit') return `${head}  ${dim(`edited message ${entry.target ?? ''} to:`)} ${body}`
+  if (entry.kind === 'edit') return `${head}  ${dim(`edited message ${target ?? ''} to:`)} ${body}`
   if (entry.kind !== 'text') return `${head}  ${dim(body)}`
-  const reply = entry.target === undefined ? '' : `${dim(`(reply to ${entry.target})`)} `
+  const reply = target === undefined ? '' : `${dim(`(reply to ${target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
   return `${head}  ${urgent}${reply}${body}${written}`
 }

@@ -7,7 +7,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
-import { integer, oneOf, sequence } from '../arguments.ts'
+import { integer, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -16,11 +16,13 @@ import { readStdin } from '../secrets.ts'
 import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
+import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
+import { WaitingEntries } from './waiting-entries.ts'
 
 interface SendFlags extends RemoteFlags {
   id?: string
   priority?: Priority
-  reply?: number
+  reply?: TypedMessage
   file?: string[]
   timeout?: number
 }
@@ -35,7 +37,11 @@ export function sendCommand(): Command {
     .option('--file <path...>', 'files to attach')
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--priority <priority>', priorities.join(', '), oneOf(priorities))
-    .option('--reply <seq>', 'sequence number of the message to reply to', sequence)
+    .option(
+      '--reply <seq>',
+      'sequence number of the message to reply to, or ID of a queued message',
+      messageArgument,
+    )
     .option(
       '--timeout <seconds>',
       `time to wait for the acknowledgement; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
@@ -63,10 +69,12 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   for (const path of paths) bytes += (await readableFile(path)).size
   const seconds = paths.length > 0 ? timeoutSeconds.files + Math.ceil(bytes / 1024 ** 2) : timeoutSeconds.text
   await using remote = await openRemote(flags)
-  const client = await remote.connect({ follow: () => false })
+  const waiting = new WaitingEntries()
+  const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
   demandStore(client, { withFiles: paths.length > 0 })
-  const { priority, reply } = flags
+  const { priority } = flags
   const to = await channelId(client, remote.api, channel)
+  const reply = flags.reply === undefined ? undefined : await findMessage(client, waiting, to, flags.reply)
   if (channel.startsWith('@')) await tellOfSuspension(remote.api, channel)
   const files: string[] = []
   const withdraw = () => Promise.allSettled(files.map((id) => remote.api.files.remove.mutate({ id })))

@@ -1,7 +1,7 @@
 import type { Client, ClientEvents } from '@holdfast/api/client'
 
 /** An entry that waits at a site whose line is cut: it has no sequence yet. */
-export type WaitingEntry = Omit<ClientEvents['pending'], 't' | 'refused' | 'sign'>
+export type WaitingEntry = Omit<ClientEvents['pending'], 't' | 'refused' | 'applied' | 'sign'>
 type Show = (entry: WaitingEntry) => Promise<void>
 
 /** What waits at a site, shown behind what is stored: each once, though the node names it to every connection. */
@@ -12,9 +12,9 @@ export class WaitingEntries {
 
   /** From the beginning of the connection: what waits is told first. */
   hear(client: Pick<Client, 'on'>): void {
-    client.on('pending', ({ t: _, refused, sign: __, ...entry }) => {
+    client.on('pending', ({ t: _, refused, applied, sign: __, ...entry }) => {
       const key = keyOf(entry)
-      if (refused === true) this.#entries.delete(key)
+      if (refused || applied) this.#entries.delete(key)
       else if (!this.#entries.has(key)) this.#entries.set(key, { entry, shown: null })
       void this.#showAll()
     })
@@ -24,6 +24,11 @@ export class WaitingEntries {
   begin(channel: string, show: Show): Promise<unknown> {
     this.#begun ??= { channel, show }
     return this.#showAll()
+  }
+
+  /** The operations that this connection has seen queued in a channel, in order. */
+  of(channel: string): WaitingEntry[] {
+    return [...this.#entries.values()].map(({ entry }) => entry).filter((entry) => entry.channel === channel)
   }
 
   /** Resolves when an own one was shown. */

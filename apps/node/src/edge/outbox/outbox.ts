@@ -46,7 +46,7 @@ export interface Signed {
   proof: string
 }
 /** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
-export type Kept = 'new' | 'known' | { seq: number; at: number }
+export type Kept = 'new' | 'known' | { seq: number; at: number } | { refused: string }
 
 export type NewEntry = Omit<QueuedWrite, 'n' | 'proof' | 'urgentBy'> & {
   clientId: string

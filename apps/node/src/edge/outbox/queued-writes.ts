@@ -1,4 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { ruleOf } from '@holdfast/api/contract/operations'
+import { withdrawnText } from '@holdfast/api/contract/protocol'
 import type { Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -190,13 +192,17 @@ export class QueuedWrites {
       const each = kept[i]
       if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass('channels', entry.channelNo)
       if (each !== 'new') this.#count(entry.personNo, entry.channelNo, -1)
-      if (typeof each === 'object') settle(null, { seq: each.seq, duplicate: true }, each.at)
-      else settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
+      if (typeof each !== 'object') settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
+      else if ('refused' in each) settle(new HoldfastError('conflict', each.refused), null, at)
+      else settle(null, { seq: each.seq, duplicate: true }, each.at)
     }
     tell(
       all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => pendingOf(entry, at)),
       clock.now(),
     )
+    for (const { entry } of all)
+      if (entry.queued && ruleOf(entry.name).withdraws)
+        await this.#withdraw(entry).catch((error) => onFailure(...failureOf(error)))
     // Who is over their share must not make everybody's pass begin again and again.
     if (isLive() && all.some(({ entry }) => this.#hasShare(entry))) void this.replay()
   }
@@ -340,6 +346,11 @@ export class QueuedWrites {
         resolve([n, ...said] as Answer)
       })
     })
+  }
+
+  async #withdraw(deletion: Operation): Promise<void> {
+    const cancelled = await this.#o.store.ask('withdraw', deletion)
+    await this.decide(cancelled.map((n) => [n, 'conflict', withdrawnText, null]))
   }
 
   #count(personNo: number, channelNo: number, more: number): void {

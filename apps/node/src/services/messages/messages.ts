@@ -16,6 +16,7 @@ import type {
   SetAsideView,
 } from '@holdfast/api/contract/messages'
 import { priorities } from '@holdfast/api/contract/names'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Home } from '../../data/standing.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -45,7 +46,7 @@ interface MessagesOptions {
   proposer: Proposer
   db: Database.Database
   /** Of an edge node, where messages wait that are in no index yet. */
-  home: Pick<Home, 'pending'> | null
+  home: Pick<Home, 'pending' | 'offline'> | null
 }
 
 interface SetAsideRow {
@@ -192,9 +193,16 @@ export class MessagesService {
   }
 
   async pin(value: MessagePin, caller: Caller): Promise<void> {
-    const { conversations, proposer } = this.options
+    const { conversations, proposer, home } = this.options
     conversations.admit('pin', value.channel, this.personNo(caller))
-    await proposer.propose('message.pin', callerActor(caller), value)
+    if (home === null) return void (await proposer.propose('message.pin', callerActor(caller), value))
+    // An edge node answers this call only during an outage.
+    if (home.offline.has(caller.sessionId))
+      throw new HoldfastError(
+        'forbidden',
+        'A session opened during an outage must sign its writes. Pin in the browser, or with "holdfast pin".',
+      )
+    await this.perform({ t: 'pin', id: newId('m'), ...value }, caller)
   }
 
   async setAside(caller: Caller): Promise<SetAsideView[]> {
@@ -250,6 +258,10 @@ export class MessagesService {
   }
 
   private send(message: OutgoingMessage, caller: Caller): Promise<Stored & { at: number }> {
+    return this.perform({ ...message, t: 'send', files: message.files && [...message.files] }, caller)
+  }
+
+  private perform(frame: OperationFrame, caller: Caller): Promise<Stored & { at: number }> {
     const by = {
       personNo: this.personNo(caller),
       personId: caller.personId,
@@ -259,7 +271,7 @@ export class MessagesService {
       edge: this.options.directory.edgeOf(caller.remote)?.no,
     }
     return new Promise((resolve, reject) => {
-      this.options.conversations.send(by, message, (error, stored, at) =>
+      this.options.conversations.perform(by, frame, (error, stored, at) =>
         error === null ? resolve({ ...stored, at }) : reject(error),
       )
     })

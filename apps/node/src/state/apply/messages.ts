@@ -114,6 +114,17 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
   return stored
 }
 
+/** Deletes a message that never left its edge node. The tombstone occupies its ID, so that the sender's client cannot store it by resending. */
+export function applyWithdrawal(applying: Applying, operation: Operation, by: Participant): Stored {
+  const { channelNo, personNo, clientId, queued, edge } = operation
+  const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'delete' })
+  if (earlier) return earlier
+  const empty = { priority: 0, target: null, stored: '', body: '', files: null }
+  const { seq } = append(applying, { ...by, ...empty, clientId: queued?.id ?? '', kind: 'text', edge })
+  const row = { ...empty, key: messageKey(channelNo, seq), sender: personNo, kind: 0, revision: null }
+  return applyDelete(applying, operation, { ...by, row })
+}
+
 export const applyPin: OnMessage = (applying, { data }, { channel, person, row }) => {
   const seq = seqOf(row.key)
   setPin(applying, { channel, seq, pinned: data?.pinned === true }, actorOf(person))

@@ -1,12 +1,19 @@
 /** Applies an operation: the checks that all kinds share, then the handler of its kind. */
-import { kindNumber, type OperationName, operations } from '@holdfast/api/contract/operations'
+import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
 import { type Applying, refuse } from '../applying.ts'
 import { admit, type Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
 import { type Stored, storedBefore } from './entries.ts'
-import { applyDelete, applyEdit, applyMessage, applyPin, type OnMessage } from './messages.ts'
+import {
+  applyDelete,
+  applyEdit,
+  applyMessage,
+  applyPin,
+  applyWithdrawal,
+  type OnMessage,
+} from './messages.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
 
@@ -25,17 +32,18 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
     refuse('forbidden', 'The edge node that forwarded this message was removed.')
   const { permission } = operations[name]
   const by = admit(permission, directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo))
-  return handlers[name](applying, queued === undefined ? operation : resolved(applying, operation), by)
-}
-
-/** Gives a target that was queued its sequence. A reply to a message that was never stored becomes an ordinary message. */
-function resolved(applying: Applying, operation: Operation): Operation {
-  const { name, channelNo, queued } = operation
-  const sender = applying.directory.people.get(queued?.from ?? '')?.no ?? 0
+  if (queued === undefined) return handlers[name](applying, operation, by)
+  const sender = directory.people.get(queued.from)?.no ?? 0
   const sql = 'SELECT key FROM message WHERE sender = ? AND clientId = ?'
-  const key = applying.get<{ key: number }>(sql, sender, queued?.id)?.key
-  if (key !== undefined && channelNoOf(key) === channelNo) return { ...operation, target: seqOf(key) }
-  if (operations[name].target === null) return { ...operation, target: null }
+  const key = applying.get<{ key: number }>(sql, sender, queued.id)?.key
+  if (key !== undefined && channelNoOf(key) === channelNo)
+    return handlers[name](applying, { ...operation, target: seqOf(key) }, by)
+  const { target, withdraws } = ruleOf(name)
+  // A reply to a message that was never stored becomes an ordinary message.
+  if (target === null) return handlers[name](applying, { ...operation, target: null }, by)
+  const isOwn = sender === personNo && queued.id !== operation.clientId
+  if (withdraws && isOwn && key === undefined && operation.writtenAt !== undefined)
+    return applyWithdrawal(applying, operation, by)
   return refuse('not-found', 'The queued message that this refers to was not delivered.')
 }
 
