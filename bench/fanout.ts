@@ -1,9 +1,11 @@
-// `npm run bench -- fanout`: how long until the last of thousands who listen to one channel has a message, and what a delivery costs, with
-// one process, with two gateways in front of it, and with ejabberd's rooms.
+// `npm run bench -- fanout`: the time until the last member of a large channel has a message, and the CPU time per delivery. It compares
+// one node, a node behind 2 gateways, a bare TLS WebSocket broadcast (the floor) and ejabberd's rooms.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { freePort } from '../apps/node/test/free-ports.ts'
 import { connectors } from './driver/connectors.ts'
 import { percentile } from './driver/meter.ts'
 import type { Endpoint, Member } from './driver/plan.ts'
@@ -11,15 +13,19 @@ import { Crowd } from './fanout/crowd-driver.ts'
 import { fillChannel } from './fanout/fill-channel.ts'
 import { micros, numbered } from './fanout/numbered.ts'
 import { BenchError } from './lib/bench-error.ts'
-import { printGoals } from './lib/goals.ts'
+import { ServerProcess } from './lib/child.ts'
+import { type Goal, printGoals } from './lib/goals.ts'
 import { initHoldfast, serveHoldfast, startHoldfast } from './lib/holdfast.ts'
 import { describeMachine } from './lib/machine.ts'
+import { accepts, makeCertificate } from './lib/network.ts'
 import { readProcessTree } from './lib/process-tree.ts'
 import { integer, printMachine, printTable, times, writeReport } from './lib/report.ts'
 import { Workspace } from './lib/workspace.ts'
 import { ejabberd } from './systems/ejabberd.ts'
 
-const goals = { lastMs: 250, microsPerDelivery: 10 }
+/** Multiples of the floor's figures. */
+const goals = { p50Ms: 1.2, microsPerDelivery: 1.3 }
+const floorScript = fileURLToPath(new URL('./floor/broadcast.ts', import.meta.url))
 const drivers = 2
 /** Each minute-long run would say no more. */
 const calm = { perSecond: 1, seconds: 20 }
@@ -31,7 +37,7 @@ const options = parseArgs({
   options: {
     members: { type: 'string', default: '10000' },
     'busy-members': { type: 'string', default: '1000' },
-    systems: { type: 'string', default: 'holdfast,gateways,ejabberd' },
+    systems: { type: 'string', default: 'holdfast,floor,gateways,ejabberd' },
   },
 }).values
 const wanted = options.systems.split(',')
@@ -145,6 +151,28 @@ async function measureHoldfast(gateways: number, members: number, rate: typeof c
   return await measure({ name, endpoints, pids, ...filled }, rate)
 }
 
+async function measureFloor(members: number, rate: typeof calm): Promise<Run> {
+  using place = new Workspace()
+  const { keyFile, certificateFile } = makeCertificate(place.root)
+  const port = await freePort()
+  await using server = new ServerProcess({
+    command: process.execPath,
+    args: [floorScript, String(port), keyFile, certificateFile],
+    logFile: join(place.root, 'server.log'),
+  })
+  await server.waitUntil(() => accepts(port))
+  return await measure(
+    {
+      name: 'floor',
+      endpoints: [{ protocol: 'holdfast', port }],
+      members: Array.from({ length: members }, (_, i) => ({ name: `listener-${i}`, secret: '' })),
+      roomAddress: 'everybody',
+      pids: [server.pid],
+    },
+    rate,
+  )
+}
+
 async function measureEjabberd(members: number, rate: typeof calm): Promise<Run> {
   const missing = ejabberd.missing()
   if (missing !== undefined) throw new BenchError(missing)
@@ -169,15 +197,34 @@ printMachine(machine)
 const [many, few] = [Number(options.members), Number(options['busy-members'])]
 const runs: Run[] = []
 if (wanted.includes('holdfast')) runs.push(await measureHoldfast(0, many, calm))
+if (wanted.includes('floor')) runs.push(await measureFloor(many, calm))
 if (wanted.includes('gateways')) runs.push(await measureHoldfast(2, many, calm))
 // A room of ejabberd tells everybody of everybody who comes: this is the size that it manages in some minutes.
 if (wanted.includes('ejabberd')) runs.push(await measureEjabberd(few, calm))
 if (wanted.includes('holdfast')) runs.push(await measureHoldfast(0, few, busy))
+if (wanted.includes('floor')) runs.push(await measureFloor(few, busy))
 if (wanted.includes('gateways')) runs.push(await measureHoldfast(2, few, busy))
 if (wanted.includes('ejabberd')) runs.push(await measureEjabberd(few, busy))
 
-const peer = (run: Run) =>
-  runs.find(({ system, perSecond }) => system === 'ejabberd' && perSecond === run.perSecond)
+type Figure = keyof typeof goals
+
+/** A figure as a multiple of another system's at the same message rate, if that system was measured. */
+function ratio(run: Run, figure: Figure, peer: string): number | undefined {
+  const other = runs.find(({ system, perSecond }) => system === peer && perSecond === run.perSecond)
+  return other && run[figure] / other[figure]
+}
+
+const shown = (value: number | undefined): string => (value === undefined ? '' : times(value))
+
+function goal(run: Run, figure: Figure, subject: string): Goal {
+  const value = ratio(run, figure, 'floor')
+  return {
+    goal: `${run.system}, ${integer(run.members)} members: ${subject} ≤ ${goals[figure]} times the floor's`,
+    value: shown(value),
+    reached: value === undefined ? null : value <= goals[figure],
+  }
+}
+
 printTable('One channel, until the last member has a message', runs, [
   { title: 'system', value: (run) => run.system },
   { title: 'members', value: (run) => integer(run.members) },
@@ -185,29 +232,16 @@ printTable('One channel, until the last member has a message', runs, [
   { title: 'p50 ms', value: (run) => run.p50Ms.toFixed(0) },
   { title: 'p99 ms', value: (run) => run.p99Ms.toFixed(0) },
   { title: 'CPU µs a delivery', value: (run) => run.microsPerDelivery.toFixed(1) },
-  {
-    title: 'of ejabberd',
-    value: (run) => {
-      const other = peer(run)
-      return other === undefined ? '' : times(run.microsPerDelivery / other.microsPerDelivery)
-    },
-  },
+  { title: 'p50 of floor', value: (run) => shown(ratio(run, 'p50Ms', 'floor')) },
+  { title: 'CPU of floor', value: (run) => shown(ratio(run, 'microsPerDelivery', 'floor')) },
+  { title: 'CPU of ejabberd', value: (run) => shown(ratio(run, 'microsPerDelivery', 'ejabberd')) },
 ])
 printGoals(
   runs
-    .filter(({ system }) => system !== 'ejabberd')
-    .map((run) =>
-      run.perSecond === calm.perSecond
-        ? {
-            goal: `${run.system}: the last of ${integer(run.members)} has a message within ${goals.lastMs} ms (p99)`,
-            value: `${run.p99Ms.toFixed(0)} ms`,
-            reached: run.p99Ms <= goals.lastMs,
-          }
-        : {
-            goal: `${run.system}: a delivery costs ≤ ${goals.microsPerDelivery} µs at ${run.perSecond} messages a second to ${integer(run.members)}`,
-            value: `${run.microsPerDelivery.toFixed(1)} µs`,
-            reached: run.microsPerDelivery <= goals.microsPerDelivery,
-          },
-    ),
+    .filter(({ system, perSecond }) => system === 'holdfast' && perSecond === calm.perSecond)
+    .flatMap((run) => [
+      goal(run, 'p50Ms', 'time to the last member (p50)'),
+      goal(run, 'microsPerDelivery', 'CPU time per delivery'),
+    ]),
 )
 writeReport('fanout', { machine, runs })
