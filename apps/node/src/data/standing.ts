@@ -7,7 +7,7 @@ import type { Clock } from '../platform/clock.ts'
 import type { Holds } from './holds.ts'
 
 /** Home, as an edge node knows it. */
-export type Home = Pick<EdgeLog, 'find' | 'hourBytes' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
+export type Home = Pick<EdgeLog, 'find' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
 
 /** What people are told of the line home. */
 export function homeLine({ isLive, since, waiting, refused, signInUntil }: LinkState): HomeLine {

@@ -13,7 +13,7 @@ import type { SessionPayload } from '../state/apply/session-payload.ts'
 import { type Command, commandTypes } from '../state/commands.ts'
 import type { Effect, PendingEffect } from '../state/effects.ts'
 import type { MarkRow } from '../state/mark-row.ts'
-import { decodeOperation, type Operation } from '../state/operations/codec.ts'
+import { decodeOperation, isUrgent, type Operation } from '../state/operations/codec.ts'
 import { CourierFrames } from './courier/courier-frames.ts'
 import type { EdgeThreadCalls } from './edge-thread-calls.ts'
 import { CoreLink, type CoreLinkOptions } from './link/core-link.ts'
@@ -27,9 +27,14 @@ import {
   type StateFrame,
 } from './link/protocol.ts'
 import type { Signed } from './outbox/outbox.ts'
-import { type Answered, failureOf, QueuedWrites, type Waited } from './outbox/queued-writes.ts'
+import {
+  type Answered,
+  failureOf,
+  QueuedWrites,
+  type Waited,
+  type WriteQuota,
+} from './outbox/queued-writes.ts'
 import { unreturnedText } from './outbox/undelivered-file.ts'
-import { countFilesOfEdits, type EntryShares } from './outbox/write-quota.ts'
 import { WriteRouter } from './outbox/write-router.ts'
 import { DelegatedCredentials } from './sessions/delegated-credentials.ts'
 import { OfflineSessions } from './sessions/offline-sessions.ts'
@@ -45,7 +50,9 @@ export interface EdgeLogOptions
   keepsEntries: boolean
   /** The lease for offline sign-in. */
   leaseMs: () => number
-  shares: EntryShares
+  quota: WriteQuota
+  /** Resolves when the core may be asked about an unknown token from this address. @throws HoldfastError `rate-limited` */
+  admitLookup: (remote: string) => Promise<Disposable>
   clock: FacilityTime
   logger: Logger
   /** The line to home was cut, or is back. */
@@ -104,7 +111,7 @@ export class EdgeLog implements Log {
 
   constructor(options: EdgeLogOptions) {
     this.#o = options
-    const { databaseFile, outboxFile, edgeId, logger, clock, shares } = options
+    const { databaseFile, outboxFile, edgeId, logger, clock, quota } = options
     this.#store = new ThreadCalls({
       url: threadUrl('edge-thread', import.meta.url),
       name: 'holdfast-follow',
@@ -121,15 +128,13 @@ export class EdgeLog implements Log {
       onRenewed: options.onLine,
       ask: (frame) => this.#ask(frame),
     })
+    const isTextUsedUp = () => this.#line.usage.isUsedUp('text')
+    const link = { clock, quota, isTextUsedUp, isLive: () => this.#isLive }
     this.#waiting = new QueuedWrites({
+      ...link,
       store: this.#store,
-      clock,
       logger,
       onFailure: options.onFailure,
-      isLive: () => this.#isLive,
-      shares,
-      hourBytes: () => this.hourBytes,
-      isTextUsedUp: () => this.#line.usage.isUsedUp('text'),
       voicesOf: (personNo) => this.#credentials.of(personNo),
       say: (entry, waited, answered) => this.#say(entry, waited, answered),
       tell,
@@ -151,11 +156,8 @@ export class EdgeLog implements Log {
       onRefused: (reason) => this.#refuse(reason),
     })
     this.#new = new WriteRouter({
+      ...link,
       waiting: options.keepsEntries ? this.#waiting : null,
-      shares,
-      usage: this.#line.usage,
-      clock,
-      isLive: () => this.#isLive,
       closed: () => this.#closed(),
       say: (entry, answered) => this.#say(entry, null, answered),
       whenSilent: (onSilence) => this.whenSilent(onSilence),
@@ -173,8 +175,8 @@ export class EdgeLog implements Log {
     }
   }
 
-  /** Bytes of text that the line may carry in an hour; null: it has no bound. */
-  get hourBytes(): number | null {
+  /** The link's hourly text cap; null: it has none. */
+  get textCapBytes(): number | null {
     return this.#line.usage.allowedBytes('text')
   }
 
@@ -195,7 +197,7 @@ export class EdgeLog implements Log {
     this.#line.start()
     this.#watch = setInterval(() => {
       void this.offline.checkLease()
-      // What had to wait for the next hour, or for the share of its writer.
+      // Entries that waited for the hourly cap or their author's quota.
       if (this.#isLive) void this.#replay()
     }, watchMs)
     // The index is 0 also while all records come again.
@@ -269,7 +271,9 @@ export class EdgeLog implements Log {
   }
 
   /** Asks for the session of a token that was shown here. @returns whether home has answered */
-  async find(tokenHash: string): Promise<boolean> {
+  async find(tokenHash: string, remote = ''): Promise<boolean> {
+    if (!this.#isLive) return false
+    using _slot = await this.#o.admitLookup(remote)
     const answer = await this.#ask((n) => ({ t: 'show', n, tokenHash, proof: null, nonce: '' }))
     return answer !== null && !(isRefusal(answer) && (isTransient(answer[1]) || answer[1] === 'disk-full'))
   }
@@ -324,6 +328,8 @@ export class EdgeLog implements Log {
 
   #say(entry: Operation, waited: Waited | null, answered: Answered): void {
     this.#show(entry.personNo)
+    if (this.textCapBytes !== null && !isUrgent(entry))
+      this.#o.quota.charge(entry.personNo, Buffer.byteLength(JSON.stringify([entry, waited])))
     const n = this.#question(answered)
     this.#line.said.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
   }
@@ -354,7 +360,6 @@ export class EdgeLog implements Log {
     const { clock } = this.#o
     const line = this.#lineNo
     this.#parts.push(frame)
-    if (this.#isLive) countFilesOfEdits(this.#o.shares, frame)
     if (frame.index === undefined) return
     const frames = this.#parts
     this.#parts = []

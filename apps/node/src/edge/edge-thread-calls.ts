@@ -3,7 +3,7 @@ import type { MovedMark } from '../state/effects.ts'
 import type { MarkRow } from '../state/mark-row.ts'
 import type { Operation } from '../state/operations/codec.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
-import type { Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
+import type { Batch, Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
 import type { SessionCalls } from './sessions/session-store.ts'
 
@@ -43,11 +43,8 @@ export type EdgeThreadCalls = SessionCalls & {
   openDirect: { question: { payload: DirectPayload; at: number }; answer: string }
   withdraw: { question: Operation; answer: number[] }
   sign: { question: Signed; answer: null }
-  waiting: {
-    question: { after: number; limit: number; isUrgent?: boolean; skipped?: Skipped }
-    answer: QueuedWrite[]
-  }
-  peopleAbove: { question: number; answer: number[] }
+  waiting: { question: { after: number; limit: number }; answer: QueuedWrite[] }
+  nextBatch: { question: { limit: number; skipped: Skipped }; answer: Batch }
   /** The newest entries that have not come back from home either. */
   unstored: { question: number; answer: QueuedWrite[] }
   /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */

@@ -99,9 +99,8 @@ answerCalls<EdgeThreadCalls>({
       outbox.sign(signed)
       return null
     },
-    waiting: ({ after, limit, isUrgent, skipped }) =>
-      isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped),
-    peopleAbove: (bytes) => outbox.peopleAbove(bytes),
+    waiting: ({ after, limit }) => outbox.after(after, limit),
+    nextBatch: ({ limit, skipped }) => outbox.nextBatch(limit, skipped),
     unstored: (limit) =>
       outbox
         .newest(limit)

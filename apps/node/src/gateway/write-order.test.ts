@@ -16,7 +16,7 @@ import type { Gateway } from './gateway.ts'
 import { WriteOrder } from './write-order.ts'
 
 const busy = new HoldfastError('busy', 'Not now.')
-const overShare = new HoldfastError('rate-limited', 'Not in this hour.')
+const overQuota = new HoldfastError('rate-limited', 'Not in this hour.')
 
 /** The outbox of the SDK and the frames of a node, with a wire between them on which each frame moves when it is told to. */
 function clientAndNode({ isGateway }: { isGateway: boolean }) {
@@ -33,9 +33,9 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
       closed: () => null,
       whenSilent: () => () => {},
     },
-    usage: { allowedBytes: () => 1, isUsedUp: () => false },
-    shares: { refusal: (_, isUrgent) => (isBusy && !isUrgent ? overShare : null), takes: () => {} },
-    say: ({ clientId: id }, answered) => answered([0, stored.push(Number(id)), 0]),
+    isTextUsedUp: () => false,
+    quota: { refusal: () => (isBusy ? overQuota : null) },
+    say: ({ clientId }, answered) => answered([0, stored.push(Number(clientId)), 0]),
   })
   const send: Conversations['send'] = (_by, { id, priority }, settled) => {
     if (isGateway)

@@ -16,6 +16,7 @@ import { localPart } from '../services/auth/local-part.ts'
 import { edgeSignIns } from '../services/auth/offline/edge-sign-ins.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
 import { defineNodeFolders } from '../services/backup/targets/node-folder.ts'
+import { LinkQuota } from '../services/budgets/link-quota.ts'
 import { certificatesPart } from '../services/ca/certificates-part.ts'
 import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
@@ -62,10 +63,11 @@ export async function edge(
     outboxFile: folder.outboxFile,
     keepsEntries: !isGateway,
     leaseMs: () => (isGateway ? 0 : offlineLeaseMs(core.directory)),
-    shares: {
-      refusal: (personNo, isUrgent) => shared.lineShares.entryRefusal(idOf(personNo), isUrgent),
-      takes: (personNo, isUrgent, bytes) => shared.lineShares.entryTakes(idOf(personNo), isUrgent, bytes),
+    quota: {
+      refusal: (personNo) => quota.refusal(idOf(personNo)),
+      charge: (personNo, bytes) => quota.charge(idOf(personNo), bytes),
     },
+    admitLookup: (remote) => quota.admitLookup(remote),
     onFailure: host.batchFailed,
     urls: () => [...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls])],
     onLine: () => line.changed(),
@@ -74,13 +76,18 @@ export async function edge(
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
   const shared = sharedServices(core, { config, flags, standing, httpsPort: () => web.port })
   const { parts, gateway } = shared
+  const quota: LinkQuota = new LinkQuota({
+    budgets: shared.budgets,
+    countsAddresses: config.maxConnectionsPerAddress > 0,
+    capBytes: () => log.textCapBytes,
+  })
   const trust = new EdgeTrust(core, log, home)
   shared.nodeCalls.identifyAsEdge(edgeId)
   shareAlerts(shared)
   const line = linePart(shared)
   const requests = new CoreRequests({
     connect: (about, meter) => log.stream(about, meter),
-    shares: shared.lineShares,
+    quota,
     isOpen: () => log.state.isLive,
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),

@@ -13,7 +13,6 @@ import { version } from '../platform/version.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { signInServices } from '../services/auth/sign-in-services.ts'
 import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
-import { LineShares } from '../services/budgets/line-shares.ts'
 import { TypingPeers } from '../services/edges/link/typing-peers.ts'
 import { messageServices } from '../services/messages/message-services.ts'
 import { EdgeCalls } from '../services/nodes/edge-calls.ts'
@@ -50,12 +49,7 @@ export function sharedServices(
   const environment = readEnvironment()
   const parts = new Parts()
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
-  const lineShares = new LineShares({
-    budgets,
-    countsAddresses: config.maxConnectionsPerAddress > 0,
-    hourBytes: () => home?.hourBytes ?? null,
-  })
-  const signIn = signInServices(core, { home, lineShares, openSessions: () => parts.openSessions() })
+  const signIn = signInServices(core, { home, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
@@ -102,7 +96,6 @@ export function sharedServices(
     parts,
     httpsPort,
     budgets,
-    lineShares,
     slices,
     presence,
     overview,

@@ -60,7 +60,7 @@ test('a site limited to one channel keeps its order, loses no edit and gets dire
     const isLimited = by === 'link with a quota'
     const limit = (text: number | null) =>
       core.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text } } })
-    if (isLimited) await limit(500)
+    if (isLimited) await limit(200)
     let [anns, bos] = [await edge.node.connect(ann), await edge.node.connect(bo)]
     const { seq: head } = await bos.say(channel, 'connected')
     edge.line.cut()

@@ -1,10 +1,9 @@
-/** One member does not use up the line of an edge node. These tests count its bytes. */
+/** One user at a site cannot exhaust its link. These tests count its bytes. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
-import { upload } from '../file-client.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
 
@@ -46,13 +45,13 @@ async function startSite() {
   }
   const before = edge.line.bytes
   /** Messages pass both ways, so do calls, and the line has carried little in both directions together. */
-  const expectOthersGoOn = async (budget: string | null, partOfHour = 0.5) => {
+  const expectOthersGoOn = async (budget: string | null) => {
     // It may be `pending` before, when home is slow.
     await annas.say(channel, 'from the site')
     await (await home.connect(ben)).say(channel, 'from home')
     await annas.next('entry', ({ body }) => body === 'from home')
     await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
-    expect(edge.line.bytes - before).toBeLessThan(partOfHour * hourBytes)
+    expect(edge.line.bytes - before).toBeLessThan(hourBytes / 2)
     if (budget) expect(await edge.node.metrics(home.owner)).toMatch(new RegExp(`budget="${budget}"} [1-9]`))
   }
   const cut = async () => {
@@ -71,7 +70,7 @@ const answerTo = (client: RawClient, id: string) =>
     ),
   ).then(({ t }) => t)
 
-test('the calls of the pages for staff fit into a share, and come from home', async () => {
+test('the calls of the pages for staff fit into a quota, and come from the core', async () => {
   await using site = await startSite()
   const { api } = await site.edge.node.signIn(ownerName)
   await Promise.all([
@@ -82,7 +81,7 @@ test('the calls of the pages for staff fit into a share, and come from home', as
   expect(site.edge.node.log).not.toContain('lineCalls')
 })
 
-test('regression: large calls of one member are refused, and she still writes, reads and signs out', async () => {
+test('regression: large calls of one member are refused, and she still sends urgent messages, reads and signs out', async () => {
   await using site = await startSite()
   const { call, channel, hers, edge, mallory } = site
   const post = (length: number) => call('/trpc/messages.post', { channel, text: noise(length) })
@@ -92,7 +91,7 @@ test('regression: large calls of one member are refused, and she still writes, r
   await site.expectOthersGoOn('lineCalls')
   // A body that is refused may be cut.
   expect(new Set(statuses.filter(Boolean))).toEqual(new Set([200, 429]))
-  await hers.say(channel, 'her messages have a share of their own')
+  await hers.say(channel, 'fire', { priority: 'urgent' })
   const api = edge.node.api(mallory.token)
   expect(await api.auth.me.query()).toBeTruthy()
   await api.auth.logout.mutate()
@@ -106,12 +105,11 @@ test('regression: large answers, asked for all at once, do not use up the hour',
   for (let i = 0; i < 4; i++) await atHome.say(archive, 'a'.repeat(30_000))
   const page = () => call('/api/v1/messages.page', { channel: archive })
   await Promise.all(times(30, page))
-  // Home may have cut them all: then this is the first that the edge node refuses.
   expect(await page()).toBe(429)
   await site.expectOthersGoOn('lineCalls')
 })
 
-test('regression: live data ends before the share does, and is then refused', async () => {
+test('regression: live data ends before the quota does, and is then refused', async () => {
   await using site = await startSite()
   const { edge, mallory, call, channel } = site
   const open = () =>
@@ -140,157 +138,66 @@ test('regression: signing in again and again does not use up the hour', async ()
   const statuses = []
   for (let i = 0; i < 50 && statuses.at(-1) !== 429; i++)
     statuses.push(await site.call('/trpc/auth.login', input, null))
-  await site.expectOthersGoOn('lineHour')
+  await site.expectOthersGoOn('allLineHour')
   expect(new Set(statuses)).toEqual(new Set([200, 429]))
 })
 
-test.each([
-  ['messages', 'normal', false, 'lineMessages'],
-  ['urgent messages', 'urgent', false, 'lineUrgent'],
-  ['messages during a cut', 'normal', true, 'lineMessages'],
-])(
-  "regression: one member's %s wait beyond her share, and keep their order",
-  async (_, priority, isCut, budget) => {
+test.each([false, true])(
+  "one member's messages wait beyond her quota in order, and other channels continue (outage: %s)",
+  async (isCut) => {
     await using site = await startSite()
-    const { home, edge, hers, annas, ben, channel } = site
+    const { home, edge, mallory, hers, annas, ben } = site
+    const channel = await home.newChannel([mallory, ben])
+    await hers.next('channel', (frame) => frame.channel.id === channel)
     if (isCut) await site.cut()
     // A short one would fit where a long one before it did not.
     const bodies = times(120, (i) => `m${i} ${noise(i % 2 === 0 ? 14_000 : 10)}`)
-    for (const [i, body] of bodies.entries()) hers.send({ t: 'send', channel, id: `m${i}`, body, priority })
+    for (const [i, body] of bodies.entries()) hers.send({ t: 'send', channel, id: `m${i}`, body })
     expect(await answerTo(hers, 'm119')).toBe('pending')
     if (isCut) {
-      annas.send({ t: 'send', channel, id: 'behind', body: 'behind all of hers' })
+      annas.send({ t: 'send', channel: site.channel, id: 'behind', body: 'behind all of hers' })
       await answerTo(annas, 'behind')
       edge.line.repair()
       await annas.next('ack', ({ id }) => id === 'behind')
     }
-    await eventually('she is over her share', async () => edge.node.log.includes(budget))
-    await site.expectOthersGoOn(budget)
+    await eventually('she is over her quota', async () => edge.node.log.includes('lineCalls'))
+    await site.expectOthersGoOn('lineCalls')
 
     await site.bound(null)
-    await annas.say(channel, 'behind the bound')
+    await annas.say(site.channel, 'behind the bound')
     hers.send({ t: 'send', channel, id: 'last', body: 'm120 last' })
     await hers.next('ack', ({ id }) => id === 'last')
     const stored = (await bodiesAt(home, ben, channel)).map((each) => each.replace(/^\d+ /, ''))
-    expect(stored.filter((body) => /^m\d/.test(body))).toEqual([...bodies, 'm120 last'])
+    expect(stored).toEqual([...bodies, 'm120 last'])
   },
 )
 
-/** A site, and an open channel at home whose past is longer than an hour of the line. */
-async function startSiteWithPast() {
-  await using stack = new AsyncDisposableStack()
-  const site = stack.use(await startSite())
-  const { home, edge, mallory, ben, bens, hers, bound } = site
-  const id = await home.newChannel([ben], 'open')
-  for (let i = 0; i < 25; i++) await bens.say(id, noise(30_000), { priority: i === 20 ? 'urgent' : 'normal' })
-  // The site has heard from home since: that urgent message is old.
-  await site.annas.say(site.channel, 'later')
-  const { join, leave } = edge.node.api(mallory.token).channels
-  const changes = (to: string) =>
-    hers.next('channel', ({ change, channel }) => change === to && channel.id === id)
-  const past = {
-    id,
-    changes,
-    join: () => join.mutate({ id }).then(() => changes('added')),
-    // An edge node that stores both changes before it looks has nothing to tell.
-    leave: () => leave.mutate({ id }).then(() => changes('removed')),
-    /** It gets its part of the hour, and comes whole without a bound. */
-    expectToWait: async () => {
-      await hers.say(id, 'behind the past')
-      await site.expectOthersGoOn(null)
-      await bound(null)
-      await hers.next('entry', ({ body }) => body === 'behind the past')
-      expect(await bodiesAt(edge.node, mallory, id)).toEqual(await bodiesAt(home, mallory, id))
-    },
-  }
-  return Object.assign(stack.move(), { site, past })
-}
-
-test('regression: the past of a channel that a member joins again and again gets a part of the hour', async () => {
-  await using all = await startSiteWithPast()
-  const { site, past } = all
-  for (let i = 0; i < 4; i++) {
-    if (i > 0) await past.leave()
-    await past.join()
-  }
-  await past.expectToWait()
-  expect(await site.home.metrics()).toMatch(/budget="linePast"} [1-9]/)
-})
-
-test('regression: an urgent message from the site does not bring a past', async () => {
-  await using all = await startSiteWithPast()
-  const { site, past } = all
-  await past.join()
-  await site.hers.say(past.id, 'now', { priority: 'urgent' })
-  await site.call('/trpc/messages.post', { channel: past.id, text: 'by a call', priority: 'urgent' })
-  await past.expectToWait()
-})
-
-test.each(['there', 'cut'])(
-  'an urgent message from home brings a past while the line is %s',
-  async (line) => {
-    await using all = await startSiteWithPast()
-    const { site, past } = all
-    const { mallory, bens, hers } = site
-    if (line === 'cut') await site.cut()
-    await mallory.api.channels.join.mutate({ id: past.id })
-    await bens.say(past.id, 'fire', { priority: 'urgent' })
-    site.edge.line.repair()
-    await hers.next('entry', ({ body }) => body === 'fire')
-  },
-)
-
-test('regression: a past that waits does not get the whole hour when the line is back, and home has restarted', async () => {
-  await using all = await startSiteWithPast()
-  const { site, past } = all
-  await past.join()
-  await site.cut()
-  await site.home.restart()
-  site.edge.line.repair()
-  await past.expectToWait()
-})
-
-test.each(['new to the site', 'back at the site'])(
-  'regression: the past of a channel that is %s after a cut gets a part of the hour',
-  async (how) => {
-    await using all = await startSiteWithPast()
-    const { site, past } = all
-    if (how === 'back at the site') await past.join().then(past.leave)
-    await site.cut()
-    await site.mallory.api.channels.join.mutate({ id: past.id })
-    site.edge.line.repair()
-    await past.changes('added')
-    await past.expectToWait()
-  },
-)
-
-test('regression: what one member writes at home leaves a part of the hour to the others', async () => {
+test('a backfill stops at the hourly cap, urgent messages pass both ways, and it ends when the cap is removed', async () => {
   await using site = await startSite()
-  const { home, edge, mallory, hers, bound } = site
-  const atHome = await home.connect(mallory)
-  const [first, second] = [await home.newChannel([mallory]), await home.newChannel([mallory])]
-  for (let i = 0; i < 20; i++) for (const id of [first, second]) await atHome.say(id, noise(30_000))
-  await atHome.say(first, 'the last one')
-  await eventually('she is over her share', async () =>
-    /budget="lineMessages"} [1-9]/.test(await home.metrics()),
-  )
-  await site.expectOthersGoOn(null, 0.8)
+  const { home, edge, mallory, ben, channel, hers, annas, bens, bound } = site
+  const history = await home.newChannel([ben], 'open')
+  for (let i = 0; i < 20; i++)
+    await bens.say(history, noise(30_000), { priority: i === 18 ? 'urgent' : 'normal' })
+  await bens.say(history, 'the last one')
+  // The site has heard from the core since, so that urgent message is history.
+  await annas.say(channel, 'later')
+  await bound(50)
+  await mallory.api.channels.join.mutate({ id: history })
+  await eventually('the cap is reached', async () => {
+    const [view] = await home.owner.api.edges.list.query()
+    return (view?.sent?.text ?? 0) >= 50 * 1024
+  })
+  await annas.say(channel, 'fire at the site', { priority: 'urgent' })
+  await bens.say(channel, 'fire at the core', { priority: 'urgent' })
+  await annas.next('entry', ({ body }) => body === 'fire at the core')
+  expect((await bodiesAt(edge.node, mallory, history)).length).toBeLessThan(19)
+
   await bound(null)
   await hers.next('entry', ({ body }) => body === 'the last one')
-  expect(await bodiesAt(edge.node, mallory, first)).toEqual(await bodiesAt(home, mallory, first))
+  expect(await bodiesAt(edge.node, mallory, history)).toEqual(await bodiesAt(home, mallory, history))
 })
 
-test('regression: a channel that is changed again and again at home does not hold up messages', async () => {
-  await using site = await startSite()
-  const { home, channel, annas, bens, bound } = site
-  await bound(10)
-  for (let i = 0; i < 100; i++)
-    await home.owner.api.channels.update.mutate({ id: channel, topic: noise(250) })
-  await bens.say(channel, 'from home')
-  await annas.next('entry', ({ body }) => body === 'from home')
-})
-
-test('a raised bound lifts the refusal of calls at once', async () => {
+test('a raised cap lifts the refusal of calls at once', async () => {
   await using site = await startSite()
   const { call, channel, annas, bound } = site
   const post = () => call('/trpc/messages.post', { channel, text: noise(20_000) })
@@ -298,46 +205,6 @@ test('a raised bound lifts the refusal of calls at once', async () => {
   await bound(2 * hourKb)
   await annas.say(channel, 'behind the bound')
   expect(await post()).toBe(200)
-})
-
-test('regression: messages that were set aside are posted again within a share', async () => {
-  await using site = await startSite()
-  const { home, edge, mallory, hers, channel, bound } = site
-  // She saves them up. Many hours would do instead of a line without a bound.
-  await bound(null)
-  await site.cut()
-  const ids = times(25, (i) => `m${i}`)
-  for (const id of ids) hers.send({ t: 'send', channel, id, body: noise(30_000) })
-  await answerTo(hers, 'm24')
-  const { archive, unarchive } = home.owner.api.channels
-  await archive.mutate({ id: channel })
-  edge.line.repair()
-  await hers.next('error', ({ id }) => id === 'm24')
-  await unarchive.mutate({ id: channel })
-  await bound(3 * hourKb)
-  await eventually('the site may write again', () => site.annas.say(channel, 'again').catch(() => null))
-  const before = edge.line.bytes
-  const { refused } = await edge.node.api(mallory.token).messages.settle.mutate({ ids, post: true })
-  await site.annas.say(channel, 'behind what was posted')
-  expect(edge.line.bytes - before).toBeLessThan((3 * hourBytes) / 5)
-  // The others stay, and can be posted later.
-  expect(refused.length).toBeLessThan(ids.length)
-  const left = (await mallory.api.messages.setAside.query()).map(({ id }) => id)
-  expect(new Set(left)).toEqual(new Set(refused.map(({ id }) => id)))
-})
-
-test('regression: a long message does not come back with each of its files that is removed, beyond a share', async () => {
-  await using site = await startSite()
-  const { home, mallory, channel, call } = site
-  const files: string[] = []
-  for (let i = 0; i < 20; i++)
-    files.push(await upload(home, mallory, Buffer.from(`${i}`), { name: `${i}.txt` }))
-  await (await home.connect(mallory)).say(channel, noise(32_700), { files })
-  const statuses = []
-  for (let i = 0; i < 18 && statuses.at(-1) !== 429; i++)
-    statuses.push(await call('/trpc/files.remove', { id: files[i] }))
-  await site.expectOthersGoOn(null)
-  expect(new Set(statuses)).toEqual(new Set([200, 429]))
 })
 
 test('regression: many short edits do not each come back with the text of a long one', async () => {

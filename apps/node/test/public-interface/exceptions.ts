@@ -65,4 +65,10 @@ export const exceptions: readonly Exception[] = [
     breaks:
       /^commands (status --json output \.backups became nullable|tail --json output \.seq became optional)/,
   },
+  {
+    kind: 'harmless',
+    since: '0.3.0',
+    reason: 'These link quotas were lifted, or merged into `lineCalls` and `allLineHour`.',
+    breaks: /^limits rates line(Hour|Messages|Urgent|Past) was removed/,
+  },
 ]

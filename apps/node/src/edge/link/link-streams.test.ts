@@ -131,19 +131,18 @@ test('regression: what opens and closes the stream of a file does not count as t
   expect([edge.next('files', 1000), edge.next('files', 1000)]).not.toContain(null)
 })
 
-test('home sends no more than the holder of a stream may have, whatever the edge node does', () => {
+test('a stream is aborted when its meter refuses more bytes', () => {
   let left = 50_000
-  const meterOf = (holder: string) => (bytes: number) => {
+  const meter = (bytes: number) => {
     left -= bytes
-    return holder !== 'p_1' || left >= 0
+    return left >= 0
   }
-  const home = new LinkStreams({ wake() {}, meterOf, opened: (stream) => stream.end(big) })
   const edge = new LinkStreams({ wake() {} })
-  edge.open({ from: '', isFile: false, holder: 'p_1' })
-  home.receive(edge.next('text', 1000) as Buffer)
+  const stream = edge.open({ from: '', isFile: false }, meter).end(big)
   let sent = 0
-  for (let frame = home.next('text', 1e6); frame !== null; frame = home.next('text', 1e6))
+  for (let frame = edge.next('text', 1e6); frame !== null; frame = edge.next('text', 1e6))
     sent += frame.length
+  expect(stream.destroyed).toBe(true)
   expect(sent).toBeGreaterThan(30_000)
   expect(sent).toBeLessThan(50_000)
 })

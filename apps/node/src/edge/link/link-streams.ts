@@ -4,7 +4,7 @@
  *
  * A binary frame is a type, the number of a stream (4 bytes), and what belongs to it:
  *
- * - `open`: as JSON, who is connected at the edge, whether files follow, and whose share of the hour it uses
+ * - `open`: as JSON, the client's address, and whether it carries a file
  * - `data`: the next bytes
  * - `end`: no more comes
  * - `close`: nobody reads any more
@@ -31,8 +31,6 @@ export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string
   isFile: boolean
-  /** Whose share of the hour it uses; absent: only the edge node counts it. */
-  holder?: string
 }
 
 /** Counts bytes of a stream, in either direction. False: they are more than its holder may have, and the stream is cut. */
@@ -46,8 +44,6 @@ export interface LinkStreamsOptions {
   wake: () => void
   /** The other end has opened a stream; absent where only this end does. */
   opened?: (stream: LinkStream, about: StreamAbout) => void
-  /** What counts a stream that the other end has opened. */
-  meterOf?: (holder: string) => Meter
 }
 
 /** All streams of one line; they end with it. */
@@ -132,20 +128,19 @@ export class LinkStreams implements LinkSource {
   }
 
   #opened(no: number, payload: Buffer): void {
-    const { opened, meterOf } = this.#o
+    const { opened } = this.#o
     if (opened === undefined || this.#streams.has(no)) throw new Error('this stream cannot be opened')
     if (this.#streams.size >= mostStreams) {
       this.#say('text', frame(types.close, no))
       return
     }
-    const { from, isFile, holder } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    const { from, isFile } = JSON.parse(payload.toString()) as Partial<StreamAbout>
     // It goes into headers, logs and audit events.
     const about = { from: isIP(from ?? '') === 0 ? '' : String(from), isFile: isFile === true }
-    const meter = typeof holder === 'string' && /^\w{1,64}$/.test(holder) ? meterOf?.(holder) : undefined
-    opened(this.#add(no, about, meter), about)
+    opened(this.#add(no, about), about)
   }
 
-  #add(no: number, about: StreamAbout, meter: Meter | undefined): LinkStream {
+  #add(no: number, about: StreamAbout, meter?: Meter): LinkStream {
     const kind = classOf(about)
     const ready = this.#ready[kind]
     const say = (type: number, payload?: Uint8Array) => {

@@ -50,8 +50,9 @@ export class PacedLink {
     const { socket, clock, settings } = options
     this.#window = new LinkWindow(clock, () => settings().kbits)
     socket.on('pong', (data) => {
-      // Others keep the line open, or measure it. What waits for a share of the hour is looked at again with each.
-      if (String(data) === arrived) this.#window.answered()
+      // Other pings are heartbeats or measure the round trip.
+      if (String(data) !== arrived) return
+      this.#window.answered()
       this.wake()
     })
     socket.once('close', () => {

@@ -107,12 +107,6 @@ export type WireRecord =
 /** Channel number, sequence of the first, entries without a gap. */
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]
 
-/**
- * What a channel held when it came to the site, up to the sequence `old`, and what the site has written behind that, up to `until`.
- * Without `old` both are the same.
- */
-export type WirePast = [channelNo: number, until: number, old?: number | undefined]
-
 /** Number, id, time, entries, index, whole; and channel number, branch number, head. */
 export interface WireBranches {
   rows: [number, string, number, number, number, number][]
@@ -145,8 +139,6 @@ export interface StateFrame {
   /** With `back`: the number of this edge node, which its own entries have. */
   edgeNo?: number
   records?: WireRecord[]
-  /** These get a part of the hour. The edge names them in its `place` until it has them. */
-  pasts?: WirePast[]
   entries?: WireEntries[]
   marks?: MarkRow[]
   answers?: Answer[]
@@ -179,7 +171,6 @@ export interface Place {
   at?: number | undefined
   /** Numbers of the channels that have no members there: it has not followed them since they left the scope. */
   left?: number[] | undefined
-  pasts?: WirePast[] | undefined
   /** Keys of messages that it needs again: home has lost an edit or deletion of them. */
   stale?: number[] | undefined
   /** The entry that was stored last: a home that was set back while it ran has the same branch, and perhaps as many entries. */

@@ -48,8 +48,9 @@ test('what waits on the disk goes home in the same order', () => {
   }))
   expect(outbox.keep(entries, [], () => null)).toEqual(written.map(() => 'new'))
   const bodies = (rows: { command: string }[]) => rows.map(({ command }) => JSON.parse(command)[3])
-  const first = outbox.urgentAfter(0, 10)
+  const next = () => outbox.nextBatch(10, { people: [], entries: [], channels: [] })
+  const first = next().rows
   outbox.answered(first.map(({ n }) => n))
-  expect([...bodies(first), ...bodies(outbox.after(0, 10))]).toEqual(inOrder)
-  expect(outbox.urgentAfter(0, 10)).toEqual([])
+  expect([...bodies(first), ...bodies(next().rows)]).toEqual(inOrder)
+  expect(next().isUrgent).toBe(false)
 })

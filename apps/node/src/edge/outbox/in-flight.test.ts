@@ -2,32 +2,27 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { InFlight, patienceMs } from './in-flight.ts'
 
 test('an entry held behind those of its channel comes after them, and waits for no other channel', () => {
-  const underWay = new InFlight(() => () => {})
+  const inFlight = new InFlight(() => () => {})
   const kept: string[] = []
-  const [first, second, others] = [1, 1, 2].map((no) =>
-    underWay.add(() => {}, { personNo: no, channelNo: no, bytes: 10 }),
-  )
-  for (const id of ['third', 'fourth']) underWay.behind(1, () => kept.push(id))
+  const [first, second, others] = [1, 1, 2].map((no) => inFlight.add(() => {}, no))
+  for (const id of ['third', 'fourth']) inFlight.behind(1, () => kept.push(id))
   first?.()
-  expect([kept, underWay.bytesOf(1), underWay.holds(1), underWay.holds(2)]).toEqual([[], 10, true, false])
+  expect([kept, inFlight.holds(1), inFlight.holds(2)]).toEqual([[], true, false])
   second?.()
-  expect([kept, underWay.holds(1)]).toEqual([['third', 'fourth'], false])
+  expect([kept, inFlight.holds(1)]).toEqual([['third', 'fourth'], false])
   others?.()
 })
 
 test('regression: entries that home does not answer, although it is not silent, are given up together and in their order', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const underWay = new InFlight(() => () => {})
+  const inFlight = new InFlight(() => () => {})
   const givenUp: string[] = []
   const add = (id: string) => {
-    const end = underWay.add(
-      () => {
-        givenUp.push(id)
-        end()
-      },
-      { personNo: 1, channelNo: 1, bytes: 1 },
-    )
+    const end = inFlight.add(() => {
+      givenUp.push(id)
+      end()
+    }, 1)
     return end
   }
   add('answered')()

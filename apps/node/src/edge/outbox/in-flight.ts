@@ -15,8 +15,6 @@ interface InChannel {
 export class InFlight {
   readonly #all = new Set<() => void>()
   readonly #channels = new Map<number, InChannel>()
-  /** By person number. */
-  readonly #bytes = new Map<number, number>()
   readonly #whenSilent: (onSilence: () => void) => () => void
 
   constructor(whenSilent: (onSilence: () => void) => () => void) {
@@ -24,31 +22,22 @@ export class InFlight {
   }
 
   /** @param giveUp has to end the wait. @returns ends the wait; call it once, when the entry is answered or in the outbox */
-  add(
-    giveUp: () => void,
-    { personNo, channelNo, bytes }: { personNo: number; channelNo: number; bytes: number },
-  ): () => void {
+  add(giveUp: () => void, channelNo: number): () => void {
     const timer = setTimeout(() => this.giveUp(), patienceMs)
     const endSilence = this.#whenSilent(() => this.giveUp())
     this.#all.add(giveUp)
     const channel = this.#channels.get(channelNo) ?? { entries: 0, behind: [] }
     this.#channels.set(channelNo, channel)
     channel.entries += 1
-    this.#bytes.set(personNo, this.bytesOf(personNo) + bytes)
     return () => {
       clearTimeout(timer)
       endSilence()
       this.#all.delete(giveUp)
       channel.entries -= 1
-      this.#bytes.set(personNo, this.bytesOf(personNo) - bytes)
       if (channel.entries > 0) return
       this.#channels.delete(channelNo)
       for (const keep of channel.behind) keep()
     }
-  }
-
-  bytesOf(personNo: number): number {
-    return this.#bytes.get(personNo) ?? 0
   }
 
   /** Whether an entry waits for those that a channel has under way. */

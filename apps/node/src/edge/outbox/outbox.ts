@@ -1,7 +1,6 @@
 import type Database from 'better-sqlite3'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { SessionProof } from '../link/protocol.ts'
-import { frameBytes } from './write-quota.ts'
 
 /** Changes whenever the tables do. */
 const format = 5
@@ -10,15 +9,22 @@ const format = 5
 const keptFiles = 1000
 
 const entryColumns = 'n, personNo, channelNo, command, at, proof, writer'
-const notSkipped =
-  'personNo NOT IN (SELECT value FROM json_each(?)) AND channelNo NOT IN (SELECT value FROM json_each(?))'
+const notIn = (list: keyof Skipped) => `NOT IN (SELECT value FROM json_each(@${list}))`
+const notSkipped = `personNo ${notIn('people')} AND n ${notIn('entries')}`
 
-/** Numbers of the people and channels whose entries a read leaves out. */
+/** Numbers of the people, entries and channels that a read leaves out. */
 export interface Skipped {
   people: number[]
+  entries: number[]
+  /** Urgent entries ignore this list. */
   channels: number[]
 }
-const none: Skipped = { people: [], channels: [] }
+
+/** The entries to forward next. An urgent batch has urgent entries and the earlier entries of their channels. */
+export interface Batch {
+  isUrgent: boolean
+  rows: QueuedWrite[]
+}
 
 export type QueuedCount = [personNo: number, channelNo: number, entries: number]
 
@@ -36,8 +42,6 @@ export interface QueuedWrite {
   proof: string | null
   /** A Writer as JSON; null: it is not known. */
   writer: string | null
-  /** From `urgentAfter`: the authors of the channel's urgent entries from this one on. */
-  urgentBy?: number[]
 }
 /** The proof of a device over an entry. */
 export interface Signed {
@@ -48,7 +52,7 @@ export interface Signed {
 /** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
 export type Kept = 'new' | 'known' | { seq: number; at: number } | { refused: string }
 
-export type NewEntry = Omit<QueuedWrite, 'n' | 'proof' | 'urgentBy'> & {
+export type NewEntry = Omit<QueuedWrite, 'n' | 'proof'> & {
   clientId: string
   isUrgent: boolean
 }
@@ -109,38 +113,27 @@ export class Outbox {
   }
 
   /** The oldest entries after a number. */
-  after(n: number, limit: number, { people, channels } = none): QueuedWrite[] {
+  after(n: number, limit: number): QueuedWrite[] {
     return this.#db
-      .prepare(`SELECT ${entryColumns} FROM waiting WHERE n > ? AND ${notSkipped} ORDER BY n LIMIT ?`)
-      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as QueuedWrite[]
+      .prepare(`SELECT ${entryColumns} FROM waiting WHERE n > ? ORDER BY n LIMIT ?`)
+      .all(n, limit) as QueuedWrite[]
   }
 
-  /** As `after`, but only urgent entries and the earlier entries of their channels. */
-  urgentAfter(n: number, limit: number, { people, channels } = none): QueuedWrite[] {
-    const lastSql = 'SELECT personNo, channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 GROUP BY 1, 2'
-    const last = this.#db.prepare(lastSql).all() as Pick<QueuedWrite, 'personNo' | 'channelNo' | 'n'>[]
-    // A full outbox is not looked through for nothing.
-    if (last.length === 0) return []
-    const rows = this.#db
-      .prepare(
-        `WITH last AS MATERIALIZED (${lastSql}) SELECT ${entryColumns} FROM waiting w WHERE n > ? AND ${notSkipped} AND
-           n <= (SELECT max(n) FROM last WHERE last.channelNo = w.channelNo) ORDER BY n LIMIT ?`,
-      )
-      .all(n, JSON.stringify(people), JSON.stringify(channels), limit) as QueuedWrite[]
-    return rows.map((row) => ({
-      ...row,
-      urgentBy: last.filter((u) => u.channelNo === row.channelNo && u.n >= row.n).map((u) => u.personNo),
-    }))
-  }
-
-  /** Numbers of the people whose queued entries need more than this many bytes on the link. */
-  peopleAbove(bytes: number): number[] {
-    return this.#db
-      .prepare(
-        'SELECT personNo FROM waiting GROUP BY personNo HAVING total(? + octet_length(command) + coalesce(octet_length(writer), 0)) > ?',
-      )
-      .pluck()
-      .all(frameBytes, bytes) as number[]
+  /** Always reads from the oldest entry, so that none overtakes an entry of its channel that was skipped before. */
+  nextBatch(limit: number, skipped: Skipped): Batch {
+    const lists = Object.entries(skipped).map(([name, list]) => [name, JSON.stringify(list)])
+    const read = (sql: string) =>
+      this.#db
+        .prepare(`${sql} ORDER BY n LIMIT @limit`)
+        .all({ ...Object.fromEntries(lists), limit }) as QueuedWrite[]
+    const select = `SELECT ${entryColumns} FROM waiting w WHERE ${notSkipped}`
+    // The first bound avoids a scan of the whole outbox when nothing is urgent.
+    const urgent = read(
+      `WITH last AS MATERIALIZED (SELECT channelNo, max(n) AS n FROM waiting WHERE isUrgent = 1 AND ${notSkipped} GROUP BY 1)
+       ${select} AND n <= (SELECT coalesce(max(n), 0) FROM last) AND n <= (SELECT n FROM last WHERE last.channelNo = w.channelNo)`,
+    )
+    if (urgent.length > 0) return { isUrgent: true, rows: urgent }
+    return { isUrgent: false, rows: read(`${select} AND channelNo ${notIn('channels')}`) }
   }
 
   newest(limit: number): (QueuedWrite & NewEntry)[] {

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import type { MessageCommand } from '../../state/commands.ts'
+import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import { Outbox } from './outbox.ts'
 import { QueuedWrites, type QueuedWritesOptions } from './queued-writes.ts'
 
@@ -28,21 +29,21 @@ async function site(
     store: {
       ask: async (name: string, question: never) => {
         if (name === 'answered') return outbox.answered(question)
-        const { after, limit, isUrgent } = question as { after: number; limit: number; isUrgent: boolean }
-        if (isCutWhileRead && !isUrgent) isLive = false
-        if (isMute && after > 0) {
+        const { limit, skipped } = question as EdgeThreadCalls['nextBatch']['question']
+        const batch = outbox.nextBatch(limit, skipped)
+        if (isCutWhileRead) isLive = false
+        if (isMute && skipped.people.length > 0) {
           isMute = false
           waiting.signedIn(1)
         }
-        return isUrgent ? outbox.urgentAfter(after, limit) : outbox.after(after, limit)
+        return batch
       },
     } as unknown as QueuedWritesOptions['store'],
     clock: systemClock,
     logger: createLogger({ level: 'silent' }),
     onFailure: () => {},
     isLive: () => isLive,
-    shares: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null), takes: () => {} },
-    hourBytes: () => null,
+    quota: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null) },
     isTextUsedUp: () => said.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ({ clientId: id }, _waited, answered) => {
@@ -72,11 +73,9 @@ test('an entry that home puts off stays, holds up no other, and is said again on
   expect(said.slice(written)).toEqual(['m_5'])
 })
 
-test('when a share grows again while the outbox is read, nothing overtakes what had to wait', async () => {
+test('when a quota refills while the outbox is read, nothing overtakes what had to wait', async () => {
   let asked = 0
-  const { said, waiting } = await site(1000, { isOver: () => ++asked === 6 })
-  expect(said).toHaveLength(5)
-  await waiting.replay()
+  const { said } = await site(1000, { isOver: () => ++asked === 6 })
   expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
 })
 

@@ -21,7 +21,6 @@ import {
 } from '../link/protocol.ts'
 import type { Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
 import { unreturnedText } from './undelivered-file.ts'
-import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './write-quota.ts'
 
 /** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
 const answeredMs = 500
@@ -47,16 +46,12 @@ export interface Unanswered {
   settle: Settle
 }
 
-/** One way through the outbox. */
-interface Pass {
-  /** Only urgent entries, with what they wait for. */
-  isUrgent: boolean
-  /** Number of the last entry that it has looked at. */
-  after: number
-  /** People and channels of which it may have left an entry behind: none of their later entries goes in this pass. */
-  skipped: Skipped
+/** Each user's quota of the link, by person number. Urgent entries neither wait for it nor count against it. */
+export interface WriteQuota {
+  /** Null: the user is within their quota. */
+  refusal(personNo: number): HoldfastError | null
+  charge(personNo: number, bytes: number): void
 }
-const newPass = (isUrgent: boolean): Pass => ({ isUrgent, after: 0, skipped: { people: [], channels: [] } })
 
 export interface QueuedWritesOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
@@ -65,10 +60,8 @@ export interface QueuedWritesOptions {
   /** Something could not be kept. */
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   isLive: () => boolean
-  shares: EntryShares
-  /** The link's hourly text quota; null: it has none. */
-  hourBytes: () => number | null
-  /** The line has carried what it may in an hour: only urgent ones go home. */
+  quota: Pick<WriteQuota, 'refusal'>
+  /** The link has reached its hourly text cap, so only urgent entries are forwarded. */
   isTextUsedUp: () => boolean
   /** What proves who speaks. */
   voicesOf: (personNo: number) => readonly SessionProof[]
@@ -81,17 +74,11 @@ export class QueuedWrites {
   readonly #o: QueuedWritesOptions
   /** Queued entries by author number, then by channel number. */
   readonly #counts = new Map<number, Map<number, number>>()
-  /**
-   * Authors who have queued more than the link's hourly quota, until their queue is empty. No channel waits for their own quota, because
-   * that could take days.
-   */
-  readonly #flooding = new Set<number>()
   /** Of whom home does not know that they were here: what they wrote waits until they sign in again. */
   readonly #muted = new Set<number>()
   /** Entries that home has put off, by number: until when, on the monotonic clock. */
   readonly #putOff = new Map<number, number>()
   #toKeep: Unanswered[] = []
-  #pass = newPass(true)
   #isReplaying = false
   #isDueAgain = false
   #atOnce = 100
@@ -119,7 +106,7 @@ export class QueuedWrites {
   precedes({ channelNo, personNo }: Operation): boolean {
     if (this.has(personNo)) return true
     for (const [no, channels] of this.#counts)
-      if (channels.has(channelNo) && !this.#muted.has(no) && !this.#flooding.has(no)) return true
+      if (channels.has(channelNo) && !this.#muted.has(no)) return true
     return false
   }
 
@@ -140,15 +127,7 @@ export class QueuedWrites {
   }
 
   signedIn(personNo: number): void {
-    if (!this.#muted.delete(personNo)) return
-    this.#leaveToNextPass('people', personNo)
-    void this.replay()
-  }
-
-  /** Entries of a person or channel may go now that this pass has gone by: the later ones must not go first. */
-  #leaveToNextPass(of: keyof Skipped, no: number): void {
-    const { after, skipped } = this.#pass
-    if (after > 0 && !skipped[of].includes(no)) skipped[of].push(no)
+    if (this.#muted.delete(personNo)) void this.replay()
   }
 
   async sign(signed: Signed): Promise<void> {
@@ -190,7 +169,6 @@ export class QueuedWrites {
     }
     for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
-      if (this.#pass.isUrgent && isUrgent(entry)) this.#leaveToNextPass('channels', entry.channelNo)
       if (each !== 'new') this.#count(entry.personNo, entry.channelNo, -1)
       if (typeof each !== 'object') settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
       else if ('refused' in each) settle(new HoldfastError('conflict', each.refused), null, at)
@@ -203,37 +181,35 @@ export class QueuedWrites {
     for (const { entry } of all)
       if (entry.queued && ruleOf(entry.name).withdraws)
         await this.#withdraw(entry).catch((error) => onFailure(...failureOf(error)))
-    // Who is over their share must not make everybody's pass begin again and again.
-    if (isLive() && all.some(({ entry }) => this.#hasShare(entry))) void this.replay()
+    // An author over quota must not cause a scan of the outbox with every write.
+    if (isLive() && all.some(({ entry }) => isUrgent(entry) || this.#hasQuota(entry.personNo)))
+      void this.replay()
   }
 
-  #hasShare(entry: Operation): boolean {
-    return this.#hasQuota(entry.personNo, false) || (isUrgent(entry) && this.#hasQuota(entry.personNo, true))
-  }
-
-  /** Sends what waits, in its order, while new entries stand behind it; first what is urgent. A channel waits while its next entry is over quota. */
+  /** Forwards the queued entries in order, urgent ones first. A channel waits while the author of its next entry is over quota. */
   async replay(): Promise<void> {
     const { store, isLive, isTextUsedUp, logger, clock } = this.#o
     this.#isDueAgain = true
     if (this.#isReplaying) return
     this.#isReplaying = true
+    /** The author for whose quota each channel waits. */
+    const blocked = new Map<number, number>()
     try {
       while (isLive()) {
-        if (this.#o.hourBytes() === null) this.#flooding.clear()
-        else await this.#findFlooding()
-        // Another line has come, or another entry, or somebody has signed in again.
-        if (this.#isDueAgain) this.#pass = newPass(true)
         this.#isDueAgain = false
-        const pass = this.#pass
-        // The others go in the next hour.
-        if (!pass.isUrgent && isTextUsedUp()) break
         const startedAt = clock.monotonic()
-        const rows = await store.ask('waiting', { ...pass, limit: this.#atOnce })
-        // The next line would begin with these, before it has shown whose it is.
+        const batch = await store.ask('nextBatch', { limit: this.#atOnce, skipped: this.#skipped(blocked) })
+        // The next link would start with these entries, before it is authenticated.
         if (!isLive()) break
-        if (rows.length === 0 && pass.isUrgent) this.#pass = newPass(false)
-        else if (rows.length === 0 && !this.#isDueAgain) break
-        const answers = await Promise.all(this.#sayNext(rows, pass))
+        const rows = batch.isUrgent || !isTextUsedUp() ? batch.rows : []
+        if (rows.length === 0 && !this.#isDueAgain) break
+        const forwarded: Promise<Answer | null>[] = []
+        for (const row of rows) {
+          if (!batch.isUrgent && blocked.has(row.channelNo)) continue
+          if (batch.isUrgent || this.#hasQuota(row.personNo)) forwarded.push(this.#forward(row))
+          else blocked.set(row.channelNo, row.personNo)
+        }
+        const answers = await Promise.all(forwarded)
         await this.decide(answers.filter((answer) => answer !== null))
         if (answers.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
       }
@@ -245,62 +221,19 @@ export class QueuedWrites {
     }
   }
 
-  /** Reads the whole outbox, so only while an author is over quota. */
-  async #findFlooding(): Promise<void> {
-    const { store, hourBytes } = this.#o
-    const others = () => [...this.#counts.keys()].filter((no) => !this.#flooding.has(no))
-    if (others().every((no) => this.#hasQuota(no, false))) return
-    const above = await store.ask('peopleAbove', hourBytes() ?? Number.MAX_SAFE_INTEGER)
-    for (const no of others().filter((no) => above.includes(no))) {
-      this.#flooding.add(no)
-      this.#isDueAgain = true
+  /** Also unblocks the channels whose authors have quota again. */
+  #skipped(blocked: Map<number, number>): Skipped {
+    const now = this.#o.clock.monotonic()
+    for (const [channelNo, personNo] of blocked) if (this.#hasQuota(personNo)) blocked.delete(channelNo)
+    return {
+      people: [...this.#muted],
+      entries: [...this.#putOff].filter(([, until]) => until > now).map(([n]) => n),
+      channels: [...blocked.keys()],
     }
   }
 
-  /** Says as many of these as may go now, and moves the pass on. */
-  #sayNext(rows: readonly QueuedWrite[], pass: Pass): Promise<Answer | null>[] {
-    const { shares, hourBytes, clock } = this.#o
-    const { people, channels } = pass.skipped
-    const now = clock.monotonic()
-    const answers: Promise<Answer | null>[] = []
-    let room = aheadOfOthersBytes
-    for (const row of rows) {
-      const { n, personNo, channelNo } = row
-      if (room <= 0) break
-      pass.after = n
-      if (this.#muted.has(personNo) || (this.#putOff.get(n) ?? 0) > now) continue
-      if (people.includes(personNo) || channels.includes(channelNo)) continue
-      const quota = this.#quotaOf(row)
-      if (quota === null) {
-        if (this.#flooding.has(personNo)) people.push(personNo)
-        else channels.push(channelNo)
-        continue
-      }
-      const [entry, waited] = [parseOperation(row.command), waitedOf(row)]
-      if (hourBytes() !== null) {
-        shares.takes(personNo, quota === 'urgent', bytesOf(entry, waited))
-        room -= roomOf(entry)
-      }
-      answers.push(this.#sayAgain(row, entry, waited))
-    }
-    return answers
-  }
-
-  /**
-   * The author's quota that an entry counts against; null: it must wait. Another author's urgent entry takes it along even over
-   * quota, so that no urgent entry waits for somebody else's quota.
-   */
-  #quotaOf({ personNo, urgentBy }: QueuedWrite): 'urgent' | 'normal' | null {
-    if (urgentBy === undefined) return this.#hasQuota(personNo, false) ? 'normal' : null
-    if (urgentBy.includes(personNo) && this.#hasQuota(personNo, true)) return 'urgent'
-    const authors = this.#flooding.has(personNo) ? urgentBy.filter((no) => no === personNo) : urgentBy
-    const maySend = (no: number) =>
-      this.#hasQuota(no, true) || (!this.#o.isTextUsedUp() && this.#hasQuota(no, false))
-    return authors.some(maySend) ? 'normal' : null
-  }
-
-  #hasQuota(personNo: number, isUrgent: boolean): boolean {
-    return this.#o.shares.refusal(personNo, isUrgent) === null
+  #hasQuota(personNo: number): boolean {
+    return this.#o.quota.refusal(personNo) === null
   }
 
   #learn(tookMs: number): void {
@@ -335,9 +268,10 @@ export class QueuedWrites {
   }
 
   /** The answer under the number of the entry; null: the line was cut before. */
-  #sayAgain({ n, personNo }: QueuedWrite, entry: Operation, waited: Waited): Promise<Answer | null> {
+  #forward(row: QueuedWrite): Promise<Answer | null> {
+    const { n, personNo, command } = row
     return new Promise((resolve) => {
-      this.#o.say(entry, waited, (answer) => {
+      this.#o.say(parseOperation(command), waitedOf(row), (answer) => {
         if (answer === null) return resolve(null)
         if (isMute(answer)) this.#muted.add(personNo)
         const waitMs = putOffMs(answer)
@@ -358,10 +292,8 @@ export class QueuedWrites {
     const entries = (own.get(channelNo) ?? 0) + more
     if (entries > 0) own.set(channelNo, entries)
     else own.delete(channelNo)
-    this.#counts.set(personNo, own)
-    if (own.size > 0) return
-    this.#counts.delete(personNo)
-    this.#flooding.delete(personNo)
+    if (own.size > 0) this.#counts.set(personNo, own)
+    else this.#counts.delete(personNo)
   }
 }
 

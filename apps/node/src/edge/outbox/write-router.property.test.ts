@@ -1,4 +1,4 @@
-/** What is written at an edge node on its way home, whatever the line, the shares and the disk do in between. */
+/** Writes at an edge node reach the core in order, whatever the link, the quotas and the disk do in between. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -9,13 +9,12 @@ import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import type { OperationCommand } from '../../state/commands.ts'
-import { decodeOperation, type Operation } from '../../state/operations/codec.ts'
+import { decodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { Answer } from '../link/protocol.ts'
 import { SendQueue } from '../link/send-queue.ts'
 import { Outbox } from './outbox.ts'
 import { type Answered, QueuedWrites, type QueuedWritesOptions } from './queued-writes.ts'
-import type { EntryShares } from './write-quota.ts'
 import { WriteRouter } from './write-router.ts'
 
 const people = [1, 2, 3]
@@ -33,11 +32,10 @@ class Site {
   isLive = true
   isBounded = true
   isUsedUp = false
-  hourBytes = 1e9
   /** Ids in the order in which the site showed them as queued. */
   readonly shown: string[] = []
-  /** Entries that each share still takes. */
-  readonly #left = new Map<string, number>()
+  /** Entries that each quota still takes. */
+  readonly #left = new Map<number, number>()
   readonly #silence = new Set<() => void>()
   readonly #disk: (() => void)[] = []
   readonly #said = new SendQueue(() => {})
@@ -52,32 +50,27 @@ class Site {
   }
 
   #start(): void {
-    const left = (personNo: number, isUrgent: boolean) => this.#left.get(`${personNo} ${isUrgent}`) ?? 2
-    const shares: EntryShares = {
-      refusal: (...whose) =>
-        this.isBounded && left(...whose) <= 0 ? new HoldfastError('rate-limited', '') : null,
-      takes: (personNo, isUrgent) => this.#left.set(`${personNo} ${isUrgent}`, left(personNo, isUrgent) - 1),
-    }
+    const left = (personNo: number) => this.#left.get(personNo) ?? 2
+    const refusal = (personNo: number) =>
+      this.isBounded && left(personNo) <= 0 ? new HoldfastError('rate-limited', '') : null
     const say = (entry: Operation, answered: Answered) => {
+      if (!isUrgent(entry)) this.#left.set(entry.personNo, left(entry.personNo) - 1)
       this.#questions.set(++this.#asked, answered)
       this.#said.say([this.#asked, entry, null])
     }
     const ask = (name: string, question: never) =>
       new Promise((resolve) => this.#disk.push(() => resolve(this.#onDisk(name, question))))
-    const both = { shares, clock: systemClock, isLive: () => this.isLive }
-    const isUsedUp = () => this.isBounded && this.isUsedUp
+    const isTextUsedUp = () => this.isBounded && this.isUsedUp
+    const both = { quota: { refusal }, clock: systemClock, isLive: () => this.isLive, isTextUsedUp }
     this.#waiting = new QueuedWrites({
       ...{ ...both, logger, onFailure: () => {}, voicesOf: () => [] },
       tell: (effects) =>
         this.shown.push(...effects.flatMap((each) => (each.e === 'pending' ? each.clientId : []))),
       store: { ask } as unknown as QueuedWritesOptions['store'],
-      hourBytes: () => (this.isBounded ? this.hourBytes : null),
-      isTextUsedUp: isUsedUp,
       say: (entry, _, answered) => say(entry, answered),
     })
     this.#new = new WriteRouter({
       ...{ ...both, say, waiting: this.#waiting, closed: () => null },
-      usage: { allowedBytes: () => (this.isBounded ? 1 : null), isUsedUp },
       whenSilent: (onSilence) => {
         this.#silence.add(onSilence)
         return () => this.#silence.delete(onSilence)
@@ -156,8 +149,8 @@ class Site {
     void this.#waiting.replay()
   }
 
-  grow(personNo: number, isUrgent: boolean, entries: number): void {
-    this.#left.set(`${personNo} ${isUrgent}`, entries)
+  grow(personNo: number, entries: number): void {
+    this.#left.set(personNo, entries)
   }
 
   /** Time passes, and nobody writes. @param refilled the people whose quotas refill */
@@ -166,7 +159,7 @@ class Site {
     const isDone = () => this.waits === 0 && this.told.length >= this.written.length
     for (let turn = 1; turn < turns && !isDone(); turn++) {
       await nextTurn()
-      for (const personNo of refilled) this.grow(personNo, false, 1)
+      for (const personNo of refilled) this.grow(personNo, 1)
       if (turn % 20 === 0) this.look()
       this.disk()
       this.hear()
@@ -177,14 +170,13 @@ class Site {
   #onDisk(name: string, question: never): unknown {
     const { outbox } = this
     if (name === 'answered') return outbox.answered(question)
-    if (name === 'peopleAbove') return outbox.peopleAbove(question)
     if (name === 'keep') {
       const { entries } = question as EdgeThreadCalls['keep']['question']
       const whole = entries.map((entry) => ({ ...entry, writer: null }))
       return outbox.keep(whole, [], () => null)
     }
-    const { after, limit, isUrgent, skipped } = question as EdgeThreadCalls['waiting']['question']
-    return isUrgent ? outbox.urgentAfter(after, limit, skipped) : outbox.after(after, limit, skipped)
+    const { limit, skipped } = question as EdgeThreadCalls['nextBatch']['question']
+    return outbox.nextBatch(limit, skipped)
   }
 }
 
@@ -195,7 +187,7 @@ const step = fc.oneof(
   often(8, fc.tuple(fc.constant('write'), person, fc.constantFrom(1, 2), kind)),
   often(16, fc.tuple(fc.constantFrom('disk', 'disk', 'hear'))),
   often(4, fc.tuple(fc.constant('answer'), fc.nat(3))),
-  often(3, fc.tuple(fc.constant('grow'), person, fc.boolean(), fc.nat(3))),
+  often(3, fc.tuple(fc.constant('grow'), person, fc.nat(3))),
   often(4, fc.tuple(fc.constantFrom('look', 'look', 'look', 'cut', 'fallSilent', 'restart'))),
   often(1, fc.tuple(fc.constantFrom('isBounded', 'isUsedUp'), fc.boolean())),
 )
@@ -220,68 +212,42 @@ test('regression: an urgent entry that is kept while others go home takes the ea
   expect(site.stored).toEqual(['m1', 'm0', 'm2'])
 })
 
-test('regression: at a gateway an urgent entry beyond its share counts as another message', () => {
-  const taken: boolean[] = []
-  const entries = new WriteRouter({
+test('a gateway refuses a message of a user over quota, and forwards an urgent one', () => {
+  const [forwarded, refused]: [string[], string[]] = [[], []]
+  const router = new WriteRouter({
     ...{ waiting: null, clock: systemClock, isLive: () => true, closed: () => null },
-    ...{ say: () => {}, whenSilent: () => () => {} },
-    usage: { allowedBytes: () => 1, isUsedUp: () => false },
-    shares: {
-      refusal: (_, isUrgent) => (taken.includes(isUrgent) ? new HoldfastError('rate-limited', '') : null),
-      takes: (_, isUrgent) => taken.push(isUrgent),
-    },
+    ...{ isTextUsedUp: () => false, whenSilent: () => () => {} },
+    quota: { refusal: () => new HoldfastError('rate-limited', '') },
+    say: ({ clientId }) => forwarded.push(clientId),
   })
-  const refused: string[] = []
-  for (const id of ['a', 'b', 'c'])
-    entries.write({
-      entry: decodeOperation([0, 1, 1, id, id, 2, null]),
-      at: 0,
-      sessionId: undefined,
-      settle: () => refused.push(id),
-    })
-  expect([taken, refused]).toEqual([[true, false], ['c']])
+  for (const [id, priority] of [
+    ['normal', 0],
+    ['urgent', 2],
+  ] as const) {
+    const entry = decodeOperation([0, 1, 1, id, id, priority, null])
+    router.write({ entry, at: 0, sessionId: undefined, settle: () => refused.push(id) })
+  }
+  expect([forwarded, refused]).toEqual([['urgent'], ['normal']])
 })
 
-/** Person 1 has queued 4 messages in channel 1 and has quota for 2. Person 2 has then written in channels 1 and 2. */
-async function overQuota(hourBytes: number): Promise<Site> {
+test("a channel waits for an author's quota while other channels continue, but an urgent message takes it along", async () => {
   const site = new Site()
-  site.hourBytes = hourBytes
   site.cut()
+  // Person 1 has quota for 2 of them.
   for (let i = 0; i < 4; i++) site.write(1, 1, 'short')
   for (const channelNo of [1, 2]) site.write(2, channelNo, 'short')
   await site.goOn([2], 100)
-  return site
-}
-
-test("a channel waits for an author's quota while other channels continue, but an urgent message takes it along", async () => {
-  const site = await overQuota(1e9)
   expect(site.stored).toEqual(['m0', 'm1', 'm5'])
   site.write(3, 1, 'urgent')
   await site.goOn([], 100)
   expect(site.stored).toEqual(['m0', 'm1', 'm5', 'm2', 'm3', 'm4', 'm6'])
 })
 
-test('an author who has queued more than the hourly quota of the link holds up nobody, and is not taken along', async () => {
-  const site = await overQuota(200)
-  site.write(3, 1, 'urgent')
-  await site.goOn([], 100)
-  expect(site.stored.filter((id) => id !== 'm5')).toEqual(['m0', 'm1', 'm4', 'm6'])
-  expect(site.waits).toBe(2)
-})
-
-test.each([
-  ['a channel keeps the order that the site showed', 1e9, ({ channelNo }: Operation) => `${channelNo}`],
-  [
-    'in a flood each author keeps their order in a channel',
-    10_000,
-    ({ channelNo, personNo }: Operation) => `${channelNo} ${personNo}`,
-  ],
-])('nothing is lost or stuck, and %s', async (_, hourBytes, groupOf) => {
+test('nothing is lost or stuck, and a channel keeps the order that the site showed', async () => {
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
   await fc.assert(
     fc.asyncProperty(steps, async (all) => {
       const site = new Site()
-      site.hourBytes = hourBytes
       for (const [[name, ...args], endsTurn] of all) {
         if (name === 'isBounded' || name === 'isUsedUp') site[name] = args[0] === true
         else Reflect.apply(site[name], site, args)
@@ -292,7 +258,7 @@ test.each([
       await site.goOn()
       const ids = site.written.map(({ clientId: id }) => id)
       expect([site.waits, site.outbox.counts(), site.told.toSorted()]).toEqual([0, [], ids.toSorted()])
-      for (const [, own] of Map.groupBy(site.written, groupOf)) {
+      for (const [, own] of Map.groupBy(site.written, ({ channelNo }) => channelNo)) {
         const inOrder = own.map(({ clientId: id }) => id)
         expect(site.stored.filter((id) => inOrder.includes(id))).toEqual(inOrder)
         expect(site.shown.filter((id) => inOrder.includes(id))).toEqual(

@@ -4,17 +4,15 @@ import { noChanges } from '../../log/settle.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { isProvisional } from '../../state/keys.ts'
 import { isUrgent, type Operation } from '../../state/operations/codec.ts'
-import type { LinkUsage } from '../link/link-usage.ts'
 import { type Answer, isRefusal } from '../link/protocol.ts'
 import { InFlight } from './in-flight.ts'
-import type { Answered, QueuedWrites, Unanswered } from './queued-writes.ts'
-import { aheadOfOthersBytes, bytesOf, type EntryShares, roomOf } from './write-quota.ts'
+import type { Answered, QueuedWrites, Unanswered, WriteQuota } from './queued-writes.ts'
 
 export interface WriteRouterOptions {
   /** Null: this node keeps nothing. */
   waiting: Pick<QueuedWrites, 'precedes' | 'keep'> | null
-  shares: EntryShares
-  usage: Pick<LinkUsage, 'allowedBytes' | 'isUsedUp'>
+  quota: Pick<WriteQuota, 'refusal'>
+  isTextUsedUp: () => boolean
   clock: Pick<Clock, 'now'>
   isLive: () => boolean
   /** Why this node takes nothing any more; null: it does. */
@@ -26,50 +24,35 @@ export interface WriteRouterOptions {
 /** Where an entry goes that is written at an edge node: home at once, or into the outbox. No entry overtakes a queued entry of its channel. */
 export class WriteRouter {
   readonly #o: WriteRouterOptions
-  readonly #underWay: InFlight
+  readonly #inFlight: InFlight
 
   constructor(options: WriteRouterOptions) {
     this.#o = options
-    this.#underWay = new InFlight(options.whenSilent)
+    this.#inFlight = new InFlight(options.whenSilent)
   }
 
   write(written: Unanswered): void {
-    const { waiting, shares, isLive } = this.#o
+    const { waiting, quota, isLive, isTextUsedUp } = this.#o
     const { entry, settle } = written
-    const personNo = entry.personNo
+    const overQuota = isUrgent(entry) ? null : quota.refusal(entry.personNo)
     if (waiting === null) {
-      // Beyond its own share an urgent one counts as another message.
-      const asUrgent = isUrgent(entry) && shares.refusal(personNo, true) === null
-      const refusal = isLive() ? shares.refusal(personNo, asUrgent) : noLine()
-      if (refusal === null) this.#say(written, asUrgent)
+      const refusal = isLive() ? overQuota : noLine()
+      if (refusal === null) this.#forward(written)
       else settle(refusal, null, 0)
       return
     }
-    const isHeld = !isUrgent(entry) && this.#o.usage.isUsedUp('text')
-    if (isHeld) this.#underWay.giveUp()
-    if (isLive() && !isHeld && !waiting.precedes(entry) && this.#mayGo(entry))
-      this.#say(written, isUrgent(entry))
-    else this.#underWay.behind(entry.channelNo, () => this.#keep(written))
-  }
-
-  /** Whether its writer has room on the line. */
-  #mayGo(entry: Operation): boolean {
-    const personNo = entry.personNo
+    const isCapped = !isUrgent(entry) && isTextUsedUp()
+    if (isCapped) this.#inFlight.giveUp()
+    const isBehind = waiting.precedes(entry) || this.#inFlight.holds(entry.channelNo)
     // Only a queued write names the peer, which the core needs to create a provisional channel.
-    if (isProvisional(entry.channelNo) || this.#underWay.holds(entry.channelNo)) return false
-    if (!this.#isBounded) return true
-    if (this.#underWay.bytesOf(personNo) >= aheadOfOthersBytes) return false
-    return this.#o.shares.refusal(personNo, isUrgent(entry)) === null
+    const mustQueue = isCapped || isBehind || overQuota !== null || isProvisional(entry.channelNo)
+    if (isLive() && !mustQueue) this.#forward(written)
+    else this.#inFlight.behind(entry.channelNo, () => this.#keep(written))
   }
 
-  get #isBounded(): boolean {
-    return this.#o.usage.allowedBytes('text') !== null
-  }
-
-  #say(written: Unanswered, asUrgent: boolean): void {
-    const { waiting, shares, clock, say } = this.#o
+  #forward(written: Unanswered): void {
+    const { waiting, clock, say } = this.#o
     const { entry, settle } = written
-    const personNo = entry.personNo
     let isAnswered = false
     const answered: Answered = (answer) => {
       if (isAnswered) return
@@ -79,11 +62,8 @@ export class WriteRouter {
       else settle(null, answer[1], answer[2])
       endWait?.()
     }
-    const bytes = this.#isBounded ? roomOf(entry) : 0
     // If it arrives after all, home hears it twice and stores it once.
-    const endWait =
-      waiting && this.#underWay.add(() => answered(null), { personNo, channelNo: entry.channelNo, bytes })
-    if (this.#isBounded) shares.takes(personNo, asUrgent, bytesOf(entry))
+    const endWait = waiting && this.#inFlight.add(() => answered(null), entry.channelNo)
     say(entry, answered)
   }
 

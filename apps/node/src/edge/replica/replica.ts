@@ -23,7 +23,7 @@ import { newestOf } from '../outbox/write-context.ts'
 import { invalidatePassword } from '../sessions/session-store.ts'
 import { Changed } from './changed.ts'
 import { channelLists } from './channel-lists.ts'
-import { WantedEntries } from './wanted-entries.ts'
+import { StaleEntries } from './stale-entries.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
 const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
@@ -55,8 +55,8 @@ export class Replica implements RowReader {
   readonly #db: Database.Database
   readonly #statements = new Map<string, Database.Statement>()
   readonly #lists: ((channel: { id: string; no: number }, items: unknown[]) => void)[]
-  readonly #wanted = new WantedEntries(
-    { get: (key) => this.#ownSetting(key), set: (key, value) => this.#setOwn(key, value) },
+  readonly #stale = new StaleEntries(
+    { get: () => this.#ownSetting('stale'), set: (value) => this.#setOwn('stale', value) },
     this,
   )
   #index = 0
@@ -91,7 +91,7 @@ export class Replica implements RowReader {
       'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
     ).map(({ no }) => no)
     return {
-      ...this.#wanted.place,
+      ...this.#stale.place,
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       anyKind: true,
@@ -154,14 +154,11 @@ export class Replica implements RowReader {
   }
 
   #store(frame: StateFrame, changed: Changed): void {
-    const { at, index, all, branches, back, records, pasts, entries, marks } = frame
+    const { at, index, all, branches, back, records, entries, marks } = frame
     if (all !== undefined) this.#forgetRecords(changed)
     if (branches) this.#storeBranches(branches, changed)
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
-    // Home may give their sequences to new entries. It names again those that go on.
-    if (branches || back) this.#wanted.forgetPasts()
-    if (pasts) this.#wanted.waitFor(pasts)
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
     const authors = new AuthorsBetween(this)
     const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
@@ -210,7 +207,7 @@ export class Replica implements RowReader {
       'SELECT DISTINCT ? + target AS key FROM message WHERE key > ? AND key < ? AND kind <> 0 AND data IS NULL AND target <= ?',
       ...[messageKey(channelNo, 0), ...range, head],
     ).map(({ key }) => key)
-    this.#wanted.areStale(revised)
+    this.#stale.add(revised)
     // A new edit may get a lower sequence than the lost one had.
     for (const key of revised)
       this.#run('UPDATE message SET revision = min(revision, ?) WHERE key = ?', head, key)
@@ -298,7 +295,7 @@ export class Replica implements RowReader {
     }
     const head = first + list.length - 1
     if (head <= channel.head) {
-      this.#wanted.areFresh(messageKey(channelNo, first), messageKey(channelNo, head))
+      this.#stale.remove(messageKey(channelNo, first), messageKey(channelNo, head))
       const id = `${messageKey(channelNo, first)}-${messageKey(channelNo, head)}`
       this.#run(noteResentSql, id)
       changed.more.push({ e: 'changed', kind: 'messages', id })
@@ -335,8 +332,8 @@ export class Replica implements RowReader {
         'UPDATE message SET body = ?, files = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
         ...[row.body, row.files, seq, targetKey],
       )
-      if (body === null) this.#wanted.areStale([targetKey])
-      else this.#wanted.areFresh(targetKey)
+      if (body === null) this.#stale.add([targetKey])
+      else this.#stale.remove(targetKey)
     }
     const fromId = this.all<{ id: string }>('SELECT id FROM person WHERE no = ?', sender)[0]?.id ?? ''
     const lostNode = edge == null ? null : this.#one<{ name: string | null }>(lostNodeSql, key).name

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { Budgets } from '../../services/budgets/budgets.ts'
-import { LineShares } from '../../services/budgets/line-shares.ts'
+import { LinkQuota } from '../../services/budgets/link-quota.ts'
 import { startHttp, testToken } from '../http-fixture.ts'
 import { CoreRequests, type CoreRequestsOptions } from './core-requests.ts'
 
@@ -20,7 +20,7 @@ function homeAt(connect: CoreRequestsOptions['connect']): CoreRequests {
   const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
   return new CoreRequests({
     connect,
-    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
+    quota: new LinkQuota({ budgets, countsAddresses: true, capBytes: () => null }),
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: async () => {},

@@ -10,13 +10,7 @@ import { answeredAtEdge } from '@holdfast/api/contract/policy'
 import * as z from 'zod'
 import type { Meter, StreamAbout } from '../../edge/link/link-streams.ts'
 import type { SignedIn } from '../../services/auth/offline/edge-sign-ins.ts'
-import { everybody } from '../../services/budgets/budgets.ts'
-import {
-  type LineShares,
-  type LineUse,
-  type Question,
-  streamBytes,
-} from '../../services/budgets/line-shares.ts'
+import type { LinkQuota, StreamPurpose } from '../../services/budgets/link-quota.ts'
 import { apiPrefix } from '../api/api.ts'
 import { hooksPrefix } from '../api/hooks.ts'
 import { trpcPrefix } from '../api/trpc-http.ts'
@@ -44,7 +38,7 @@ interface Sent {
 }
 
 export interface CoreRequestsOptions {
-  shares: LineShares
+  quota: LinkQuota
   /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
   connect: (about: StreamAbout, meter?: Meter) => Duplex | null
   /** Whether the line is there. */
@@ -87,44 +81,24 @@ export class CoreRequests implements CoreProxy {
   }
 
   async handOn(admitted: Admitted): Promise<HoldfastError | null | undefined> {
-    const { request, openBody } = admitted
+    const { request, response, openBody } = admitted
     const path = pathOf(request)
     const isKnownHere =
       request.method === 'GET' && path.startsWith(trpcPrefix) && this.refusalOf(path) === null
     try {
-      if (openBody === null) {
-        await this.#answer(admitted, await this.#send(admitted, isKnownHere))
-        return null
-      }
-      // The little that a stranger may use of an hour is for signing in.
-      if (isKnownHere && this.#o.shares.isBounded) return undefined
-      await this.#handOnOpen({ ...admitted, openBody }, isKnownHere)
+      // The small quota of unauthenticated clients is for signing in.
+      if (openBody !== null && isKnownHere && this.#o.quota.hasCap) return undefined
+      using slot = new DisposableStack()
+      if (openBody !== null) slot.use(await this.#o.quota.takeSlot(clientAddress(request.socket)))
+      if (response.closed) return null
+      const sent = await this.#send(admitted, isKnownHere)
+      slot.dispose()
+      await this.#answer(admitted, sent)
       return null
     } catch (error) {
       if (error instanceof HoldfastError) return isKnownHere ? undefined : error
       throw error
     }
-  }
-
-  /** Without a session a request waits for its turn, and is counted for its address unless somebody signs in by it. @throws HoldfastError */
-  async #handOnOpen(admitted: Admitted & { openBody: Buffer }, isKnownHere: boolean): Promise<void> {
-    const { request, response, openBody } = admitted
-    const path = pathOf(request)
-    const isCall = path.startsWith(trpcPrefix)
-    const isPage = !isCall && !isForSessions(path)
-    using question = await this.#o.shares.ask(clientAddress(request.socket), {
-      bytes: Math.max(answerHeadBytes, headBytes(request) + openBody.length),
-      mayBeLarge: isPage,
-    })
-    // Nothing has gone over the line.
-    if (response.closed) return question.forgive()
-    const sent = await this.#send(admitted, isKnownHere)
-    const { answer } = sent
-    if (isFile(path) && (answer.statusCode ?? 502) < 300) question.forgive()
-    else countAnswer(answer, question)
-    question[Symbol.dispose]()
-    const signedIn = await this.#answer(admitted, sent)
-    if (signedIn) question.passTo(signedIn.personId)
   }
 
   /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
@@ -133,7 +107,7 @@ export class CoreRequests implements CoreProxy {
     isKnownHere: boolean,
   ): Promise<Sent> {
     const path = pathOf(request)
-    const use = isKnownHere ? 'knownHere' : path === signOutPath ? 'signOut' : 'call'
+    const use = isKnownHere ? 'replicated' : path === signOutPath ? 'signOut' : 'call'
     const asked = this.#ask(request, personId, use)
     const question = path === signInPath ? (openBody ? () => String(openBody) : gather(request)) : null
     const endWithClient = () =>
@@ -156,11 +130,10 @@ export class CoreRequests implements CoreProxy {
     endWait?.()
     this.#uploading.delete(socket)
     if (answer !== null) return { answer, question }
-    throw (personId !== null && !isFile(path) && this.#o.shares.whyCut(personId)) || cutOff()
+    throw (!isFile(path) && this.#o.quota.refusal(personId)) || cutOff()
   }
 
-  /** @returns who has signed in by it; null: nobody */
-  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<SignedIn | null> {
+  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<void> {
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
@@ -174,7 +147,6 @@ export class CoreRequests implements CoreProxy {
     const signedIn = question && said && signInOf(question(), said())
     if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()
-    return signedIn
   }
 
   /** Subscriptions of the pages, of somebody with a session. */
@@ -200,7 +172,7 @@ export class CoreRequests implements CoreProxy {
   }
 
   /** @throws HoldfastError why it does not go home */
-  #ask(request: IncomingMessage, personId: string | null, use: LineUse): ClientRequest {
+  #ask(request: IncomingMessage, personId: string | null, use: StreamPurpose): ClientRequest {
     const { method = 'GET', url: path = '/' } = request
     const line = this.#connect(request, personId, use)
     if (line === null) throw cutOff()
@@ -212,18 +184,13 @@ export class CoreRequests implements CoreProxy {
     })
   }
 
-  #connect(request: IncomingMessage, personId: string | null, use: LineUse): Duplex | null {
-    const { connect, shares } = this.#o
+  #connect(request: IncomingMessage, personId: string | null, use: StreamPurpose): Duplex | null {
+    const { connect, quota } = this.#o
     const { headers, socket } = request
     const about = { from: clientAddress(socket), isFile: isFile(pathOf(request)) }
     if (about.isFile) return connect(about)
-    if (personId === null) {
-      // Home may accept credentials that were refused here, and then answers as much as it does to a member.
-      const hasCredentials = 'authorization' in headers || 'dpop' in headers
-      return connect({ ...about, ...(hasCredentials && { holder: everybody }) })
-    }
-    const bytes = headBytes(request) + Number(headers['content-length'] ?? 0) + answerHeadBytes
-    return connect({ ...about, holder: personId }, shares.call(personId, { use, bytes }))
+    const minBytes = headBytes(request) + Number(headers['content-length'] ?? 0) + answerHeadBytes
+    return connect(about, quota.admitStream(personId, use, minBytes))
   }
 }
 
@@ -233,19 +200,8 @@ const isFile = (path: string): boolean => path.startsWith(filesPrefix) || path.s
 const isForSessions = (path: string): boolean =>
   [filesPrefix, downloadPrefix, apiPrefix, hooksPrefix].some((prefix) => path.startsWith(prefix))
 
-/** About what the line and the headers of a request or an answer take. */
 const headBytes = ({ url = '', rawHeaders }: IncomingMessage): number =>
-  rawHeaders.reduce((sum, text) => sum + text.length + 2, streamBytes + url.length)
-
-/** At once if its length is told, otherwise as it comes. */
-function countAnswer(answer: IncomingMessage, question: Question): void {
-  let bytes = headBytes(answer)
-  question.takes(bytes + Number(answer.headers['content-length'] ?? 0))
-  answer.on('data', ({ length }: Buffer) => {
-    bytes += length
-    question.takes(bytes)
-  })
-}
+  rawHeaders.reduce((sum, text) => sum + text.length + 2, url.length)
 
 const proceduresOf = (path: string): string[] => decodePath(path.slice(trpcPrefix.length)).split(',')
 

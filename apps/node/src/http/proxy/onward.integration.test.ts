@@ -10,7 +10,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createLogger } from '../../platform/logger.ts'
 import { Budgets } from '../../services/budgets/budgets.ts'
-import { LineShares, underWay } from '../../services/budgets/line-shares.ts'
+import { LinkQuota, maxInFlight } from '../../services/budgets/link-quota.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { browser, startHttp, testConfig, testToken, upgradeStatus } from '../http-fixture.ts'
@@ -41,7 +41,7 @@ async function start(to: 'home' | 'another process', overrides: Partial<HttpDepe
   const budgets = new Budgets({ clock: new TestClock(), logger, factorOf: () => 1 })
   const home = new CoreRequests({
     connect: () => connect(socketPath),
-    shares: new LineShares({ budgets, countsAddresses: true, hourBytes: () => null }),
+    quota: new LinkQuota({ budgets, countsAddresses: true, capBytes: () => null }),
     isOpen: () => true,
     whenSilent: () => () => {},
     onSignIn: null,
@@ -131,16 +131,16 @@ describe.each(['home', 'another process'] as const)('what is handed on to %s', (
 test('regression: an address has few requests on their way home, also when it leaves at once, and holds up nobody else', async () => {
   const { server, there, post } = await start('home')
   there.held = []
-  for (let i = 0; i < 3 * underWay.ofAddress; i++) {
+  for (let i = 0; i < 3 * maxInFlight.perAddress; i++) {
     const client = await server.connectTls()
     client.write('GET /a-page HTTP/1.1\r\nHost: x\r\nX-Forwarded-For: 10.0.0.9\r\n\r\n')
-    await expect.poll(() => there.held?.length).toBe(Math.min(i + 1, underWay.ofAddress))
+    await expect.poll(() => there.held?.length).toBe(Math.min(i + 1, maxInFlight.perAddress))
     client.destroy()
   }
   there.held = null
   expect(await post('/trpc/messages.post', member)).toBe(200)
   expect(await post('/trpc/auth.login', { ...stranger, 'x-forwarded-for': '10.0.0.8' })).toBe(200)
-  expect(there.paths.filter((path) => path === '/a-page')).toHaveLength(underWay.ofAddress)
+  expect(there.paths.filter((path) => path === '/a-page')).toHaveLength(maxInFlight.perAddress)
 })
 
 test('regression: a person has only so many live pages at an edge node', async () => {

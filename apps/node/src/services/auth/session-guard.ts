@@ -2,6 +2,7 @@ import { deviceRequired, mustChangePassword, proofMs } from '@holdfast/api/contr
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
+import type { Home } from '../../data/standing.ts'
 import type { FacilityTime } from '../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
@@ -13,7 +14,6 @@ import type { DpopExpectation, DpopVerifier } from '../../trust/dpop.ts'
 import { hashToken, isSessionToken, looksLikeProgramToken, verifierOf } from '../../trust/tokens.ts'
 import type { SecurityEvents } from '../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
-import type { HomeSessions } from './home-sessions.ts'
 import type { ProofsHere } from './proofs-here.ts'
 import type { SessionUse } from './session-use.ts'
 import type { UntrackedSessions } from './untracked-sessions.ts'
@@ -84,7 +84,7 @@ export class SessionGuard {
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
   private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
-  private readonly home: HomeSessions | null
+  private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
   private catchingUp: Promise<boolean> | null = null
 
   constructor(options: {
@@ -102,7 +102,7 @@ export class SessionGuard {
     /** Proofs that could not be stored. */
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
-    home?: HomeSessions | null
+    home?: Pick<Home, 'find' | 'offline' | 'proven'> | null
   }) {
     this.home = options.home ?? null
     this.use = options.use
@@ -225,7 +225,7 @@ export class SessionGuard {
     const person = directory.people.get(session.personId)
     if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
       return { error: factorRequired(), mayReturn: !open.talks }
-    if (person === undefined || (this.home?.isOffline(session.id) ? 'member' : person.role) !== open.role)
+    if (person === undefined || (this.home?.offline.has(session.id) ? 'member' : person.role) !== open.role)
       return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
     if (person.mustChange && !open.mustChange) return { error: mustChangePassword(), mayReturn: true }
     return null
@@ -380,7 +380,7 @@ export class SessionGuard {
     this.use?.used(session)
     const due = factorDue(this.directory, person, this.home !== null)
     const { can } = person
-    const isOffline = this.home?.isOffline(session.id) === true
+    const isOffline = this.home?.offline.has(session.id) === true
     const isProven =
       can === null &&
       !isOffline &&

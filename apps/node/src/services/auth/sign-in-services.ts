@@ -7,14 +7,12 @@ import { facilitySettings } from '../../state/facility-settings.ts'
 import { DpopVerifier } from '../../trust/dpop.ts'
 import { keptAuthorities } from '../../trust/files.ts'
 import { SecurityEvents } from '../audit/security-events.ts'
-import type { LineShares } from '../budgets/line-shares.ts'
 import { FactorsService } from '../factors/factors.ts'
 import { passkeyNames } from '../factors/passkey-names.ts'
 import { Passkeys } from '../factors/passkeys.ts'
 import { Terminals } from '../factors/terminals.ts'
 import { Attempts } from './attempts.ts'
 import { AuthService } from './auth.ts'
-import { homeSessions } from './home-sessions.ts'
 import { ProofsHere } from './proofs-here.ts'
 import { SessionGuard } from './session-guard.ts'
 import { SessionUse } from './session-use.ts'
@@ -22,14 +20,12 @@ import { UntrackedSessions } from './untracked-sessions.ts'
 
 interface SignInOptions {
   home: Home | null
-  /** Of an edge node: what those without a session may use of its line. */
-  lineShares: LineShares
   /** Ids of the sessions that have connections now. */
   openSessions: () => Iterable<string>
 }
 
 /** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
-export function signInServices(core: Authority, { home, lineShares, openSessions }: SignInOptions) {
+export function signInServices(core: Authority, { home, openSessions }: SignInOptions) {
   const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
   const dpop = new DpopVerifier(
     machineClock,
@@ -55,7 +51,7 @@ export function signInServices(core: Authority, { home, lineShares, openSessions
     security,
     clock,
     catchUp: () => log.readIndex(),
-    home: home && homeSessions(home, { lineShares, directory }),
+    home,
     restoredAt: () => beganAt(db, folder.identity.nodeId),
   })
   const newest = () => sessions.newest()

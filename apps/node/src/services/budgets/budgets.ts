@@ -26,17 +26,11 @@ const maxHolders = 20_000
 /** The log names a holder who is over a budget at most so often. */
 const noteEvery = { burst: 1, perSecond: 1 / 60, maxKeys: 1000 }
 
-const ownShare = (end: string) =>
-  `You have used your bandwidth quota at this site ${end}. An administrator can raise the limit.`
-const openShare = (end: string) =>
-  `This site's bandwidth quota for users who are not signed in is used up ${end}.`
 /** Ordinary use reaches these, so their refusals name the reason. */
-const lineRefusals: Partial<Record<BudgetName, (end: string) => string>> = {
-  lineCalls: ownShare,
-  lineMessages: ownShare,
-  lineUrgent: ownShare,
-  lineHour: openShare,
-  allLineHour: openShare,
+const linkRefusals: Partial<Record<BudgetName, (end: string) => string>> = {
+  lineCalls: (end) =>
+    `You have used your bandwidth quota at this site ${end}. An administrator can raise the limit.`,
+  allLineHour: (end) => `This site's bandwidth quota for users who are not signed in is used up ${end}.`,
 }
 
 export interface BudgetsOptions {
@@ -75,11 +69,6 @@ export class Budgets {
   /** Spends what was used already. Milliseconds until the holder is within the budget again; 0: it is. */
   spend(name: RateName, holder: string, cost = 1): number {
     return this.#rates[name].charge(holder, cost / this.#factor(name, holder))
-  }
-
-  /** Takes back what was spent. */
-  giveBack(name: RateName, holder: string, cost: number): void {
-    this.#rates[name].giveBack(holder, cost / this.#factor(name, holder))
   }
 
   /** Everybody has the whole of a budget again. */
@@ -135,7 +124,7 @@ export class Budgets {
     const seconds = Math.max(1, Math.round(retryAfterMs / 1000))
     const wait = seconds < 120 ? `${seconds} s` : `${Math.ceil(seconds / 60)} min`
     const text =
-      lineRefusals[name]?.(`(${name}); try again in ${wait}`) ??
+      linkRefusals[name]?.(`(${name}); try again in ${wait}`) ??
       `Rate limit exceeded (${name}); try again in ${wait}.`
     return new HoldfastError('rate-limited', text, { retryAfterMs })
   }

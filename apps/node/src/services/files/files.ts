@@ -12,14 +12,12 @@ import type { Listeners } from '../../data/changes.ts'
 import type { Part } from '../../data/part.ts'
 import { newId } from '../../platform/random.ts'
 import { recoveryRecipient } from '../../state/apply/backup.ts'
-import { unusedMs, usesSql } from '../../state/apply/files.ts'
+import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
 import { admit, firstReadable } from '../../state/conversation.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { messageKey } from '../../state/keys.ts'
 import { demandDevice } from '../auth/device-policy.ts'
-import type { Budgets } from '../budgets/budgets.ts'
-import { demandLine } from '../budgets/line-shares.ts'
 import { Fetches } from './fetches.ts'
 import { ReadableFiles } from './readable-files.ts'
 import type { FileCopies } from './replication/file-copies.ts'
@@ -39,12 +37,8 @@ const sweepEveryMs = 10 * 60_000
 /** Files that one command forgets. */
 const forgetFiles = 500
 
-/** Each message that loses a file gets an edit with its text and its other files. */
-const editBytesSql = `SELECT total(octet_length(body) + octet_length(files)) FROM message WHERE key IN (${usesSql})`
-
 export interface FilesOptions {
   core: Authority
-  budgets: Budgets
   config: Pick<Config, 'clamdSocket'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
@@ -195,10 +189,7 @@ export class Files implements Part, FilesApi {
   async remove({ id }: { id: string }, caller: Caller): Promise<void> {
     demandDevice(this.#o.core.directory, caller)
     if (this.uploads.isUnfinished(id, caller)) return this.uploads.cancel(id, caller)
-    const { budgets, core } = this.#o
-    const editBytes = core.db.prepare(editBytesSql).pluck().get(id) as number
-    demandLine({ budgets, directory: core.directory }, caller, editBytes)
-    await core.proposer.propose('file.remove', callerActor(caller), { id, entry: newId('e') })
+    await this.#o.core.proposer.propose('file.remove', callerActor(caller), { id, entry: newId('e') })
   }
 
   async renewKey(caller: Caller): Promise<void> {

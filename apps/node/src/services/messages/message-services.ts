@@ -38,7 +38,6 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     db,
     home,
     searches,
-    budgets,
   })
   return { marks, views, conversations, messages }
 }

@@ -30,8 +30,6 @@ import { firstReadable } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
 import { withPlaceholders } from '../../state/operations/placeholders.ts'
 import { demandDevice } from '../auth/device-policy.ts'
-import type { Budgets } from '../budgets/budgets.ts'
-import { demandLine } from '../budgets/line-shares.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
 import type { Conversations, OutgoingMessage } from './conversations.ts'
@@ -39,7 +37,6 @@ import type { Searches } from './searches.ts'
 
 interface MessagesOptions {
   directory: Directory
-  budgets: Budgets
   searches: Searches
   views: ChannelViews
   conversations: Conversations
@@ -246,7 +243,6 @@ export class MessagesService {
   ): Promise<HoldfastError | null> {
     const { clientId: id, channelId, body, priority } = row
     try {
-      demandLine(this.options, caller, Buffer.byteLength(body))
       const peer = this.options.directory.channels.has(channelId) ? undefined : addressee(channelId)
       const channel = peer ? await openDirect(this.options, callerActor(caller), peer.id) : channelId
       await this.send({ channel, id, body, priority: priorities[priority] }, caller)

@@ -58,7 +58,6 @@ export class Feed {
   readonly #at: Database.Statement
   readonly #revision: Database.Statement
   readonly #urgent: Database.Statement
-  readonly #through: Database.Statement
   readonly #rows: { [Kind in ReplicatedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
@@ -87,11 +86,8 @@ export class Feed {
     this.#revision = db.prepare('SELECT revision FROM message WHERE key = ?').pluck()
     this.#urgent = db
       .prepare(
-        'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? AND coalesce(edge, -1) IS NOT ? ORDER BY key DESC LIMIT 1',
+        'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? ORDER BY key DESC LIMIT 1',
       )
-      .pluck()
-    this.#through = db
-      .prepare('SELECT key FROM message WHERE key > ? AND key <= ? AND edge = ? ORDER BY key DESC LIMIT 1')
       .pluck()
     const row = (kind: ReplicatedKind) =>
       db
@@ -210,22 +206,10 @@ export class Feed {
     return this.#db.prepare<[number], string>(entryNameSql).pluck().get(messageKey(channelNo, seq))
   }
 
-  /**
-   * The sequence of the last urgent one among the newest entries of a range; null: there is none.
-   * @param notFrom number of an edge node, whose entries are left out
-   */
-  lastUrgent(
-    channelNo: number,
-    { after, until, notFrom }: { after: number; until: number; notFrom: number | null },
-  ): number | null {
-    const range = newestKeys(channelNo, { after, until })
-    const key = this.#urgent.get(...range, priorities.indexOf('urgent'), notFrom) as number | undefined
-    return key === undefined ? null : seqOf(key)
-  }
-
-  /** As `lastUrgent`, of the entries that came through an edge node. */
-  lastThrough(edgeNo: number, channelNo: number, range: { after: number; until: number }): number | null {
-    const key = this.#through.get(...newestKeys(channelNo, range), edgeNo) as number | undefined
+  /** The sequence of the last urgent message among the newest entries of a range; null: there is none. */
+  lastUrgent(channelNo: number, { after, until }: { after: number; until: number }): number | null {
+    const range = [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
+    const key = this.#urgent.get(...range, priorities.indexOf('urgent')) as number | undefined
     return key === undefined ? null : seqOf(key)
   }
 
@@ -272,9 +256,6 @@ export class Feed {
     }
   }
 }
-
-const newestKeys = (channelNo: number, { after, until }: { after: number; until: number }): number[] =>
-  [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
 
 const inOrder = (changes: Change[]): Change[] => {
   const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))

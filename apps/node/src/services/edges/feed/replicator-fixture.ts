@@ -15,8 +15,6 @@ export class TestEdge implements Disposable {
   home: TestMachine
   /** Bytes that a frame may take on the line. */
   room = 100_000
-  /** Entries that go before all have to wait for a share; null: the line has no bound. */
-  share: number | null = null
   /** Commits that the core's database has and its main thread has not heard of yet. */
   unheard = 0
   #follower: Replicator | null = null
@@ -43,14 +41,6 @@ export class TestEdge implements Disposable {
         clock: { now: () => machine.at },
         version,
         isTextUsedUp: () => false,
-        shares: {
-          isBounded: () => this.share !== null,
-          isScarce: () => this.share === 0,
-          isOver: () => this.share === 0,
-          takes: () => {
-            if (this.share) this.share -= 1
-          },
-        },
       })
       this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as Place)
     }

@@ -63,7 +63,6 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
     isCut: fc.boolean(),
     isNewVersion: fc.integer({ min: 0, max: 9 }).map((n) => n === 0),
     room: fc.constantFrom(1, 100, 100_000),
-    share: fc.constantFrom(null, null, 0, 1, 3),
     passedMs: fc.constantFrom(5000, 5000, 5000, 90 * 86_400_000),
   })
   fc.assert(
@@ -79,8 +78,8 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
       })
       using edge = new TestEdge(home)
       let [at, version] = [10_000, 1]
-      for (const { commands, frames, isCut, isNewVersion, room, share, passedMs } of steps) {
-        Object.assign(edge, { room, share })
+      for (const { commands, frames, isCut, isNewVersion, room, passedMs } of steps) {
+        edge.room = room
         at += passedMs
         edge.hear(home.apply(commands, at).effects)
         if (!home.machine.directory.edges.has(edgeId)) return
@@ -91,7 +90,6 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
         edge.follow(frames, String(version))
         if (isCut) edge.cut()
       }
-      edge.share = 1_000_000
       edge.cut()
       edge.follow(10_000, String(version))
       expect(shared(edge.machine)).toEqual(shared(home))

@@ -16,7 +16,6 @@ import type { MovedMark } from '../../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../../state/keys.ts'
 import type { MarkRow } from '../../../state/mark-row.ts'
 import { keyOf } from '../../../state/record-key.ts'
-import type { DeliveryShares } from '../../budgets/line-shares.ts'
 import type { LostAtEdge } from '../../messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../tokens/site-programs.ts'
 import { isInScope } from '../registry/scope.ts'
@@ -36,15 +35,6 @@ const dayMs = 86_400_000
 /** What an answer is about, by channel and sequence: the edge gets it after that. `all`: after everything. */
 export type About = readonly [channelNo: number, seq: number] | 'all' | null
 
-/** How a channel begins, by what the edge says it has. Any other one is new to the site, and what it holds is its past. */
-type Beginning =
-  /** Nobody has brought it, so it has no past: it is of the first copy, or was empty. */
-  | { as: 'copy' }
-  /** It came back while the line was cut. The edge still has it up to `head`. */
-  | { as: 'back'; head: number }
-  /** Nothing of its past came on an earlier line. What is urgent behind `old` still is. */
-  | { as: 'past'; old: number }
-
 export interface ReplicatorOptions {
   edgeId: string
   feed: Feed
@@ -55,8 +45,6 @@ export interface ReplicatorOptions {
   version: string
   /** Whether the line has carried what it may in an hour: only urgent messages go on. */
   isTextUsedUp: () => boolean
-  /** Absent: no entry waits for a share of the hour. */
-  shares?: DeliveryShares
   snmpUsers?: SiteProgramsOptions['snmpUsers']
   /** The edge has entries that this state lacks. */
   onLost?: (lost: LostAtEdge) => void
@@ -76,8 +64,8 @@ export class Replicator {
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
   #takesAnyKind = false
-  /** By the numbers of channels, until they begin. */
-  readonly #beginnings = new Map<number, Beginning>()
+  /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
+  readonly #dormant = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
   #looked = { at: 0, before: 0 }
   #due: Change[] = []
@@ -102,7 +90,7 @@ export class Replicator {
     this.#o = options
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
     this.#programs = new SitePrograms({ ...options, serves })
-    this.#entries = new ChannelCursors({ ...options, edgeNo: this.edge?.no })
+    this.#entries = new ChannelCursors(options)
   }
 
   /** Undefined once it was removed. */
@@ -131,10 +119,8 @@ export class Replicator {
     }
     for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
-    for (const channel of isNew ? directory.channels.values() : [])
-      if (this.#isInScope(channel)) this.#beginnings.set(channel.no, { as: 'copy' })
     this.#due.push(...this.#rescoped())
-    // An edit that is still to come brings the text, within its share.
+    // An edit that is still to come brings the text.
     this.firstHeads = new Map(place.heads)
     for (const key of place.stale ?? [])
       if (feed.revisionOf(key) <= (this.firstHeads.get(channelNoOf(key)) ?? 0))
@@ -189,10 +175,8 @@ export class Replicator {
   /** What is to be said now of a class, in about so many bytes; null: nothing. */
   next(kind: LineClass, room: number): StateFrame | null {
     if (kind === 'marks') return this.#moreMarks(room)
-    const { feed, log, clock, shares } = this.#o
-    // Records never wait, so they must not take the rest of the hour from what does.
-    if (kind === 'files' || (kind === 'urgent' && !this.#entries.hasUrgent && !shares?.isScarce()))
-      return null
+    const { feed, log, clock } = this.#o
+    if (kind === 'files' || (kind === 'urgent' && !this.#entries.hasUrgent)) return null
     const at = clock.now()
     if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
       this.#due = [...feed.changes(this.#until, log.index), ...feed.sessionsChangedAgain(log.index)]
@@ -215,8 +199,6 @@ export class Replicator {
     }
     this.#due.splice(0, taken)
     if (records.length > 0) frame.records = records
-    const pasts = this.#entries.untoldPasts()
-    if (pasts.length > 0) frame.pasts = pasts
     // More that belongs together comes with the next frame.
     if (this.#due.length > 0) return frame
     const isHeld = this.#o.isTextUsedUp()
@@ -229,7 +211,7 @@ export class Replicator {
         : entries.map(([no, first, list]) => [no, first, list.map(asPlaceholder)])
     const answers = this.#readyAnswers(isHeld)
     if (answers.length > 0) frame.answers = answers
-    if (!this.#isLive && (this.#entries.areAllSlow || isHeld)) {
+    if (!this.#isLive && (this.#entries.isCaughtUp || isHeld)) {
       frame.live = true
       this.#isLive = true
     }
@@ -280,10 +262,8 @@ export class Replicator {
     const isReady = ({ about }: { about: About }) =>
       about === null ||
       (about === 'all'
-        ? this.#entries.areAllSlow
-        : isHeld ||
-          this.#entries.isSlow(about[0]) ||
-          (this.#entries.headOf(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
+        ? this.#entries.isCaughtUp
+        : isHeld || (this.#entries.headOf(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
     const ready = this.#answers.filter(isReady)
     if (ready.length > 0) this.#answers = this.#answers.filter((each) => !isReady(each))
     return ready.map(({ answer }) => answer)
@@ -353,13 +333,12 @@ export class Replicator {
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
   #begin(channel: ChannelRecord): void {
     const { feed, clock } = this.#o
-    const how = this.#beginnings.get(channel.no)
-    this.#beginnings.delete(channel.no)
+    const head = this.#dormant.get(channel.no)
+    this.#dormant.delete(channel.no)
     this.#unmarked.push(channel.no)
     this.#entries.begin(channel.no, {
-      after: Math.max(this.#beforeDays(channel, clock.now()), how?.as === 'back' ? how.head : 0),
-      old: how?.as === 'past' ? how.old : feed.firstSince(channel, this.#looked.before) - 1,
-      isPast: how?.as !== 'copy',
+      after: Math.max(this.#beforeDays(channel, clock.now()), head ?? 0),
+      urgentAfter: head ?? feed.firstSince(channel, this.#looked.before) - 1,
     })
   }
 
@@ -386,12 +365,12 @@ export class Replicator {
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
   #pastOf(place: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
-    const { branch, heads, newest, left, pasts } = place
+    const { branch, heads, newest, left } = place
     const shared = feed.sharedWith(branch)
     const back: [number, number][] = []
     const records: WireRecord[] = []
     const lost: LostAtEdge['entries'] = {}
-    const [empty, pastOf] = [new Set(left), new Map(pasts?.map((past) => [past[0], past]))]
+    const outOfScope = new Set(left)
     for (const [no, head] of heads) {
       const channel = directory.channelsByNo.get(no)
       const isOther = newest?.[0] === no && (feed.nameAt(no, newest[1]) ?? newest[2]) !== newest[2]
@@ -406,18 +385,9 @@ export class Replicator {
         this.#unmarked.push(no)
         lost[channel.id] = [known + 1, head]
       }
-      // A restored home gives the sequences of a past to new entries.
-      const [, told = 0, old = told] = pastOf.get(no) ?? []
-      const until = Math.min(told, channel.head, shared?.(no) ?? channel.head)
-      const past = { old: Math.min(old, until), until }
-      if (empty.has(no) && channel.members.size > 0) this.#beginnings.set(no, { as: 'back', head: known })
-      // Of one without entries nothing is there yet: it may begin later than home's.
-      else if (head === 0)
-        this.#beginnings.set(no, pastOf.has(no) ? { as: 'past', old: past.old } : { as: 'copy' })
-      else {
-        const from = known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known
-        this.#entries.goOn(no, { head: from, past })
-      }
+      // An empty channel starts anew, because its first entry at the site may be a later one than the core's first.
+      if (head === 0 || (outOfScope.has(no) && channel.members.size > 0)) this.#dormant.set(no, known)
+      else this.#entries.resume(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
     }
     if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {

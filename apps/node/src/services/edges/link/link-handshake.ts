@@ -30,6 +30,7 @@ const followSchema = z.object({
   version: z.string().max(40),
   proof: z.string().max(4096),
 })
+/** Unknown fields are dropped, such as `pasts` from 0.2.0. */
 export const placeSchema = z.object({
   t: z.literal('place'),
   place: z.object({
@@ -40,7 +41,6 @@ export const placeSchema = z.object({
     at: z.number().optional(),
     anyKind: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
-    pasts: z.array(z.tuple([z.int().min(0), z.int().min(0), z.int().min(0).optional()])).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),
   }),

@@ -42,7 +42,6 @@ import type { DpopVerifier } from '../../../trust/dpop.ts'
 import { issuerOf } from '../../../trust/files.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Budgets } from '../../budgets/budgets.ts'
-import { deliveryShares, holderAt, lineMeter } from '../../budgets/line-shares.ts'
 import type { Conversations } from '../../messages/conversations.ts'
 import type { LostEntries } from '../../messages/lost-entries.ts'
 import type { EdgeCalls } from '../../nodes/edge-calls.ts'
@@ -93,7 +92,7 @@ export interface EdgesOptions extends Pick<ReplicatorOptions, 'snmpUsers'> {
   dpop: DpopVerifier
   sessions: SessionGuard
   conversations: Conversations
-  budgets: Pick<Budgets, 'hold' | 'note' | 'spend' | 'waitMs'>
+  budgets: Pick<Budgets, 'hold' | 'note'>
   presence: Presence
   typing: TypingPeers
   loads: Loads
@@ -424,24 +423,17 @@ export class Edges implements Part, EdgesApi {
     edge: EdgeRecord,
     { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
   ): { line: EdgeLink; streams: LinkStreams } {
-    const { directory, log, clock, logger, serve, budgets } = this.#o
-    const hour = { budgets, hourBytes: () => usage.allowedBytes('text') }
-    const atSite = (holder: string) => holderAt(holder, directory.edges.get(edge.id) ?? edge)
+    const { directory, log, clock, logger, serve } = this.#o
     const follower = new Replicator({
       ...this.#o,
       edgeId: edge.id,
       feed: this.#feed,
       isTextUsedUp: () => usage.isUsedUp('text'),
-      shares: deliveryShares(hour, {
-        usedBytes: () => usage.lastHour().text,
-        holderOf: (payer) => atSite(payer === 'past' ? payer : (directory.peopleByNo.get(payer)?.id ?? '')),
-      }),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
     const streams = new LinkStreams({
       wake: () => line.wake(),
       opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
-      meterOf: (holder) => lineMeter(hour, atSite(holder)),
     })
     const speakers = forwardedWritesFor(this.#o, edge, {
       remote,

@@ -1,4 +1,4 @@
-/** What waits at home for a share of the hour, at an edge node that gets the channels of a group. */
+/** Replication under an hourly cap, to an edge node that gets the channels of a group. */
 import { writeFileSync } from 'node:fs'
 import { lineClasses } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
@@ -8,7 +8,6 @@ import type { StateFrame } from '../../../edge/link/protocol.ts'
 import { Replica } from '../../../edge/replica/replica.ts'
 import { beginRun } from '../../../state/branches.ts'
 import { idOf, owner, TestMachine } from '../../../state/machine-fixture.ts'
-import type { Payer } from '../../budgets/line-shares.ts'
 import { placeSchema } from '../link/link-handshake.ts'
 import { Feed } from './feed.ts'
 import { Replicator } from './replicator.ts'
@@ -27,13 +26,12 @@ class Site implements Disposable {
   readonly home = new TestMachine().setUp().populate()
   readonly edge = new TestMachine()
   readonly state = new Replica(this.edge.db)
-  isBounded = true
   isTextUsedUp = false
   room = 100_000
   /** How far the clock of the node with the line is ahead of the one that dates entries. */
   aheadMs = 0
-  /** Entries that each payer may have; `others` for those who are not named. */
-  shares = new Map<Payer | 'others', number>([['others', Number.POSITIVE_INFINITY]])
+  /** Added to the edge node's `place`. */
+  extra = {}
   isLive = false
   /** Of all frames, before compression. */
   bytes = 0
@@ -126,19 +124,12 @@ class Site implements Disposable {
 
   #connect(): Replicator {
     const { machine, db } = this.home
-    const left = (payer: Payer) => this.shares.get(payer) ?? this.shares.get('others') ?? 0
     this.#follower = new Replicator({
       ...{ edgeId, feed: new Feed(db, machine.directory), log: machine, directory: machine.directory },
       ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
-      isTextUsedUp: () => this.isBounded && this.isTextUsedUp,
-      shares: {
-        isBounded: () => this.isBounded,
-        isScarce: () => this.isBounded,
-        isOver: (payer) => this.isBounded && left(payer) <= 0,
-        takes: (payer) => void this.shares.set(payer, left(payer) - 1),
-      },
+      isTextUsedUp: () => this.isTextUsedUp,
     })
-    const said = JSON.stringify({ t: 'place', place: this.state.place() })
+    const said = JSON.stringify({ t: 'place', place: { ...this.state.place(), ...this.extra } })
     this.#follower.begin(placeSchema.parse(JSON.parse(said)).place)
     return this.#follower
   }
@@ -175,9 +166,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
     {
       weight: 2,
       arbitrary: fc.record({
-        share: fc.constantFrom(0, 0, 1, 3),
-        isBounded: fc.constantFrom(true, true, true, false),
-        isTextUsedUp: fc.constantFrom(false, false, true),
+        isTextUsedUp: fc.boolean(),
         room: fc.constantFrom(1, 100_000),
       }),
     },
@@ -187,7 +176,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
       using site = new Site()
       const isThere = (no: number) => site.home.machine.directory.channelsByNo.get(no)?.members.has(anna)
       for (const no of channels) for (let i = 0; i < 3; i++) site.say(no, ben, long)
-      site.shares = new Map()
+      site.isTextUsedUp = true
       /** The last urgent entry from home in each channel since it came to the site. */
       const urgent = new Map<number, number>()
       for (const step of steps)
@@ -205,34 +194,18 @@ test('without a new line, a site gets all that has waited; and what is urgent at
           site.control('channel.expire', { id: idOf('c', step.expire), floor: step.floor })
           if (step.floor > (urgent.get(step.expire) ?? 0)) urgent.delete(step.expire)
         } else if ('cut' in step) site.cut()
-        else if ('share' in step) {
-          const { share, ...line } = step
-          Object.assign(site, line, { shares: new Map([['others', share]]) })
-        } else if (site.follow(step.frames) || step.frames === mostFrames) {
+        else if ('room' in step) Object.assign(site, step)
+        else if (site.follow(step.frames) || step.frames === mostFrames) {
           expect([site.follow(1), site.isLive, site.asked.size]).toEqual([true, true, 0])
           for (const [no, seq] of urgent) expect(site.headThere(no)).toBeGreaterThanOrEqual(seq)
         }
       site.isTextUsedUp = false
-      site.shares = new Map([['others', Number.POSITIVE_INFINITY]])
       expect([site.follow(), site.isLive, site.asked.size]).toEqual([true, true, 0])
       for (const no of channels.filter(isThere))
         expect(entriesOf(site.edge, no)).toEqual(entriesOf(site.home, no))
     }),
     { numRuns: cases(60) },
   )
-})
-
-test("regression: others' entries do not wait for a writer whose own have gone", () => {
-  using site = new Site()
-  site.move(4, true)
-  site.follow()
-  site.shares.set(ben, 0)
-  const [, last] = [site.say(4, ben, long), site.say(4, olga, 'behind them')]
-  site.follow()
-  expect(site.headThere(4)).toBe(0)
-  site.shares.set(ben, 1)
-  site.follow()
-  expect(site.headThere(4)).toBe(last)
 })
 
 test('regression: of edits that have gathered only the last comes with the text', () => {
@@ -251,65 +224,22 @@ test('regression: of edits that have gathered only the last comes with the text'
   expect(site.bytes - before).toBeLessThan(2 * long.length)
 })
 
-test('regression: what the site writes behind a past comes within its share', () => {
+test('a 0.2.0 edge node that names a pending backfill gets it, and goes live', () => {
   using site = new Site()
-  const past = site.say(4, ben, long) ?? 0
-  site.shares.set('past', 0)
+  site.isTextUsedUp = true
+  const last = [site.say(4, ben, long), site.say(4, ben, long)].at(-1)
   site.move(4, true)
-  site.follow()
-  for (let i = 0; i < 5; i++) site.say(4, anna, long)
-  site.shares.set('past', 2)
-  site.follow()
-  site.say(4, anna, 'now', true)
   site.follow()
   site.cut()
+  Object.assign(site, { isTextUsedUp: false, extra: { pasts: [[4, last, last]] } })
   site.follow()
-  expect(site.headThere(4)).toBe(past + 1)
-})
-
-test.each([false, true])(
-  'regression: a busy channel arrives although the site writes in it (cuts: %s)',
-  (isCut) => {
-    using site = new Site()
-    for (let i = 0; i < 4; i++) site.say(4, ben, long)
-    site.shares.set('past', 0)
-    site.move(4, true)
-    site.follow()
-    let last: number | null = null
-    for (let hour = 0; hour < 6; hour++) {
-      for (let i = 0; i < 3; i++) site.say(4, ben, 'more than a past may have')
-      last = site.say(4, anna, 'seen')
-      site.shares.set('past', 2)
-      site.follow()
-      if (isCut) site.cut()
-    }
-    expect(site.headThere(4)).toBe(last)
-  },
-)
-
-test('regression: an urgent entry from home is no part of a past that the site makes longer', () => {
-  using site = new Site()
-  site.say(4, ben, long)
-  site.shares.set('past', 0)
-  site.move(4, true)
-  site.follow()
-  const through = (id: string) => [0, 4, anna, id, id, 0, null, null, null, 1]
-  // The change in between parts the entries of this commit.
-  const change = [
-    4,
-    'channel.addMembers',
-    owner,
-    { id: idOf('c', 5), members: [idOf('p', anna)], groups: [] },
-  ]
-  site.apply(through('before'), change, [0, 4, ben, 'fire', 'fire', 2, null], through('after'))
-  site.follow()
-  expect(entriesOf(site.edge, 4).at(-1)).toContain('fire')
+  expect([site.headThere(4), site.isLive]).toEqual([last, true])
 })
 
 test('regression: an urgent entry behind a join is new also when a slower clock has dated it', () => {
   using site = new Site()
   site.aheadMs = 1500
-  site.shares.set('past', 0)
+  site.isTextUsedUp = true
   site.say(5, ben, 'old', true)
   for (const no of [4, 5]) site.say(no, ben, long)
   site.follow()
@@ -317,19 +247,6 @@ test('regression: an urgent entry behind a join is new also when a slower clock 
   const seq = site.say(4, ben, 'fire', true)
   site.follow()
   expect([site.headThere(4), site.headThere(5)]).toEqual([seq, 0])
-})
-
-test('regression: a channel without a past does not wait for the share of pasts', () => {
-  using site = new Site()
-  site.move(4, true)
-  site.follow()
-  site.shares.set('past', 0).set(ben, 0)
-  site.say(4, ben, 'waits')
-  site.follow()
-  const last = site.say(4, anna, 'behind it')
-  site.shares.set(ben, 1)
-  site.follow()
-  expect(site.headThere(4)).toBe(last)
 })
 
 test('regression: an edit that came without text gets it when home has lost the later one', () => {
@@ -340,13 +257,15 @@ test('regression: an edit that came without text gets it when home has lost the 
   site.apply([1, 4, ben, 'e1', target, 'second'])
   const restore = site.backUp()
   site.apply([1, 4, ben, 'e2', target, 'third'])
-  site.shares.set(ben, 1)
-  site.follow()
+  site.room = 1
+  site.follow(1)
+  site.isTextUsedUp = true
   // A new line does not bring the text of the edit that waits.
   site.cut()
   site.follow()
   expect(entriesOf(site.edge, 4)[0]).toContain('first')
   restore()
+  site.isTextUsedUp = false
   site.follow()
   expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
   expect(site.state.place().stale).toBeUndefined()
@@ -377,7 +296,7 @@ test('regression: a site does not ask for a message that has expired', () => {
   expect([site.headThere(4), site.state.place().stale]).toEqual([edit, undefined])
 })
 
-test('regression: a channel that is back after a cut does not wait for what the site has of it', () => {
+test('regression: a channel that is back after a cut does not resend the entries that the site has', () => {
   using site = new Site()
   site.move(4, true)
   for (let i = 0; i < 3; i++) site.say(4, ben, long)
@@ -385,35 +304,18 @@ test('regression: a channel that is back after a cut does not wait for what the 
   site.move(4, false)
   site.follow()
   site.cut()
-  site.shares.set('past', 0)
+  const before = site.bytes
   site.move(4, true)
   site.follow()
   const seq = site.say(4, ben, 'new')
   site.follow()
   expect(site.headThere(4)).toBe(seq)
+  expect(site.bytes - before).toBeLessThan(long.length)
 })
 
-test('regression: what is written after a restore is no part of an earlier past', () => {
+test('regression: an urgent entry takes the backfill along even if the link drops before its turn', () => {
   using site = new Site()
-  site.say(4, ben, long)
-  site.say(4, ben, long)
-  site.move(4, true)
-  const restore = site.backUp()
-  for (let i = 0; i < 3; i++) site.say(4, ben, long)
-  site.shares.set('past', 1)
-  site.follow()
-  restore()
-  for (let line = 0; line < 2; line++) {
-    const seq = site.say(4, ben, 'fire', true)
-    site.follow()
-    expect(site.headThere(4)).toBe(seq)
-    site.cut()
-  }
-})
-
-test('regression: an urgent entry brings a past also when the line is cut before its turn', () => {
-  using site = new Site()
-  site.shares.set('past', 0)
+  site.isTextUsedUp = true
   for (const no of channels) {
     site.say(no, ben, long)
     site.move(no, true)
@@ -427,37 +329,13 @@ test('regression: an urgent entry brings a past also when the line is cut before
   expect(channels.map((no) => site.headThere(no))).toEqual(urgent)
 })
 
-test('regression: a long past that waits for its share does not keep another one from the site', () => {
-  using home = new TestMachine().setUp().populate()
-  const { machine } = home
-  const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, days: null }
-  home.control('edge.invite', invited)
-  let isUsedUp = false
-  const takes = (payer: Payer) => {
-    isUsedUp ||= payer === 'past'
-  }
-  const follower = new Replicator({
-    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
-    ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
-    shares: { isBounded: () => true, isScarce: () => false, isOver: () => isUsedUp, takes },
-  })
-  follower.begin({ index: 0, version: '', branch: '', heads: [] })
-  while (follower.next('text', 100_000) !== null);
-  for (const [n, entries] of [
-    [8, 100],
-    [9, 2],
-  ] as const) {
-    const [id, members] = [idOf('c', n), [idOf('p', 1)]]
-    const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
-    home.control('channel.create', { ...usual, id, name: `past${n}`, members })
-    const no = machine.directory.channels.get(id)?.no ?? 0
-    for (let i = 0; i < entries; i++) home.apply([[0, no, 1, `m${n}-${i}`, 'a'.repeat(5000), 0, null]])
-  }
-  const ids: unknown[] = []
-  for (let piece = 0; piece < 6; piece++) {
-    isUsedUp = false
-    for (const [, , entries] of follower.next('text', 100_000)?.entries ?? [])
-      ids.push(...entries.map(([, id]) => id))
-  }
-  expect(ids).toEqual(expect.arrayContaining(['m8-1', 'm9-1']))
+test('regression: a long backfill does not delay another channel', () => {
+  using site = new Site()
+  for (let i = 0; i < 20; i++) site.say(4, ben, long)
+  const last = site.say(5, ben, long)
+  for (const no of [4, 5]) site.move(no, true)
+  site.room = 1000
+  site.follow(4)
+  expect(site.headThere(4)).toBeLessThan(20)
+  expect(site.headThere(5)).toBe(last)
 })
