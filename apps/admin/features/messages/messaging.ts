@@ -5,6 +5,7 @@
 import type { Acknowledgement, Client } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
+import type { NewOperation } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -264,6 +265,10 @@ export class Messaging {
 
   remove(channel: string, message: MessageRef, tell: ChangeTold): Promise<void> {
     return this.#change((id) => this.#client.delete(channel, message, { id }), tell)
+  }
+
+  perform(operation: NewOperation, tell: ChangeTold): Promise<void> {
+    return this.#change((id) => this.#client.perform(operation, { id }), tell)
   }
 
   typing(channel: string): void {
