@@ -2,8 +2,10 @@
  * What the browser holds of one channel: a contiguous window of entries. Everything here is pure, so that the order of
  * pages and live entries can be tested.
  */
+
 import type { Entry } from '@holdfast/api/contract/frames'
 import { isChange } from '@holdfast/api/contract/protocol'
+import { withReaction } from '@holdfast/api/contract/reactions'
 
 /** Entries kept in the window; beyond it the far end is dropped and fetched again when somebody scrolls there. */
 export const windowEntriesMax = 600
@@ -37,8 +39,9 @@ export function hasOlder(state: Conversation): boolean {
 }
 
 function revise(entry: Entry, change: Entry): Entry {
-  if (entry.kind !== 'text' || entry.seq !== change.target || (entry.revision ?? 0) >= change.seq)
-    return entry
+  if (entry.kind !== 'text' || entry.seq !== change.target) return entry
+  if (change.kind === 'reaction') return { ...entry, reactions: withReaction(entry.reactions ?? [], change) }
+  if ((entry.revision ?? 0) >= change.seq) return entry
   const { files: _, ...rest } = entry
   const revised = { ...rest, revision: change.seq, ...(change.lostNode && { lostNode: change.lostNode }) }
   return change.kind === 'delete'

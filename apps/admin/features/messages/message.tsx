@@ -12,6 +12,7 @@ import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
 import { QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
+import { ReactionBar } from './reactions.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
 import { type MemberMark, receipts } from './receipts.ts'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
@@ -75,6 +76,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
+      <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />
     </>
   )
 }

@@ -12,6 +12,7 @@ import { MembersButton } from './members-button.tsx'
 import css from './messages.module.css'
 import { PinsButton, PinTool } from './pins.tsx'
 import type { AnyMessage } from './queued.tsx'
+import { ReactTool } from './reactions.tsx'
 import { ToolButton } from './tool-button.tsx'
 
 export interface MessageActions {
@@ -38,6 +39,7 @@ export function MessageTools(props: Omit<MessageToolsProps, 'entry'> & { entry: 
   const tabIndex = active ? 0 : -1
   return (
     <div className={css.tools}>
+      <ReactTool entry={entry} tabIndex={tabIndex} />
       {mayReply && (
         <ToolButton
           label={t`Reply`}

@@ -78,6 +78,14 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'list the pinned messages of a channel',
     load: async () => (await import('./messages/pin.ts')).pinsCommand(),
   },
+  react: {
+    summary: 'react to a message with an emoji',
+    load: async () => (await import('./messages/react.ts')).reactCommand(),
+  },
+  reactions: {
+    summary: 'list the reactions to a message',
+    load: async () => (await import('./messages/react.ts')).reactionsCommand(),
+  },
   'set-aside': {
     summary: 'list, resend or discard your undelivered messages',
     aliases: ['undelivered'],

@@ -58,6 +58,15 @@ const meanings: {
     seq: 'Sequence of the text entry. A pin stores no entry; its `ack` repeats this sequence.',
     pinned: '`false` unpins.',
   },
+  react: {
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the change.',
+    queued:
+      'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
+    seq: 'Sequence of the text entry.',
+    emoji: 'One fully qualified emoji (Unicode `RGI_Emoji`).',
+    remove: '`true` removes the sender’s reaction.',
+  },
   sign: {
     id: 'ID of the queued entry.',
     proof: 'A DPoP proof with the entry’s digest as its nonce.',

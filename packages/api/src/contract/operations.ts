@@ -2,10 +2,12 @@
  * The operations in a conversation. The gateway, the log, the edge link, the outbox and the courier carry every operation in
  * the same way and look up here whatever differs. docs/internals/recipes.md describes how to add one.
  */
+
 import * as z from 'zod'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
 import { entryKinds, type OperationKind } from './protocol.ts'
+import { type Reaction, withReaction } from './reactions.ts'
 
 const encoder = new TextEncoder()
 export const messageFilesSchema = z.array(idSchema).min(1).max(limits.messageFiles)
@@ -24,11 +26,19 @@ export const bodySchema = z
 const queuedSchema = z.object({ from: idSchema, id: clientIdSchema })
 export type QueuedTarget = z.infer<typeof queuedSchema>
 
+const emojiSchema = z
+  .string()
+  .max(32)
+  // biome-ignore lint/complexity/useRegexLiterals: browsers before 2023 could not parse a literal with this flag
+  .refine((text) => new RegExp('^\\p{RGI_Emoji}$', 'v').test(text), 'use exactly one emoji')
+
 const envelope = { channel: idSchema, id: clientIdSchema, queued: queuedSchema.optional() }
 const onMessage = { ...envelope, seq: seqSchema }
 
 /** The fields that the entries of annotations, such as reactions, add to their message in a page. */
-export type Summaries = Record<never, never>
+export interface Summaries {
+  reactions?: Reaction[]
+}
 
 /** One annotation of a message. */
 export interface Annotation {
@@ -120,6 +130,28 @@ export const operations = {
     isIndexed: false,
     revises: false,
     describe: ({ pinned }, target) => `${pinned ? 'pinned' : 'unpinned'} ${target}`,
+  },
+  react: {
+    schema: z.object({
+      t: z.literal('react'),
+      ...onMessage,
+      emoji: emojiSchema,
+      remove: z.boolean().optional(),
+    }),
+    kind: 'reaction',
+    permission: 'change',
+    target: 'any',
+    since: '0.3.0',
+    isQueued: true,
+    isUnread: false,
+    isIndexed: false,
+    revises: false,
+    describe: ({ emoji, remove }, target) =>
+      remove === true ? `removed the reaction ${emoji} from ${target}` : `reacted with ${emoji} to ${target}`,
+    summarize: (annotations) => {
+      const reactions = annotations.reduce<Reaction[]>(withReaction, [])
+      return reactions.length === 0 ? {} : { reactions }
+    },
   },
 } as const satisfies Record<string, OperationRule>
 

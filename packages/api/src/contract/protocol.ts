@@ -14,7 +14,7 @@ export const closeCodes = {
 } as const
 
 /** The kinds of entry; the database stores the index, so a new kind goes at the end. */
-export const entryKinds = ['text', 'edit', 'delete', 'notice'] as const
+export const entryKinds = ['text', 'edit', 'delete', 'notice', 'reaction'] as const
 export type EntryKind = (typeof entryKinds)[number]
 
 /** The kinds of entries and `pending` frames; a pin is queued, but stores no entry. */

@@ -88,6 +88,10 @@ export interface Message {
   target: number | null
   /** The edge node that it came through after that was lost: it is not certain who wrote it. Null: there is no such doubt. */
   lostNode: string | null
+  /** Of a message from `history`: its reactions, each with the ids of the people. */
+  reactions: { emoji: string; people: string[] }[]
+  /** Set on a `notice` that reports a reaction to the message `target`, or its removal. */
+  reaction: { emoji: string; target: number; isRemoved: boolean } | null
   /**
    * Answers in the same channel. What a handler answers is stored once, also when the program was killed in the middle and handles
    * the message again.
@@ -153,6 +157,13 @@ export interface Holdfast {
   edit(channel: string, seq: number, text: string, options?: CancelOptions): Promise<Stored>
   /** Deletes a message that this program wrote: its text goes, its place stays. */
   delete(channel: string, seq: number, options?: CancelOptions): Promise<Stored>
+  /** Adds this program's reaction to a message, or removes it. `emoji` is one emoji, or a short name such as `eyes`. */
+  react(
+    channel: string,
+    seq: number,
+    emoji: string,
+    options?: CancelOptions & { remove?: boolean },
+  ): Promise<Stored>
   /**
    * Uploads a file, to be sent with a message; resolves with its id. A connection that breaks costs little, and at another node the
    * upload begins again. In Node `openAsBlob` of node:fs gives a file of the disk without reading it at once.
@@ -168,7 +179,7 @@ export interface Holdfast {
    */
   onMessage(handler: (message: Message) => unknown): () => void
   onMessage(pattern: RegExp, handler: (message: Message, match: RegExpExecArray) => unknown): () => void
-  /** The same for all that comes: also edits, deletions and what this program writes. For displays. */
+  /** The same for all that comes: also edits, deletions, reactions and what this program writes. For displays. */
   onEntry(handler: (message: Message) => unknown): () => void
   /** The new messages of others as an endless loop. It ends when the connection is closed or the signal is aborted. */
   messages(options?: CancelOptions): AsyncGenerator<Message, void, void>

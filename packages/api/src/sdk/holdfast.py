@@ -91,6 +91,24 @@ class Client:
         value |= {"files": list(files)} if files else {}
         return self._insist(lambda node: self._call(node, "messages.post", value), timeout)
 
+    def react(self, channel, seq, emoji, remove=False, timeout=None):
+        """Adds this program's reaction to a message, or removes it. Returns when a node has stored or queued it."""
+        frame = {"t": "react", "id": secrets.token_hex(16), "seq": seq, "emoji": emoji, "remove": remove}
+        self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
+
+    def _perform(self, node, channel, frame):
+        with _Socket(node, self.tls) as link:
+            link.receive("hello")
+            link.send({"t": "auth", "token": self.token, "client": "holdfast.py"})
+            ids = [each["id"] for each in link.receive("ready")["channels"] if channel in (each["id"], _name(each))]
+            if not ids:
+                raise Refused(f'This program is not in channel "{channel}".', "not-found")
+            link.send({**frame, "channel": ids[0]})
+            while (answer := link.receive()).get("id") != frame["id"]:
+                pass
+            if answer["t"] == "error":
+                raise Refused(answer["message"], answer["code"])
+
     def upload(self, path, timeout=None):
         """Uploads a file and returns its id, for `files` of `send`. What breaks off goes on where it was."""
         places = {}

@@ -1,4 +1,5 @@
 /** The connection of a program to its facility: channels by name, one message at a time. */
+
 import { type Client, type ClientOptions, connect as connectClient } from '../client/client.ts'
 import { deferred } from '../client/deferred.ts'
 import { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
@@ -9,6 +10,7 @@ import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
 import { findNamed } from '../contract/name-text.ts'
+import { emojiOf } from '../contract/reactions.ts'
 import type {
   CancelOptions,
   Channel,
@@ -164,6 +166,21 @@ class ProgramClient implements Holdfast {
 
   async delete(channel: string, seq: number, options: CancelOptions = {}): Promise<Stored> {
     return this.#stored(this.#client.delete(this.#find(channel).id, seq, options))
+  }
+
+  async react(
+    channel: string,
+    seq: number,
+    emoji: string,
+    { remove = false, ...options }: CancelOptions & { remove?: boolean } = {},
+  ): Promise<Stored> {
+    const reaction = {
+      channel: this.#find(channel).id,
+      seq,
+      emoji: emojiOf(emoji),
+      ...(remove && { remove }),
+    }
+    return this.#stored(this.#client.perform({ t: 'react', ...reaction }, options))
   }
 
   upload(content: Blob | Uint8Array, options: UploadOptions): Promise<string> {
@@ -322,20 +339,28 @@ class ProgramClient implements Holdfast {
       at,
       kind,
       lostNode = null,
+      reactions = [],
+      data,
     } = entry
     const channel = this.#client.channels.get(id)
     return {
       channel: channel ? channelOf(channel) : { id, name: id, topic: '', mayPost: false },
       seq,
-      kind,
+      // Programs written before 0.3.0 know no other kinds, and take a notice's target for a request to reload.
+      kind: kind === 'reaction' ? 'notice' : kind,
       text: body,
       priority,
       files: files.filter((file) => !file.expired && !file.held).map(fileOf),
       at: new Date(at),
       from: { id: from, name: await this.#nameOf(from, id) },
       isOwn: from === this.#client.person?.id,
-      target,
+      target: kind === 'reaction' ? null : target,
       lostNode,
+      reactions,
+      reaction:
+        kind === 'reaction'
+          ? { emoji: String(data?.emoji), target: target ?? 0, isRemoved: data?.remove === true }
+          : null,
       reply: (text, options) => this.send(id, text, { ...options, reply: seq }),
     }
   }

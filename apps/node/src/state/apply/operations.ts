@@ -5,6 +5,7 @@ import { admit, type Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
+import { applyAnnotation } from './annotations.ts'
 import { type Stored, storedBefore } from './entries.ts'
 import {
   applyDelete,
@@ -23,6 +24,7 @@ const handlers: Record<OperationName, Handler> = {
   edit: onMessage(applyEdit),
   delete: onMessage(applyDelete),
   pin: onMessage(applyPin),
+  react: onMessage(applyAnnotation),
 }
 
 export function applyOperation(applying: Applying, operation: Operation): Stored {

@@ -1,0 +1,112 @@
+'use client'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { commonEmoji, type Reaction } from '@holdfast/api/contract/reactions'
+import { plural, t } from '@lingui/core/macro'
+import { Button, Popover, Tooltip } from '@patternfly/react-core'
+import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
+import { useToasts } from '../../components/toasts.tsx'
+import { failureOf } from '../../lib/errors.ts'
+import css from './reactions.module.css'
+import { useAuthorOf } from './use-authors.tsx'
+import { useLive, useMessaging } from './use-messaging.tsx'
+
+/** People named in a reaction's tooltip. */
+const namedPeople = 20
+
+interface ReactionsProps {
+  entry: Entry
+  tabIndex: number
+}
+
+/** A message's reactions, and the function that adds or removes the user's own; null where nobody may react. */
+function useReactions({ channel, seq, reactions = [] }: Entry) {
+  const messaging = useMessaging()
+  const toasts = useToasts()
+  const me = useLive((state) => state.me?.id ?? '')
+  const isArchived = useLive((state) => state.channels.get(channel)?.archived === true)
+  const isMine = (emoji: string) => reactions.some((each) => each.emoji === emoji && each.people.includes(me))
+  const onRefused = (error: Error) => toasts.failure(failureOf(error))
+  const toggle = (emoji: string) =>
+    void messaging
+      .perform(
+        { t: 'react', channel, seq, emoji, ...(isMine(emoji) && { remove: true }) },
+        { onWait: () => {}, onRefused },
+      )
+      .catch(onRefused)
+  return { reactions, isMine, toggle: isArchived ? null : toggle }
+}
+
+/** The button that opens the emoji picker. */
+export function ReactTool({ entry, tabIndex }: ReactionsProps) {
+  const { isMine, toggle } = useReactions(entry)
+  if (toggle === null) return null
+  return (
+    <Popover
+      aria-label={t`Choose a reaction`}
+      position="top-end"
+      flipBehavior={['top-end', 'bottom-end', 'top', 'bottom']}
+      hasAutoWidth
+      hasNoPadding
+      showClose={false}
+      bodyContent={(hide) => (
+        <div className={css.picker}>
+          {Object.entries(commonEmoji).map(([name, emoji]) => (
+            <button
+              key={name}
+              type="button"
+              title={`:${name}:`}
+              aria-pressed={isMine(emoji)}
+              onClick={() => {
+                toggle(emoji)
+                hide()
+              }}
+            >
+              {emoji}
+            </button>
+          ))}
+        </div>
+      )}
+    >
+      <Button
+        variant="plain"
+        size="sm"
+        icon={<OutlinedSmileIcon />}
+        aria-label={t`Add a reaction`}
+        title={t`Add a reaction`}
+        tabIndex={tabIndex}
+      />
+    </Popover>
+  )
+}
+
+/** The reactions below a message. Selecting one adds or removes the user's own. */
+export function ReactionBar({ entry, tabIndex }: ReactionsProps) {
+  const { reactions, isMine, toggle } = useReactions(entry)
+  if (reactions.length === 0) return null
+  return (
+    <ul className={css.bar} aria-label={t`Reactions`}>
+      {reactions.map((reaction) => (
+        <li key={reaction.emoji}>
+          <Tooltip content={<People {...reaction} />}>
+            <button
+              type="button"
+              tabIndex={tabIndex}
+              aria-pressed={isMine(reaction.emoji)}
+              aria-disabled={toggle === null}
+              onClick={() => toggle?.(reaction.emoji)}
+            >
+              <span className={css.emoji}>{reaction.emoji}</span> {reaction.people.length}
+            </button>
+          </Tooltip>
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+function People({ people }: Reaction) {
+  const authorOf = useAuthorOf()
+  const names = people.slice(0, namedPeople).map((id) => authorOf(id).displayName)
+  const more = people.length - names.length
+  return [...names, ...(more > 0 ? [plural(more, { one: '# other', other: '# others' })] : [])].join(', ')
+}

@@ -1,0 +1,67 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { runCommand } from '../../../test/command.ts'
+import { startEdge } from '../../../test/edge-harness.ts'
+import { eventually, startNode, testPassword } from '../../../test/harness.ts'
+
+/** A terminal that is signed in at a node. */
+async function terminal(node, user) {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-react-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = (name, text) => {
+    writeFileSync(join(folder, name), text, { mode: 0o600 })
+    return join(folder, name)
+  }
+  const run = async (...args) => {
+    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
+    if (code !== 0) throw new Error(err + out)
+    return out
+  }
+  const who = ['--user', user, '--password-file', file('password', testPassword), '--no-device']
+  await run('login', '--url', node.url, '--ca', file('ca.pem', node.ca), ...who)
+  return run
+}
+
+test('reactions work at the core and during an outage, and are neither unread nor lost', async () => {
+  await using core = await startNode()
+  const people = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
+  const channel = await core.newChannel(people)
+  await using edge = await startEdge(core)
+  const [anna, ben] = [await terminal(core, 'anna'), await terminal(edge.node, 'ben')]
+  const reactions = async (run) =>
+    (await run('reactions', channel, '1', '--json')).split('\n').filter(Boolean).map(JSON.parse)
+  await anna('send', channel, 'the pump is running')
+  expect(await anna('reactions', channel, '1')).toBe('This message has no reactions.\n')
+  await anna('react', channel, '1', '👍')
+  await ben('react', channel, '1', ':thumbsup:')
+  expect(await ben('reactions', channel, '1')).toBe('👍  2  anna, ben\n')
+  await expect(anna('react', channel, '1', 'yes please')).rejects.toThrow('Use one emoji')
+  await expect(anna('react', channel, '2', '👍')).rejects.toThrow('There is no message 2')
+  await expect(anna('reactions', channel, '9')).rejects.toThrow('There is no message 9')
+
+  const oldClient = await edge.node.connect(await edge.node.signIn('ben'))
+  edge.line.cut()
+  await oldClient.next('notice', ({ code }) => code === 'home')
+  expect(await ben('react', channel, '1', '👀')).toContain('Queued at this site')
+  await ben('react', channel, '1', '👍', '--remove')
+  await expect(ben('react', channel, '9', '👍')).rejects.toThrow('There is no message 9')
+  const expected = [
+    { emoji: '👍', count: 1, people: ['anna'] },
+    { emoji: '👀', count: 1, people: ['ben'] },
+  ]
+  expect(await reactions(ben)).toEqual(expected)
+  expect(await ben('tail', channel, '--no-follow')).toContain('(queued)  reacted with 👀 to message 1')
+
+  edge.line.repair()
+  await oldClient.next('entry', ({ seq }) => seq === 5)
+  expect(oldClient.all('pending')).toEqual([])
+  expect(oldClient.all('entry').map(({ kind }) => kind)).toEqual(['notice', 'notice'])
+  expect(await reactions(anna)).toEqual(expected)
+  expect(await reactions(ben)).toEqual(expected)
+  expect(JSON.parse(await anna('channels', '--json'))).toMatchObject({ head: 5, unread: 0 })
+  const search = async (text) => await people[0].api.messages.search.query({ text })
+  await eventually('the index is current', async () => (await search('pump')).lag === 0)
+  expect([(await search('pump')).hits.length, (await search('reacted')).hits.length]).toEqual([1, 0])
+})
