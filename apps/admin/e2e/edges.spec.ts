@@ -213,3 +213,39 @@ test('a direct conversation started during an outage continues when the link ret
   const list = page.getByRole('navigation', { name: 'Channels' })
   await expect(list.getByRole('button', { name: zoe })).toHaveCount(1)
 })
+
+test('a photo sent during an outage opens at the site at once, and reaches the core later', async ({
+  page,
+  context,
+  browser,
+}) => {
+  await using home = await startNode()
+  const [ana, ben] = [await addPerson(home), await addPerson(home)]
+  const { code } = await asOwner(home, async (call) => {
+    await call('channels.create', { name: 'quay', kind: 'group', members: [ana.id, ben.id] })
+    return call<{ code: string }>('edges.invite', { name: 'pier' })
+  })
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  await using other = await browser.newContext({ ignoreHTTPSErrors: true })
+  await signIn(context, pier, ana)
+  await signIn(other, pier, ben)
+  const reader = await other.newPage()
+  for (const each of [page, reader]) {
+    await each.goto(`${pier.url}/messages`)
+    await each.getByRole('button', { name: 'quay' }).click()
+  }
+  await home.stop()
+  await expect(page.getByText('Link to the core is down').first()).toBeVisible()
+  const file = { name: 'leak.png', mimeType: 'image/png', buffer: await page.screenshot() }
+  await page.locator('input[type=file][multiple]').setInputFiles(file)
+  await page.getByRole('button', { name: 'Send', exact: true }).click()
+  await expect(page.getByText('Queued at this site until the link is restored')).toBeVisible()
+  const isDecoded = (image: HTMLImageElement) => image.naturalWidth > 0
+  await expect.poll(() => reader.locator('[data-queued] img').evaluate(isDecoded)).toBe(true)
+  await reader.getByRole('button', { name: 'Show leak.png' }).click()
+  await expect.poll(() => reader.getByRole('dialog').locator('img').last().evaluate(isDecoded)).toBe(true)
+  await home.start()
+  await expect(page.locator('article').getByRole('button', { name: 'Show leak.png' })).toBeVisible()
+})

@@ -39,7 +39,7 @@ import { useIsWatched, useLive, useMessaging } from './use-messaging.tsx'
 
 const FileViewer = lazy(async () => ({ default: (await import('../files/file-viewer.tsx')).FileViewer }))
 
-const viewableFiles = (entries: readonly Entry[]): FileView[] =>
+const viewableFiles = (entries: readonly { kind: string; files?: Entry['files'] }[]): FileView[] =>
   entries.flatMap(({ kind, files = [] }) => (kind === 'text' ? files.filter(isViewable) : []))
 
 interface ConversationViewProps {
@@ -323,7 +323,7 @@ export function ConversationView(props: ConversationViewProps) {
         <Suspense>
           <FileViewer
             file={opened}
-            files={viewableFiles(conversation?.entries ?? [])}
+            files={viewableFiles([...(conversation?.entries ?? []), ...waiting])}
             onOpen={setOpened}
             onClose={() => setOpened(null)}
           />

@@ -3,6 +3,7 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Spinner } from '@patternfly/react-core'
+import { MessageFiles } from '../files/message-files.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import type { WaitingMessage as Waiting } from './live-state.ts'
@@ -11,6 +12,7 @@ import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
 import { type AnyMessage, QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
+import { ReactionBar } from './reactions.tsx'
 import type { PendingSend } from './sends.ts'
 import { type MessageActions, MessageTools } from './tools.tsx'
 import { messageKey } from './urgent/urgent-inbox.ts'
@@ -88,6 +90,7 @@ interface WaitingMessageProps {
 
 /** A message that is queued at this site. */
 export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }: WaitingMessageProps) {
+  const { files = [] } = queued
   const waitsHere = useWaitsHere()
   const entry = useRevised<Waiting & AnyMessage>(queued)
   const answered = entry.queued ?? entry.target
@@ -112,10 +115,14 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             )}
             <div className={css.pending}>
               {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
-              <MessageBody text={entry.body} />
+              {entry.body !== fileNames(files) && <MessageBody text={entry.body} />}
             </div>
+            {files.length > 0 && (
+              <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />
+            )}
           </>
         )}
+        {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}
         <span className={css.subtle}>{waitsHere}</span> <QueuedMarks message={entry} />
       </div>
       {!entry.deleted && (

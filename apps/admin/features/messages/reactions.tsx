@@ -1,11 +1,12 @@
 'use client'
-import type { Entry } from '@holdfast/api/contract/frames'
-import { commonEmoji, type Reaction } from '@holdfast/api/contract/reactions'
+import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
+import { commonEmoji, type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
 import { Button, Popover, Tooltip } from '@patternfly/react-core'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
+import type { AnyMessage } from './queued.tsx'
 import css from './reactions.module.css'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
@@ -14,12 +15,17 @@ import { useLive, useMessaging } from './use-messaging.tsx'
 const namedPeople = 20
 
 interface ReactionsProps {
-  entry: Entry
+  entry: AnyMessage & { reactions?: Reaction[] | undefined }
   tabIndex: number
 }
 
-/** A message's reactions, and the function that adds or removes the user's own; null where nobody may react. */
-function useReactions({ channel, seq, reactions = [] }: Entry) {
+/** A message's stored and queued reactions, and the function that adds or removes the user's own; null where nobody may react. */
+function useReactions(message: ReactionsProps['entry']) {
+  const { channel } = message
+  const queue = useLive((state) => state.waiting.get(channel)) ?? []
+  const reactions = queue
+    .filter((each) => each.kind === 'reaction' && actsOn(each, message))
+    .reduce(withReaction, message.reactions ?? [])
   const messaging = useMessaging()
   const toasts = useToasts()
   const me = useLive((state) => state.me?.id ?? '')
@@ -29,7 +35,13 @@ function useReactions({ channel, seq, reactions = [] }: Entry) {
   const toggle = (emoji: string) =>
     void messaging
       .perform(
-        { t: 'react', channel, seq, emoji, ...(isMine(emoji) && { remove: true }) },
+        {
+          t: 'react',
+          channel,
+          ...targetFields(refOf(message)),
+          emoji,
+          ...(isMine(emoji) && { remove: true }),
+        },
         { onWait: () => {}, onRefused },
       )
       .catch(onRefused)

@@ -143,6 +143,14 @@ export const configSchema = z
       .describe(
         'Socket of clamd. If clamd is available, it scans uploaded files for malware. `null`: files are not scanned.',
       ),
+    fileCacheMb: z
+      .int()
+      .min(0)
+      .max(10_000_000)
+      .default(2048)
+      .describe(
+        'Size of an edge node’s file cache in MB, including files queued during an outage. 0: no files are cached or queued.',
+      ),
     syslogPort: portSchema
       .default(0)
       .describe(

@@ -26,6 +26,7 @@ import {
   type SessionProof,
   type StateFrame,
 } from './link/protocol.ts'
+import type { Attachments } from './outbox/attachments.ts'
 import type { Signed } from './outbox/outbox.ts'
 import {
   type Answered,
@@ -53,6 +54,7 @@ export interface EdgeLogOptions
   quota: WriteQuota
   /** Resolves when the core may be asked about an unknown token from this address. @throws HoldfastError `rate-limited` */
   admitLookup: (remote: string) => Promise<Disposable>
+  attachments?: () => Attachments | null
   clock: FacilityTime
   logger: Logger
   /** The line to home was cut, or is back. */
@@ -118,6 +120,7 @@ export class EdgeLog implements Log {
       data: { databaseFile, outboxFile, edgeId },
       logger,
     })
+    const { attachments = () => null } = options
     const tell = (effects: Effect[], at: number) => this.#tell(effects, { at })
     this.offline = new OfflineSessions({
       store: this.#store,
@@ -132,6 +135,7 @@ export class EdgeLog implements Log {
     const link = { clock, quota, isTextUsedUp, isLive: () => this.#isLive }
     this.#waiting = new QueuedWrites({
       ...link,
+      attachments,
       store: this.#store,
       logger,
       onFailure: options.onFailure,
@@ -140,6 +144,8 @@ export class EdgeLog implements Log {
       tell,
     })
     this.carried = new CourierFrames({
+      // A removed node gets no link again, so its messages return to their senders without the files.
+      attachments: () => (this.#refused === null ? attachments() : null),
       store: this.#store,
       waiting: this.#waiting,
       voices: this.#credentials.byUser,
@@ -198,7 +204,7 @@ export class EdgeLog implements Log {
     this.#watch = setInterval(() => {
       void this.offline.checkLease()
       // Entries that waited for the hourly cap or their author's quota.
-      if (this.#isLive) void this.#replay()
+      if (this.#isLive) void this.replay()
     }, watchMs)
     // The index is 0 also while all records come again.
     if (at === 0) {
@@ -288,8 +294,14 @@ export class EdgeLog implements Log {
   }
 
   /** The newest entries that wait, in their order, of all people. */
-  pending(): Promise<PendingEffect[]> {
-    return this.#waiting.newest()
+  pending(limit?: number): Promise<PendingEffect[]> {
+    return this.#waiting.newest(limit)
+  }
+
+  /** Resolves when the core has checked this user's credentials on the current link. */
+  present(personNo: number): Promise<void> {
+    this.#show(personNo)
+    return this.readIndex()
   }
 
   /** Asks home for the certificate with which this edge serves its clients; null: home cannot issue it now. */
@@ -422,10 +434,10 @@ export class EdgeLog implements Log {
     this.peers.opened()
     void this.offline.endAll()
     void this.#sendMoved()
-    void this.#replay()
+    void this.replay()
   }
 
-  async #replay(): Promise<void> {
+  async replay(): Promise<void> {
     await this.#waiting.replay()
     if (this.#isLive) await this.offline.forwardSignOuts(this.#waiting.putOff)
   }

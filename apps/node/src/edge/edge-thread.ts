@@ -12,6 +12,7 @@ import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { Withdrawals } from './outbox/withdrawals.ts'
 import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
+import { deriveFileUses } from './replica/file-uses.ts'
 import { ProvisionalChannels } from './replica/provisional-channels.ts'
 import { Replica } from './replica/replica.ts'
 import { sessionStore } from './sessions/session-store.ts'
@@ -24,6 +25,7 @@ const { databaseFile, outboxFile, edgeId } = workerData as FollowData
 const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMAL' })
 const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
 const state = new Replica(stateDb)
+deriveFileUses(stateDb)
 const outbox = new Outbox(outboxDb)
 const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]
 const provisional = new ProvisionalChannels(stateDb, outbox)

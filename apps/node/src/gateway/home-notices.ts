@@ -44,6 +44,7 @@ export function pendingText(
     ...(target !== null && !queued && { target }),
     ...(queued && { queued }),
     ...(data && { data }),
+    ...(entry.views?.length && { files: entry.views }),
     ...more,
   } satisfies ServerFrame)
 }

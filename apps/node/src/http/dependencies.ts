@@ -10,6 +10,7 @@ import type { TimeSlices } from '../platform/time-slices.ts'
 import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
+import type { SiteFiles } from '../services/files/site/site-files.ts'
 import type { CoreProxy, WorkerProxy } from './proxy/upstream.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
 
@@ -110,6 +111,8 @@ export interface HttpDependencies {
     readable: Pick<Files['readable'], 'find'>
     uploads: Pick<Files['uploads'], 'begin' | 'progress' | 'append' | 'cancel'>
   }
+  /** An edge node's file cache. */
+  site?: SiteFiles
   /** Takes over a WebSocket of the client protocol. */
   acceptClient(socket: WebSocket, meta: ClientMeta): void
   /** Takes over the line of an edge node; absent at an edge, which has none of its own. */

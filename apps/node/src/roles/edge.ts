@@ -22,6 +22,8 @@ import { ChannelsService } from '../services/channels/channels.ts'
 import { devicesPart } from '../services/devices/devices.ts'
 import { Announced } from '../services/discovery/announced.ts'
 import { EdgeTrust } from '../services/enrolment/edge-trust.ts'
+import { fileListPart } from '../services/files/site/list-part.ts'
+import { SiteFiles } from '../services/files/site/site-files.ts'
 import { warnOfInputs } from '../services/intake/input-ports.ts'
 import { siteIntake } from '../services/intake/site-intake.ts'
 import { edgeMachinePart } from '../services/machine/machine-part.ts'
@@ -70,7 +72,11 @@ export async function edge(
     admitLookup: (remote) => quota.admitLookup(remote),
     onFailure: host.batchFailed,
     urls: () => [...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls])],
-    onLine: () => line.changed(),
+    attachments: () => site?.queue ?? null,
+    onLine: () => {
+      site?.linkChanged()
+      line.changed()
+    },
   })
   const core = makeAuthority(host, log)
   const standing = isGateway ? gatewayStanding(log, clock) : edgeStanding(log)
@@ -84,6 +90,7 @@ export async function edge(
   const trust = new EdgeTrust(core, log, home)
   shared.nodeCalls.identifyAsEdge(edgeId)
   shareAlerts(shared)
+  const site: SiteFiles | null = isGateway ? null : new SiteFiles(shared, log)
   const line = linePart(shared)
   const requests = new CoreRequests({
     connect: (about, meter) => log.stream(about, meter),
@@ -92,12 +99,13 @@ export async function edge(
     whenSilent: (onSilence) => log.whenSilent(onSilence),
     onSignIn: isGateway ? null : edgeSignIns(core, log, shared.nodeCalls),
   })
-  const site = isGateway ? null : siteIntake(shared)
+  const alarms = isGateway ? null : siteIntake(shared)
   if (isGateway) warnOfInputs(config, logger, 'gateway')
-  const web: Web = new Web(shared, { listeningSockets, home: requests, ...site?.routes })
+  const routes = { ...alarms?.routes, ...(site && { site, files: site }) }
+  const web: Web = new Web(shared, { listeningSockets, home: requests, ...routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
-  const nodeConfig = nodeConfigPart(shared, site?.intake ?? null)
+  const nodeConfig = nodeConfigPart(shared, alarms?.intake ?? null)
   const list = [
     edgeClock(host),
     edgeMachinePart(shared),
@@ -112,7 +120,9 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     messagesPart(shared, null),
-    ...(site?.parts ?? []),
+    ...(alarms?.parts ?? []),
+    fileListPart(core),
+    site !== null && site,
     nodeConfig,
     devicesPart(shared),
     overviewPart(shared),

@@ -89,6 +89,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const renewed = () => certificates.look()
   const { edges, topology } = edgesParts({
     ...shared,
+    files: files.forEdges,
     lost: null,
     renewed,
     cluster: { material: new MemberKeys(folder).forPeers, isThere: (id) => cluster.attendance.isThere(id) },

@@ -91,6 +91,7 @@ export function single({
     lost,
     renewed,
     cluster: null,
+    files: config.services.includes('files') ? files.forEdges : null,
     serve: (connection, remote) => web.serve(connection, remote),
   })
   const copies = copiesPart(shared, {

@@ -1,4 +1,5 @@
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import type { FileView } from '@holdfast/api/contract/files'
 import type { Operation } from './operations/codec.ts'
 
 /** What a committed batch asks its node to do; told in order. */
@@ -23,6 +24,8 @@ export type Effect =
 /** At an edge node whose line is cut: an entry waits there for home. */
 export interface PendingEffect extends Operation {
   e: 'pending'
+  /** Its files, as far as the edge node knows them. */
+  views?: FileView[] | undefined
   at: number
 }
 

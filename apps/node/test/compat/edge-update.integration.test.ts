@@ -1,7 +1,9 @@
 /** The previous release's real core and edge node are updated to this version one at a time, each during an outage. */
+
 import { expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 import { previousRelease, runBy, useRelease } from './built-releases.ts'
@@ -96,3 +98,23 @@ test.each([
     await expect.poll(() => atCore.api.edges.list.query()).toMatchObject([{ version }])
   },
 )
+
+test('an edge node forwards files to a 0.2.0 core, and refuses to queue them', {
+  timeout: guardMs,
+}, async () => {
+  await using core = await startNode(runBy(previous()))
+  const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
+  await using site = await startEdge(core)
+  const anna = await site.node.signIn('anna')
+  const client = await site.node.connect(anna)
+  const id = await upload(site.node, anna, Buffer.from('plan'), { name: 'plan.txt' })
+  await client.say(channel, 'see', { files: [id] })
+  expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
+  expect((await core.owner.api.storedFiles.get.query({ id })).fetched).toHaveLength(1)
+  site.line.cut()
+  await client.next('notice', ({ code }) => code === 'home')
+  expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
+  await expect(upload(site.node, anna, Buffer.from('x'), { name: 'x.txt' })).rejects.toThrow(
+    'needs version 0.3.0',
+  )
+})

@@ -151,7 +151,7 @@ describe('verify', () => {
       name: 'a message that is stored twice',
       tamper: sql(
         `DROP INDEX message_sender_clientId_key; UPDATE channel SET head = head + 1 WHERE no = 2;
-         INSERT INTO message SELECT ${keyOf(1, 0)} + (SELECT head FROM channel WHERE no = 2), sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge FROM message WHERE key = ${keyOf(0, 3)}`,
+         INSERT INTO message SELECT ${keyOf(1, 0)} + (SELECT head FROM channel WHERE no = 2), sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge, data FROM message WHERE key = ${keyOf(0, 3)}`,
       ),
       expected: { doubled: 1, disordered: 1 },
     },
@@ -175,7 +175,7 @@ describe('verify', () => {
     {
       name: 'an entry of no channel',
       tamper: sql(
-        `INSERT INTO message SELECT ${keyOf(8, 1)}, sender, 'stray', at, kind, priority, target, revision, body, files, writtenAt, edge FROM message LIMIT 1`,
+        `INSERT INTO message SELECT ${keyOf(8, 1)}, sender, 'stray', at, kind, priority, target, revision, body, files, writtenAt, edge, data FROM message LIMIT 1`,
       ),
       expected: { gaps: 1 },
     },

@@ -209,7 +209,7 @@ export type ServerFrame =
       kind: OperationKind
       /** The queued message that it answers or acts on. */
       queued?: QueuedTarget
-    } & Pick<Entry, 'channel' | 'id' | 'from' | 'at' | 'body' | 'priority' | 'target' | 'data'>)
+    } & Pick<Entry, 'channel' | 'files' | 'id' | 'from' | 'at' | 'body' | 'priority' | 'target' | 'data'>)
   | { t: 'ack'; id: string; channel: string; seq: number; at: number; duplicate?: true }
   | ({ t: 'entry' } & Entry)
   | {

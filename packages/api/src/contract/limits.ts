@@ -53,6 +53,16 @@ export const limits = {
   fileBytes: 16 * 1024 ** 3,
   /** One that is uploaded in one request, and needs no address to be continued at. */
   wholeFileBytes: 512 * 1024,
+  /** One file that an edge node queues during an outage. */
+  queuedFileBytes: 100 * 1024 ** 2,
+  /** Later messages of a channel wait this long for the upload of a queued file, and then overtake its message. */
+  queuedFileOrderMs: 60_000,
+  /** Files in an edge node's cache. */
+  cachedFiles: 20_000,
+  /** One file that an edge node prefetches. */
+  prefetchFileBytes: 5 * 1024 ** 2,
+  /** Age of a message whose files an edge node prefetches. */
+  prefetchAgeMs: 7 * 86_400_000,
   nameLength: 64,
   displayNameLength: 120,
   topicLength: 500,

@@ -25,7 +25,8 @@ export interface CourierImported {
 
 /** Carries in a file what a line to an edge node would; the file is `courier` in the data folder. */
 export interface CourierApi {
-  courierExport(value: LocalInput): Promise<{ entries: number }>
+  /** `withFiles`: queued entries that stay at the site, because a courier carries no files. */
+  courierExport(value: LocalInput): Promise<{ entries: number; withFiles?: number }>
   courierImport(value: LocalInput): Promise<CourierImported>
 }
 

@@ -27,6 +27,8 @@ export type MessagesSearch = z.infer<typeof messagesSearch>
 
 export const channelInput = z.object({ channel: reference })
 
+export const messageSent = z.object({ channel: idSchema, id: clientIdSchema })
+
 export const messagePost = z.strictObject({
   /** By id or name. */
   channel: reference,
@@ -110,6 +112,8 @@ export interface MessagesApi {
     caller: Caller,
   ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }>
   search(value: MessagesSearch, caller: Caller): Promise<{ hits: SearchHit[]; more: boolean; lag: number }>
+  /** The caller's stored message with this client ID; null: there is none. */
+  sent(value: z.infer<typeof messageSent>, caller: Caller): Promise<{ seq: number; at: number } | null>
   marks(
     value: { channel: string },
     caller: Caller,

@@ -140,6 +140,7 @@ export const policy = {
   'messages.page': { who: talkers, result: 'talks' },
   'messages.search': { who: talkers, result: 'talks' },
   'messages.marks': { who: talkers, result: 'talks' },
+  'messages.sent': { who: talkers, result: 'own' },
   'messages.post': { who: talkers, result: 'talks' },
   'messages.pin': { who: talkers, result: 'talks' },
   // Only of channels that the caller is in.
@@ -335,6 +336,8 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'messages.search',
   'messages.marks',
   'messages.pin',
+  'messages.sent',
+  'files.list',
   'messages.setAside',
   'devices.mine',
   'overview.status',
@@ -374,6 +377,7 @@ export const programActions: Readonly<Record<Ability, ReadonlySet<string>>> = {
   post: new Set([
     'auth.me',
     'messages.post',
+    'messages.sent',
     'files.upload',
     // Who may only post gets no entry by it: see Directory.
     'frame.sync',

@@ -2,6 +2,7 @@ import {
   channelInput,
   messagePin,
   messagePost,
+  messageSent,
   messageSettle,
   messagesExport,
   messagesPage,
@@ -19,6 +20,7 @@ export const messages = router({
   marks: procedure
     .input(channelInput)
     .query(({ ctx, input }) => ctx.services.messages.marks(input, ctx.caller)),
+  sent: procedure.input(messageSent).query(({ ctx, input }) => ctx.services.messages.sent(input, ctx.caller)),
   post: procedure
     .input(messagePost)
     .mutation(({ ctx, input }) => ctx.services.messages.post(input, ctx.caller)),

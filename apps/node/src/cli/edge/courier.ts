@@ -44,12 +44,19 @@ const carrying = (name: string) =>
     .option('--json', 'print one JSON value')
 
 async function exportFile(file: string, flags: CourierFlags): Promise<void> {
-  const { entries } = await ask<{ entries: number }>('local.courierExport', flags)
+  const { entries, withFiles } = await ask<{ entries: number; withFiles?: number }>(
+    'local.courierExport',
+    flags,
+  )
   await take(flags, file)
-  if (flags.json) return printJson({ entries })
+  if (flags.json) return printJson({ entries, withFiles })
   print(
     `${file} contains ${count(entries, 'queued message or change', 'queued messages and changes')} for the core.`,
   )
+  if (withFiles !== undefined)
+    print(
+      `Not included: ${count(withFiles, 'message with files or change to one', 'messages with files or changes to them')}. These stay queued until the link is restored.`,
+    )
   print(`Import it on a core node:  holdfast courier import FILE --data DIR`)
 }
 

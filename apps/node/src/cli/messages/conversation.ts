@@ -83,12 +83,8 @@ export class Names {
 }
 
 /** Nobody has to wait at a site that was removed from the facility, when no other node answers. @throws CommandError */
-export function demandStore({ home }: Pick<Client, 'home'>, { withFiles = false } = {}): void {
+export function demandStore({ home }: Pick<Client, 'home'>): void {
   if (home?.refused !== undefined) throw new CommandError(home.refused)
-  if (withFiles && home?.isConnected === false)
-    throw new CommandError(
-      'Files cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.',
-    )
 }
 
 /** How long a command waits for the node to store an edit or a deletion. */

@@ -51,10 +51,11 @@ const cancelMs = 3000
 
 /**
  * Uploads a file and shows how far it is. A signal cancels it at the node too; after any other end the next call goes on with it.
+ * @param retries false: the node's first refusal ends it, also a temporary one
  * @returns its id
  * @throws CommandError when it cannot be read, FileChangedError when it shrinks, InterruptedError
  */
-export async function uploadFile({ access }: Remote, path: string): Promise<string> {
+export async function uploadFile({ access }: Remote, path: string, { retries = true } = {}): Promise<string> {
   const file = await readableFile(path)
   const begun = new BegunUpload(path, file)
   const [{ upload }, { uploadStack }] = await Promise.all([
@@ -97,7 +98,8 @@ export async function uploadFile({ access }: Remote, path: string): Promise<stri
         line.begunAt(node)
         line.at(sent, total)
       },
-      onBreak: (reason) => line.broke(reason),
+      onBreak: (reason) =>
+        retries || reason === undefined ? line.broke(reason) : interrupted.abort(new CommandError(reason)),
       signal: interrupted.signal,
     })
     begun.forget()

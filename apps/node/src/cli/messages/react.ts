@@ -1,4 +1,5 @@
 import type { ClientEvents } from '@holdfast/api/client'
+import { actsOn, hasEnded, targetFields } from '@holdfast/api/client/queued'
 import { operations } from '@holdfast/api/contract/operations'
 import { commonEmoji, emojiOf, withReaction } from '@holdfast/api/contract/reactions'
 import { type Command, InvalidArgumentError } from 'commander'
@@ -7,19 +8,23 @@ import { CommandError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { type ChangeFlags, change, channelId, Names } from './conversation.ts'
+import { messageArgument, type TypedMessage } from './message-argument.ts'
 
 const channelText = 'channel name or id, or @name for a direct conversation'
 
 export function reactCommand(): Command {
   return remoteCommand('react')
     .argument('<channel>', channelText)
-    .argument('<seq>', 'sequence number of the message', sequence)
+    .argument('<seq>', 'sequence number of the message, or ID of a queued message', messageArgument)
     .argument('<emoji>', 'one emoji, or a short name such as thumbsup or :eyes:', emojiArgument)
     .option('--remove', 'remove your reaction')
     .option('--id <client-id>', 'idempotency key: a change sent twice with the same id is applied once')
-    .action((reference: string, seq: number, emoji: string, flags: ChangeFlags & { remove?: true }) =>
-      change(reference, flags, (client, channel, options) =>
-        client.perform({ t: 'react', channel, seq, emoji, ...(flags.remove && { remove: true }) }, options),
+    .action((reference: string, typed: TypedMessage, emoji: string, flags: ChangeFlags & { remove?: true }) =>
+      change({ reference, typed }, flags, (client, channel, message, options) =>
+        client.perform(
+          { t: 'react', channel, ...targetFields(message), emoji, ...(flags.remove && { remove: true }) },
+          options,
+        ),
       ),
     )
 }
@@ -51,7 +56,8 @@ async function list(reference: string, seq: number, flags: RemoteFlags): Promise
     throw new CommandError(`There is no message ${seq} in this channel.`)
   const reactions = queued
     .filter(
-      (each) => each.kind === 'reaction' && each.channel === channel && each.target === seq && !each.refused,
+      (each) =>
+        each.kind === 'reaction' && each.channel === channel && actsOn(each, message) && !hasEnded(each),
     )
     .reduce(withReaction, message.reactions ?? [])
   const names = new Names(remote.api)

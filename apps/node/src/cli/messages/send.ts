@@ -65,21 +65,34 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     throw new UsageError(
       `A message can have at most ${limits.messageFiles} files. Send the rest in another message.`,
     )
-  let bytes = 0
-  for (const path of paths) bytes += (await readableFile(path)).size
+  const sizes: number[] = []
+  for (const path of paths) sizes.push((await readableFile(path)).size)
+  const bytes = sizes.reduce((sum, size) => sum + size, 0)
   const seconds = paths.length > 0 ? timeoutSeconds.files + Math.ceil(bytes / 1024 ** 2) : timeoutSeconds.text
   await using remote = await openRemote(flags)
   const waiting = new WaitingEntries()
   const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
-  demandStore(client, { withFiles: paths.length > 0 })
+  demandStore(client)
   const { priority } = flags
   const to = await channelId(client, remote.api, channel)
   const reply = flags.reply === undefined ? undefined : await findMessage(client, waiting, to, flags.reply)
   if (channel.startsWith('@')) await tellOfSuspension(remote.api, channel)
+  if (paths.length > 0 && flags.id !== undefined) {
+    const { id } = flags
+    // A node before 0.3.0 lacks this call, and detects the duplicate after the upload.
+    const sent = await remote.api.messages.sent.query({ channel: to, id }).catch(() => null)
+    if (sent !== null)
+      return submitAndTell(client, async () => ({ id, channel: to, ...sent, duplicate: true }), flags)
+  }
+  const isOutage = client.home?.isConnected === false
+  if (isOutage && sizes.some((size) => size > limits.queuedFileBytes))
+    throw new CommandError(
+      `Files over ${limits.queuedFileBytes / 1024 ** 2} MB cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.`,
+    )
   const files: string[] = []
   const withdraw = () => Promise.allSettled(files.map((id) => remote.api.files.remove.mutate({ id })))
   try {
-    for (const path of paths) files.push(await uploadFile(remote, path))
+    for (const path of paths) files.push(await uploadFile(remote, path, { retries: !isOutage }))
   } catch (error) {
     if (error instanceof HoldfastError) await withdraw()
     // Its code would make it a usage error.

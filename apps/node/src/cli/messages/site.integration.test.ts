@@ -39,9 +39,6 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   const waits = 'Queued at this site. It will be sent as soon as the link allows.\n'
   expect(await run(['edit', channel, first.trim(), 'one, changed'])).toBe(waits)
   expect(JSON.parse(await run(['delete', channel, second.trim(), '--json']))).toMatchObject({ pending: true })
-  await expect(run(['send', channel, '--file', file('a.txt', 'a')])).rejects.toThrow(
-    'Files cannot be sent while the link to the core is down',
-  )
   const chat = await run(['chat', channel, '--lines', '0', '--json'], 'three\n')
   expect(
     chat
@@ -125,7 +122,7 @@ test('regression: after a cable is pulled commands do not wait until the line co
   const { at, pending } = JSON.parse(await run(['send', channel, 'one', '--json']))
   expect(pending).toBe(true)
   await run(['send', channel, 'two'])
-  expect(await run(['tail', channel, '--no-follow'])).toMatch(/anna \(queued\) +one\n.*two/)
+  expect(await run(['tail', channel, '--no-follow'])).toMatch(/anna \(queued \S+\) +one\n.*two/)
   expect(edge.node.log).not.toContain('the link to the core is down')
   edge.line.cut()
   edge.line.repair()
@@ -167,4 +164,32 @@ test('regression: the command signs what it sends in a session of the site, whic
   edge.line.repair()
   await client.next('entry', ({ body }) => body === 'of anna')
   await client.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
+})
+
+test('a file is sent and opened during an outage, and a repeated send uploads nothing', async () => {
+  await using home = await startNode()
+  const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])
+  await using edge = await startEdge(home)
+  const { file, run } = terminal()
+  const who = ['--user', 'anna', '--password-file', file('password', testPassword), '--no-device']
+  await run(['login', '--url', edge.node.url, '--ca', file('ca.pem', edge.node.ca), ...who])
+  const send = async (id: string) =>
+    JSON.parse(await run(['send', channel, '--file', file(`${id}.txt`, id), '--id', id, '--json']))
+  const stored = await send('first')
+  expect(await send('first')).toEqual({ ...stored, duplicate: true })
+  expect((await home.owner.api.storedFiles.usage.query()).files).toBe(1)
+
+  const client = await edge.node.connect(await edge.node.signIn('anna'))
+  edge.line.cut()
+  await client.next('notice', ({ code }) => code === 'home')
+  expect(await send('first')).toEqual({ ...stored, duplicate: true })
+  expect(await send('second')).toMatchObject({ pending: true })
+  expect(await run(['files', 'list', channel])).toContain('first.txt')
+  const tail = await run(['tail', channel, '--no-follow'])
+  const [, id = ''] = /\(queued\).*\n.*file (\S+).*second\.txt/.exec(tail) ?? []
+  expect(await run(['files', 'get', id, '--out', '-'])).toBe('second')
+  edge.line.repair()
+  await eventually('the core has the file', async () =>
+    (await run(['files', 'list', channel]).catch(() => '')).includes('second.txt'),
+  )
 })

@@ -1,6 +1,8 @@
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
+import { parseOperation } from '../../state/operations/codec.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { EdgeFrame, SessionProof, StateFrame } from '../link/protocol.ts'
+import type { Attachments } from '../outbox/attachments.ts'
 import { type QueuedWrites, waitedOf } from '../outbox/queued-writes.ts'
 import type { CourierHeader } from './courier-file.ts'
 
@@ -14,6 +16,7 @@ export interface CourierFramesOptions {
   waiting: Pick<QueuedWrites, 'has' | 'decide'>
   voices: ReadonlyMap<number, readonly SessionProof[]>
   isLive: () => boolean
+  attachments: () => Attachments | null
   /** Stores frames that belong together, and tells of them. */
   take: (frames: StateFrame[]) => Promise<void>
 }
@@ -27,7 +30,7 @@ export class CourierFrames {
   }
 
   /** What a line would carry home, with the numbers of the entries in the outbox. */
-  async toHome(fileId: string): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame> }> {
+  async toHome(fileId: string): Promise<{ since: Since; frames: AsyncGenerator<EdgeFrame>; left: number[] }> {
     const { store, waiting } = this.#o
     const [place, at, marks, signedOut] = await Promise.all([
       store.ask('place', null),
@@ -38,6 +41,9 @@ export class CourierFrames {
     ])
     const readers = new Set(marks.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
+    const attachments = this.#o.attachments()
+    /** Numbers of the entries that stay because of their files; complete after the last frame. */
+    const left: number[] = []
     async function* frames(): AsyncGenerator<EdgeFrame> {
       yield { t: 'place', place }
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
@@ -46,13 +52,19 @@ export class CourierFrames {
         const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
         const last = rows.at(-1)
         if (last === undefined) break
-        yield { t: 'say', said: rows.map((row) => [row.n, JSON.parse(row.command), ...waitedOf(row)]) }
+        for (const { n, command } of rows) if (attachments?.needsLink(parseOperation(command))) left.push(n)
+        yield {
+          t: 'say',
+          said: rows
+            .filter(({ n }) => !left.includes(n))
+            .map((row) => [row.n, JSON.parse(row.command), ...waitedOf(row)]),
+        }
         after = last.n
       }
       // Behind what was written in them. Every file has them, until a line has told home.
       for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
-    return { since: { index: place.index, branch: place.branch, at }, frames: frames() }
+    return { since: { index: place.index, branch: place.branch, at }, frames: frames(), left }
   }
 
   /**

@@ -10,9 +10,11 @@
  * - `close`: nobody reads any more
  * - `taken`: so many more bytes may come (4 bytes)
  */
+
 import { isIP } from 'node:net'
 import type { LineClass } from '@holdfast/api/contract/edges'
 import { LinkStream } from './link-stream.ts'
+import type { LinkUsage } from './link-usage.ts'
 import type { LinkSource } from './paced-link.ts'
 
 const types = { open: 0, data: 1, end: 2, close: 3, taken: 4 } as const
@@ -31,10 +33,22 @@ export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string
   isFile: boolean
+  /** A file transfer of the edge node itself (services/files/site/link-calls.ts), not HTTP. */
+  isOwn?: boolean
 }
 
 /** Counts bytes of a stream, in either direction. False: they are more than its holder may have, and the stream is cut. */
 export type Meter = (bytes: number) => boolean
+
+/** What the core knows of the link that carries an edge node's own stream. */
+export interface SiteLink {
+  edgeId: string
+  remote: string
+  usage: Pick<LinkUsage, 'allowedBytes' | 'lastHour'>
+  hasChannel: (channelNo: number) => boolean
+  /** Verifies a forwarded write, and returns its author's number. */
+  authorOf: (write: unknown) => Promise<number>
+}
 
 type StreamClass = 'text' | 'files'
 const classOf = ({ isFile }: StreamAbout): StreamClass => (isFile ? 'files' : 'text')
@@ -134,9 +148,13 @@ export class LinkStreams implements LinkSource {
       this.#say('text', frame(types.close, no))
       return
     }
-    const { from, isFile } = JSON.parse(payload.toString()) as Partial<StreamAbout>
+    const { from, isFile, isOwn } = JSON.parse(payload.toString()) as Partial<StreamAbout>
     // It goes into headers, logs and audit events.
-    const about = { from: isIP(from ?? '') === 0 ? '' : String(from), isFile: isFile === true }
+    const about = {
+      from: isIP(from ?? '') === 0 ? '' : String(from),
+      isFile: isFile === true,
+      ...(isOwn === true && { isOwn }),
+    }
     opened(this.#add(no, about), about)
   }
 

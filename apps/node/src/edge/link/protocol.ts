@@ -207,6 +207,8 @@ export interface Writer {
   about?: string | undefined
   /** Of an edit: the target's last edit at the site, by sequence (0: none) and name. Edge nodes before 0.3.0 omit it. */
   revision?: { seq: number; name?: string | undefined } | undefined
+  /** Why the core refused one of its files, which makes the entry an undelivered message. */
+  refusal?: string | undefined
 }
 
 /** The log command of an operation; if it has waited for the line, when it was written, the device's proof over it if it was asked for, and its writer. */

@@ -19,6 +19,7 @@ import {
   unknownWriter,
   type Writer,
 } from '../link/protocol.ts'
+import type { Attachments } from './attachments.ts'
 import type { Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
 import { unreturnedText } from './undelivered-file.ts'
 
@@ -53,6 +54,8 @@ export interface WriteQuota {
   charge(personNo: number, bytes: number): void
 }
 
+type Uploading = Record<'entries' | 'channels', number[]>
+
 export interface QueuedWritesOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
   clock: Clock
@@ -67,6 +70,7 @@ export interface QueuedWritesOptions {
   voicesOf: (personNo: number) => readonly SessionProof[]
   say: (entry: Operation, waited: Waited, answered: Answered) => void
   tell: (effects: Effect[], at: number) => void
+  attachments?: () => Attachments | null
 }
 
 /** What was written here and has not come home: kept on the disk, and sent in its order when the line is back. */
@@ -103,8 +107,9 @@ export class QueuedWrites {
   }
 
   /** Whether a new entry must queue behind others of its author or its channel. */
-  precedes({ channelNo, personNo }: Operation): boolean {
-    if (this.has(personNo)) return true
+  precedes(entry: Operation): boolean {
+    const { channelNo, personNo } = entry
+    if (this.has(personNo) || this.#o.attachments?.()?.needsLink(entry)) return true
     for (const [no, channels] of this.#counts)
       if (channels.has(channelNo) && !this.#muted.has(no)) return true
     return false
@@ -116,9 +121,9 @@ export class QueuedWrites {
   }
 
   /** The newest ones of all people, in their order. */
-  async newest(): Promise<PendingEffect[]> {
-    const rows = await this.#o.store.ask('unstored', most).catch(() => [])
-    return rows.map(({ command, at }) => pendingOf(parseOperation(command), at))
+  async newest(limit = most): Promise<PendingEffect[]> {
+    const rows = await this.#o.store.ask('unstored', limit).catch(() => [])
+    return rows.map(({ command, at }) => this.#pendingOf(parseOperation(command), at))
   }
 
   cut(): void {
@@ -170,12 +175,12 @@ export class QueuedWrites {
     for (const [i, { entry, at, settle }] of all.entries()) {
       const each = kept[i]
       if (each !== 'new') this.#count(entry.personNo, entry.channelNo, -1)
-      if (typeof each !== 'object') settle(null, { seq: 0, pending: pendingOf(entry, at) }, at)
+      if (typeof each !== 'object') settle(null, { seq: 0, pending: this.#pendingOf(entry, at) }, at)
       else if ('refused' in each) settle(new HoldfastError('conflict', each.refused), null, at)
       else settle(null, { seq: each.seq, duplicate: true }, each.at)
     }
     tell(
-      all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => pendingOf(entry, at)),
+      all.filter((_, i) => kept[i] === 'new').map(({ entry, at }) => this.#pendingOf(entry, at)),
       clock.now(),
     )
     for (const { entry } of all)
@@ -194,20 +199,25 @@ export class QueuedWrites {
     this.#isReplaying = true
     /** The author for whose quota each channel waits. */
     const blocked = new Map<number, number>()
+    /** Entries whose files are not at the core yet, and the channels that wait for them. */
+    let uploading: Uploading = { entries: [], channels: [] }
     try {
       while (isLive()) {
+        if (this.#isDueAgain) uploading = { entries: [], channels: [] }
         this.#isDueAgain = false
         const startedAt = clock.monotonic()
-        const batch = await store.ask('nextBatch', { limit: this.#atOnce, skipped: this.#skipped(blocked) })
+        const skipped = this.#skipped(blocked, uploading)
+        const batch = await store.ask('nextBatch', { limit: this.#atOnce, skipped })
         // The next link would start with these entries, before it is authenticated.
         if (!isLive()) break
         const rows = batch.isUrgent || !isTextUsedUp() ? batch.rows : []
         if (rows.length === 0 && !this.#isDueAgain) break
         const forwarded: Promise<Answer | null>[] = []
         for (const row of rows) {
-          if (!batch.isUrgent && blocked.has(row.channelNo)) continue
-          if (batch.isUrgent || this.#hasQuota(row.personNo)) forwarded.push(this.#forward(row))
-          else blocked.set(row.channelNo, row.personNo)
+          const { personNo, channelNo } = row
+          if (!batch.isUrgent && (blocked.has(channelNo) || uploading.channels.includes(channelNo))) continue
+          if (batch.isUrgent || this.#hasQuota(personNo)) forwarded.push(this.#forward(row, uploading))
+          else blocked.set(channelNo, personNo)
         }
         const answers = await Promise.all(forwarded)
         await this.decide(answers.filter((answer) => answer !== null))
@@ -222,13 +232,13 @@ export class QueuedWrites {
   }
 
   /** Also unblocks the channels whose authors have quota again. */
-  #skipped(blocked: Map<number, number>): Skipped {
+  #skipped(blocked: Map<number, number>, uploading: Uploading): Skipped {
     const now = this.#o.clock.monotonic()
     for (const [channelNo, personNo] of blocked) if (this.#hasQuota(personNo)) blocked.delete(channelNo)
     return {
       people: [...this.#muted],
-      entries: [...this.#putOff].filter(([, until]) => until > now).map(([n]) => n),
-      channels: [...blocked.keys()],
+      entries: [...this.putOff.filter((n) => this.#putOff.get(n)! > now), ...uploading.entries],
+      channels: [...blocked.keys(), ...uploading.channels],
     }
   }
 
@@ -259,7 +269,7 @@ export class QueuedWrites {
       this.#putOff.delete(n)
       const answer = decided.get(n)
       if (answer === undefined) continue
-      const entry = pendingOf(parseOperation(command), at)
+      const entry = this.#pendingOf(parseOperation(command), at)
       if (isRefusal(answer)) effects.push({ e: 'refused', entry, code: answer[1], message: answer[2] })
       else effects.push({ e: 'stored', entry, seq: seqOf(answer[1] as number | Stored), at: answer[2] })
     }
@@ -267,11 +277,19 @@ export class QueuedWrites {
     return effects.filter(({ e }) => e === 'refused').length
   }
 
-  /** The answer under the number of the entry; null: the line was cut before. */
-  #forward(row: QueuedWrite): Promise<Answer | null> {
-    const { n, personNo, command } = row
+  /** The core's answer under the entry's number; null if the link failed, or the entry waits for its files. */
+  async #forward(row: QueuedWrite, uploading: Uploading): Promise<Answer | null> {
+    const { n, personNo } = row
+    const [entry, waited] = [parseOperation(row.command), waitedOf(row)]
+    const readiness = this.#o.attachments?.()?.readiness(entry, waited) ?? {}
+    if (typeof readiness === 'string') {
+      uploading.entries.push(n)
+      if (readiness === 'blocks') uploading.channels.push(row.channelNo)
+      return null
+    }
+    if (readiness.refusal !== undefined && waited[2] !== null) waited[2].refusal = readiness.refusal
     return new Promise((resolve) => {
-      this.#o.say(parseOperation(command), waitedOf(row), (answer) => {
+      this.#o.say(entry, waited, (answer) => {
         if (answer === null) return resolve(null)
         if (isMute(answer)) this.#muted.add(personNo)
         const waitMs = putOffMs(answer)
@@ -285,6 +303,11 @@ export class QueuedWrites {
   async #withdraw(deletion: Operation): Promise<void> {
     const cancelled = await this.#o.store.ask('withdraw', deletion)
     await this.decide(cancelled.map((n) => [n, 'conflict', withdrawnText, null]))
+  }
+
+  #pendingOf(operation: Operation, at: number): PendingEffect {
+    const views = operation.files && this.#o.attachments?.()?.views(operation)
+    return { ...operation, e: 'pending', at, ...(views && { views }) }
   }
 
   #count(personNo: number, channelNo: number, more: number): void {
@@ -303,5 +326,3 @@ export const failureOf = (error: unknown): [code: 'disk-full' | 'internal', mess
 ]
 
 const seqOf = (stored: number | Stored): number => (typeof stored === 'number' ? stored : stored.seq)
-
-const pendingOf = (operation: Operation, at: number): PendingEffect => ({ ...operation, e: 'pending', at })

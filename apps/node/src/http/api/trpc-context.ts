@@ -69,8 +69,11 @@ export async function admitCaller(
   dependencies: HttpDependencies,
   request: IncomingMessage,
   action: Action,
+  known?: Caller,
 ): Promise<Caller> {
-  const { caller, refusal } = await findCaller(dependencies, request)
+  const { caller, refusal } = known
+    ? { caller: known, refusal: null }
+    : await findCaller(dependencies, request)
   if (caller === null) throw refusal ?? new HoldfastError('unauthenticated', 'Sign in first.')
   const refused = refusalOf(action, caller)
   if (refused === null) return caller

@@ -103,7 +103,7 @@ export class CoreRequests implements CoreProxy {
 
   /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
   async #send(
-    { request, response, openBody, body, personId }: Admitted,
+    { request, response, openBody, body, personId, tap }: Admitted,
     isKnownHere: boolean,
   ): Promise<Sent> {
     const path = pathOf(request)
@@ -123,7 +123,7 @@ export class CoreRequests implements CoreProxy {
       asked.once('error', () => resolve(null))
       if (openBody !== null) asked.end(openBody)
       else if (isKnownHere || body) asked.end(body)
-      else request.pipe(asked)
+      else (tap?.request ? request.pipe(tap.request) : request).pipe(asked)
     })
     // Not before: a stranger who leaves at once would get any number of questions on their way.
     if (openBody !== null) endWithClient()
@@ -133,7 +133,7 @@ export class CoreRequests implements CoreProxy {
     throw (!isFile(path) && this.#o.quota.refusal(personId)) || cutOff()
   }
 
-  async #answer({ response }: Admitted, { answer, question }: Sent): Promise<void> {
+  async #answer({ response, tap }: Admitted, { answer, question }: Sent): Promise<void> {
     const said = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
@@ -141,9 +141,13 @@ export class CoreRequests implements CoreProxy {
     if (answer.statusCode === errorStatus['rate-limited']) response.setHeader('Connection', 'close')
     // With it the client would not wait for the end.
     if (question !== null) delete headers['content-length']
+    const copying = tap && (await tap.answer(answer))
     response.writeHead(answer.statusCode ?? 502, headers)
     // A client may leave in the middle.
-    await pipeline(answer, response, { end: question === null }).catch(() => response.destroy())
+    await (copying
+      ? pipeline(answer, copying, response)
+      : pipeline(answer, response, { end: question === null })
+    ).catch(() => response.destroy())
     const signedIn = question && said && signInOf(question(), said())
     if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()

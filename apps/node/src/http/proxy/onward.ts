@@ -11,7 +11,7 @@ import type { HttpDependencies } from '../dependencies.ts'
 import { countForPerson } from '../limits/open-connections.ts'
 import { readBody } from '../request.ts'
 import { whenOver } from '../server/answers.ts'
-import type { Exchange, Onward } from './upstream.ts'
+import type { Exchange, Onward, Tap } from './upstream.ts'
 
 /** The budgets and the pipe wait for the end of one answer; Node takes more than ten of them for a leak. */
 const mostListeners = 20
@@ -36,7 +36,11 @@ export function onwardOf(
  * @returns whether that was all; false: it is to be answered here after all
  * @throws HoldfastError why it is not answered
  */
-export async function handOn(onward: Onward, exchange: Exchange, caller: Caller | null): Promise<boolean> {
+export async function handOn(
+  onward: Onward,
+  exchange: Exchange & { tap?: Tap | undefined },
+  caller: Caller | null,
+): Promise<boolean> {
   const openBody = caller === null ? await openBodyOf(exchange.request) : null
   if (exchange.response.closed) return true
   exchange.response.setMaxListeners(mostListeners)
@@ -47,20 +51,26 @@ export async function handOn(onward: Onward, exchange: Exchange, caller: Caller 
 
 /**
  * Admits and hands on a request for a file or a backup.
+ * @param route at an edge node with a file cache
+ * @returns the caller, if this node is to answer after all
  * @throws HoldfastError why it is not answered
  */
 export async function handOnTransfer(
   dependencies: HttpDependencies,
   onward: Onward,
   exchange: Exchange,
-): Promise<void> {
+  route?: (caller: Caller) => 'here' | Tap | undefined,
+): Promise<Caller | null> {
   const { caller, refusal } = await findCaller(dependencies, exchange.request)
   if (caller !== null) {
     countForPerson(exchange.request.socket, caller.personId)
     whenOver(exchange.response, dependencies.budgets.hold('transfers', caller.personId))
   } else if (refusal === null) throw new HoldfastError('unauthenticated', 'Sign in first.')
   else if (!onward.judges(refusal)) throw refusal
-  await handOn(onward, exchange, caller)
+  const tap = caller === null ? undefined : route?.(caller)
+  if (tap === 'here') return caller
+  await handOn(onward, { ...exchange, tap }, caller)
+  return null
 }
 
 /** @throws HoldfastError `too-large` */

@@ -1,6 +1,6 @@
 /** The proxies as the HTTP server sees them. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Duplex } from 'node:stream'
+import type { Duplex, Transform } from 'node:stream'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 
 export interface Exchange {
@@ -10,12 +10,20 @@ export interface Exchange {
   body?: Buffer | undefined
 }
 
+/** Observes the bodies of a forwarded request and of its answer. */
+export interface Tap {
+  request?: Transform
+  /** The client gets the answer when this has resolved. */
+  answer(answer: IncomingMessage): Promise<Transform | undefined>
+}
+
 /** A request that was admitted. */
 export interface Admitted extends Exchange {
   /** Without a session: the whole body, which is within its bound. Null: somebody with a session sends it, and it is still to be read. */
   openBody: Buffer | null
   /** Who sends it; null: nobody with a session. */
   personId: string | null
+  tap?: Tap | undefined
 }
 
 /** Who answers a request that is not answered here. */

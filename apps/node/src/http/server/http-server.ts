@@ -29,6 +29,7 @@ import { serveUi } from '../static/static-ui.ts'
 import { loadUiFiles, type UiFiles } from '../static/ui-files.ts'
 import { Downloads, downloadPrefix } from '../transfers/downloads.ts'
 import { FileTransfers, filesPrefix } from '../transfers/file-transfers.ts'
+import { SiteTransfers } from '../transfers/site-transfers.ts'
 import { answer, answerRaw, answerRefusal, methodAllowed } from './answers.ts'
 import { Proxies, tellAddress } from './client-address.ts'
 import { HttpCounters } from './counters.ts'
@@ -53,6 +54,7 @@ export class HttpServer implements AsyncDisposable {
   readonly #proxies: Proxies
   readonly #downloads: Downloads
   readonly #transfers: FileTransfers
+  readonly #site: SiteTransfers | undefined
   #tls: TlsMaterial
   #byName: ContextsByName = () => undefined
   #server: Server | null = null
@@ -84,6 +86,7 @@ export class HttpServer implements AsyncDisposable {
     })
     this.#downloads = new Downloads(dependencies)
     this.#transfers = new FileTransfers(dependencies)
+    this.#site = dependencies.site && new SiteTransfers(dependencies.site, dependencies.clock)
   }
 
   /**
@@ -285,7 +288,13 @@ export class HttpServer implements AsyncDisposable {
     if (path.startsWith(hooksPrefix))
       return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals)
     if (path.startsWith(apiPrefix)) return handleApi(this.#dependencies, this.#admission, call)
-    if (onward) return handOnTransfer(this.#dependencies, onward, call)
+    if (onward) {
+      const site = path.startsWith(filesPrefix) ? this.#site : undefined
+      const caller = await handOnTransfer(this.#dependencies, onward, call, (by) =>
+        site?.route(call, path, by),
+      )
+      return caller === null ? undefined : this.#transfers.handle(request, response, path, caller)
+    }
     if (path === clientPath || path === trpcSocketPath) {
       response.setHeader('Upgrade', 'websocket')
       answer(response, { status: 426, body: 'This endpoint requires a WebSocket.\n' })

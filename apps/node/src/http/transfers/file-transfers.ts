@@ -28,7 +28,7 @@ import { rangeOf } from './downloads.ts'
 import { contentDisposition, isNotModified } from './file-headers.ts'
 
 export const filesPrefix = '/files/'
-const uploadsPath = `${filesPrefix}uploads`
+export const uploadsPath = `${filesPrefix}uploads`
 const version = '1.0.0'
 const contentType = 'application/offset+octet-stream'
 const checksums = ['sha1', 'sha256']
@@ -64,7 +64,13 @@ export class FileTransfers {
     return [...this.#running].some(({ request }) => request.socket === socket && !request.complete)
   }
 
-  async handle(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
+  /** @param known a caller who has been authenticated and counted already */
+  async handle(
+    request: IncomingMessage,
+    response: ServerResponse,
+    path: string,
+    known?: Caller,
+  ): Promise<void> {
     const isUpload = path === uploadsPath || path.startsWith(`${uploadsPath}/`)
     response.setHeader('Cache-Control', 'no-store')
     if (isUpload) response.setHeader('Tus-Resumable', version)
@@ -74,10 +80,13 @@ export class FileTransfers {
         this.#dependencies,
         request,
         isUpload ? 'files.upload' : 'files.download',
+        known,
       )
       isSignedIn = true
-      countForPerson(request.socket, caller.personId)
-      whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
+      if (known === undefined) {
+        countForPerson(request.socket, caller.personId)
+        whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
+      }
       if (isUpload && isOtherVersion(request)) return refuseVersion(response)
       const running = { caller, request, response }
       this.#running.add(running)
@@ -299,7 +308,7 @@ function numberOf({ headers }: IncomingMessage, header: string): number {
 const base64 = (text: string) => Buffer.from(text).toString('base64')
 
 /** `filename BASE64,filetype BASE64` (tus, creation). */
-function metadataOf(header: string | string[] | undefined): Map<string, string> {
+export function metadataOf(header: string | string[] | undefined): Map<string, string> {
   const pairs = String(header ?? '').split(',')
   return new Map(
     pairs.map((pair) => {

@@ -35,11 +35,11 @@ export class Fetches {
   }
 
   /** A player asks for hundreds of parts of one film: only the first time counts. */
-  note(fileId: string, personId: string): void {
+  note(fileId: string, personId: string, at = this.#now()): void {
     const key = `${fileId} ${personId}`
     if (this.#new.has(key) || this.#new.size >= maxWaiting) return
     if (this.#known.get(fileId, personId) !== undefined) return
-    this.#new.set(key, [fileId, personId, this.#now()])
+    this.#new.set(key, [fileId, personId, at])
     this.#writeLater()
   }
 
@@ -48,6 +48,15 @@ export class Fetches {
     return this.#db
       .prepare('SELECT personId, at FROM file_fetch WHERE fileId = ? ORDER BY at LIMIT ?')
       .all(fileId, shownFetches) as Fetch[]
+  }
+
+  /** The oldest records after a number. An edge node reports them to the core. */
+  after(no: number, limit: number): (Fetch & { no: number; fileId: string })[] {
+    return this.#db
+      .prepare<[number, number], Fetch & { no: number; fileId: string }>(
+        'SELECT no, fileId, personId, at FROM file_fetch WHERE no > ? ORDER BY no LIMIT ?',
+      )
+      .all(no, limit)
   }
 
   /** The files are gone. */

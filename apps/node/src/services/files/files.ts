@@ -2,6 +2,7 @@
  * Files that people send. 1 One is uploaded, and the log learns of it (file-uploads.ts) · 2 a message carries it (state/apply/files.ts) ·
  * 3 who may read such a message may read the file (readable-files.ts) · 4 when no message carries it any more, its content goes.
  */
+
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
@@ -14,15 +15,14 @@ import { newId } from '../../platform/random.ts'
 import { recoveryRecipient } from '../../state/apply/backup.ts'
 import { unusedMs } from '../../state/apply/files.ts'
 import { callerActor, systemActor } from '../../state/commands.ts'
-import { admit, firstReadable } from '../../state/conversation.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
-import { messageKey } from '../../state/keys.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import { Fetches } from './fetches.ts'
 import { ReadableFiles } from './readable-files.ts'
 import type { FileCopies } from './replication/file-copies.ts'
 import { Scanner } from './scan/scanner.ts'
-import { sentFiles } from './sent-files.ts'
+import { listFiles } from './sent-files.ts'
+import { CoreEndpoint } from './site/core-endpoint.ts'
 import { FileKeys, newKey } from './store/file-keys.ts'
 import { hasFiles } from './store/file-log.ts'
 import { FileStore } from './store/file-store.ts'
@@ -72,6 +72,7 @@ export class Files implements Part, FilesApi {
   readonly folder: string
   readonly uploads: FileUploads
   readonly readable: ReadableFiles
+  readonly forEdges: CoreEndpoint
   readonly #o: FilesOptions
   readonly #logFolder: string
   readonly #records: UploadRecords
@@ -122,10 +123,22 @@ export class Files implements Part, FilesApi {
       core,
       store,
       keys,
-      scanner,
       records,
       row: (id) => this.readable.row(id),
-      read: (id, size) => this.readable.readHere(id, size),
+      register: async ({ id, size, name, type, preview }, digest, caller) => {
+        const held = await scanner.reasonToHold(() => this.readable.readHere(id, size))
+        await core.proposer.propose('file.add', callerActor(caller), {
+          ...{ id, size, digest, name, type },
+          ...(preview !== undefined && { preview }),
+          ...(held !== null && { held }),
+        })
+      },
+    })
+    this.forEdges = new CoreEndpoint({
+      core,
+      readable: this.readable,
+      uploads: this.uploads,
+      fetches: this.#fetches,
     })
     const storedFiles = new StoredFiles({
       core,
@@ -177,13 +190,8 @@ export class Files implements Part, FilesApi {
     await this.store.stop()
   }
 
-  async list({ channel: channelId, before, limit }: FilesQuery, caller: Caller) {
-    const { db, directory } = this.#o.core
-    const personNo = this.#personNo(caller)
-    const { channel } = admit('read', directory.channels.get(channelId), directory.peopleByNo.get(personNo))
-    const from = messageKey(channel.no, firstReadable(channel, personNo) - 1)
-    const to = before === undefined ? messageKey(channel.no + 1, 0) : messageKey(channel.no, before)
-    return sentFiles(db, { from, to, limit })
+  async list(query: FilesQuery, caller: Caller) {
+    return listFiles(this.#o.core, query, caller)
   }
 
   async remove({ id }: { id: string }, caller: Caller): Promise<void> {
@@ -234,11 +242,5 @@ export class Files implements Part, FilesApi {
     const running = this.#repairs.get(id) ?? repair().finally(() => this.#repairs.delete(id))
     this.#repairs.set(id, running)
     return running
-  }
-
-  #personNo(caller: Caller): number {
-    const { directory } = this.#o.core
-    demandDevice(directory, caller)
-    return directory.people.get(caller.personId)?.no ?? 0
   }
 }

@@ -77,7 +77,7 @@ export class ReadableFiles {
       read: (start, end) => {
         // Browsers fetch the small pictures of a talk without being asked to.
         if (this.#previews.get(id, id) === undefined) this.#o.fetches.note(id, caller.personId)
-        return this.#readAs(caller, id, this.#read({ id, name, size }, start, end))
+        return this.#readAs(caller, id, this.read({ id, name, size }, start, end))
       },
       sha256: () => this.#sha256(id, size),
     }
@@ -115,11 +115,7 @@ export class ReadableFiles {
         'not-found',
         'There is no such file, or you are not in a channel that contains it.',
       )
-    if (file.held !== null)
-      throw new HoldfastError(
-        'forbidden',
-        `This file may contain malware and is quarantined until it has been reviewed: ${file.held}.`,
-      )
+    if (file.held !== null) throw quarantined(file.held)
     return file
   }
 
@@ -133,7 +129,8 @@ export class ReadableFiles {
     }
   }
 
-  async *#read(
+  /** Content from this node or another one, without a permission check. */
+  async *read(
     file: Pick<FileRow, 'id' | 'name' | 'size'>,
     start: number,
     end: number,
@@ -175,3 +172,9 @@ export class ReadableFiles {
     return sum
   }
 }
+
+export const quarantined = (reason?: string) =>
+  new HoldfastError(
+    'forbidden',
+    `This file may contain malware and is quarantined until it has been reviewed${reason === undefined ? '' : `: ${reason}`}.`,
+  )

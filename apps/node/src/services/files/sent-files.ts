@@ -1,6 +1,10 @@
-import type { FileView, SentFile } from '@holdfast/api/contract/files'
+import type { Caller } from '@holdfast/api/contract/calls'
+import type { FilesQuery, FileView, SentFile } from '@holdfast/api/contract/files'
 import type Database from 'better-sqlite3'
-import { seqOf } from '../../state/keys.ts'
+import type { StateView } from '../../data/state-view.ts'
+import { admit, firstReadable } from '../../state/conversation.ts'
+import { messageKey, seqOf } from '../../state/keys.ts'
+import { demandDevice } from '../auth/device-policy.ts'
 
 /**
  * The files of messages whose keys lie between the two, the newest message first.
@@ -23,4 +27,21 @@ export function sentFiles(
       (JSON.parse(text) as FileView[]).map((file) => ({ ...file, seq: seqOf(key), from: sender, at })),
     )
   return { files, more: rows.length > limit }
+}
+
+/** The files of a channel that the caller may read. */
+export function listFiles(
+  { db, directory }: Pick<StateView, 'db' | 'directory'>,
+  { channel: channelId, before, limit }: FilesQuery,
+  caller: Caller,
+): { files: SentFile[]; more: boolean } {
+  demandDevice(directory, caller)
+  const { channel, person } = admit(
+    'read',
+    directory.channels.get(channelId),
+    directory.people.get(caller.personId),
+  )
+  const from = messageKey(channel.no, firstReadable(channel, person.no) - 1)
+  const to = before === undefined ? messageKey(channel.no + 1, 0) : messageKey(channel.no, before)
+  return sentFiles(db, { from, to, limit })
 }

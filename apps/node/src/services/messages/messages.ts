@@ -135,6 +135,10 @@ export class MessagesService {
       .slice(0, limit)
   }
 
+  async sent({ channel, id }: { channel: string; id: string }, caller: Caller) {
+    return this.options.conversations.sentBefore(channel, this.personNo(caller), id)
+  }
+
   async marks(
     { channel: reference }: { channel: string },
     caller: Caller,

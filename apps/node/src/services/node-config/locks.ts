@@ -6,6 +6,7 @@ export interface NodeFacts {
   platform: Platform
   isMember: boolean
   hasInputs: boolean
+  hasFileCache?: boolean
   /** Edge nodes or relays connect to this node. */
   hasEdges: boolean
 }
@@ -66,6 +67,7 @@ const locks: Record<ConfigKey, Lock> = {
   snmpPort: input,
   smtpPort: input,
   mqttPort: input,
+  fileCacheMb: ({ hasFileCache }) => (hasFileCache ? null : 'Only edge nodes have a file cache.'),
   publicPort: open,
   publicNames: open,
   logLevel: open,

@@ -88,6 +88,7 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
       platform,
       isMember: folder.membership.read() !== null,
       hasInputs: intake !== null,
+      hasFileCache: options.home !== null && intake !== null,
       hasEdges: options.home === null && directory.edges.size > 0,
     }),
   })

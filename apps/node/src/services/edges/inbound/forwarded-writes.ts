@@ -29,6 +29,7 @@ import { allNodesKnow } from '../../../state/present-rules.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../messages/conversations.ts'
 import { isPostingProgram } from '../../tokens/site-programs.ts'
+import { forwarded } from '../link/edge-frames.ts'
 
 /** Between two tries to propose an entry that is refused for now. */
 const againMs = 100
@@ -208,6 +209,7 @@ export class ForwardedWrites {
     while (isOpen()) {
       try {
         const isOffline = await this.#demandWriter(operation, waited)
+        if (waited.writer?.refusal) throw new HoldfastError('forbidden', waited.writer.refusal)
         await this.#createChannel(operation, waited.writer)
         const decided = Promise.withResolvers<void>()
         this.#propose(operation, { ...waited, isOffline }, (error, stored, at) => {
@@ -225,6 +227,22 @@ export class ForwardedWrites {
         await new Promise((resolve) => setTimeout(resolve, againMs))
       }
     }
+  }
+
+  /** The number of a queued write's verified author, in whose name its files are stored. @throws HoldfastError */
+  async authorOf(write: unknown): Promise<number> {
+    const [, value, writtenAt = null, proof = null, writer = null] = forwarded.safeParse(write).data ?? []
+    const command = asCommand(value)
+    if (command === null || !isOperationCommand(command))
+      throw new HoldfastError('bad-request', 'The message is not valid.')
+    const operation = decodeOperation(command)
+    await this.#demandWriter(operation, { writtenAt, proof, writer }).catch((error: HoldfastError) => {
+      throw error.code === 'conflict' ? new HoldfastError('forbidden', error.message) : error
+    })
+    if (!isProvisional(operation.channelNo) && !this.#o.has(operation.channelNo))
+      throw new HoldfastError('forbidden', 'This edge node does not serve this channel.')
+    if (!this.#speakers.has(operation.personNo)) throw notHeard()
+    return operation.personNo
   }
 
   /**

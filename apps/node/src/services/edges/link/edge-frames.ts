@@ -17,10 +17,18 @@ const writer = z.object({
   peer: id.optional(),
   session: id.nullable(),
   about: z.string().max(100).optional(),
+  refusal: z.string().max(2000).optional(),
   revision: z
     .object({ seq: z.int().min(0).max(0xffff_ffff), name: z.string().max(100).optional() })
     .optional(),
 })
+export const forwarded = z.tuple([
+  z.int().min(0),
+  z.unknown(),
+  z.int().min(0).nullable(),
+  z.string().max(4096).nullable().optional(),
+  writer.nullable().optional(),
+])
 export const spoken = z.discriminatedUnion('t', [
   z.object({
     t: z.literal('show'),
@@ -31,15 +39,7 @@ export const spoken = z.discriminatedUnion('t', [
   }),
   z.object({
     t: z.literal('say'),
-    said: z.array(
-      z.tuple([
-        z.int().min(0),
-        z.unknown(),
-        z.int().min(0).nullable(),
-        z.string().max(4096).nullable().optional(),
-        writer.nullable().optional(),
-      ]),
-    ),
+    said: z.array(forwarded),
   }),
   z.object({ t: z.literal('end'), n: z.int().min(0), tokenHash: z.string().length(64) }),
   z.object({ t: z.literal('marks'), marks: z.array(row) }),

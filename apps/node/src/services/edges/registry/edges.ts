@@ -24,7 +24,7 @@ import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import { courierKey } from '../../../edge/courier/courier-file.ts'
-import { LinkStreams } from '../../../edge/link/link-streams.ts'
+import { LinkStreams, type SiteLink } from '../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../edge/link/link-usage.ts'
 import type { EdgeFrame, StateFrame } from '../../../edge/link/protocol.ts'
 import type { Log } from '../../../log/log.ts'
@@ -113,6 +113,8 @@ export interface EdgesOptions extends Pick<ReplicatorOptions, 'snmpUsers'> {
   renewed: () => Promise<void>
   /** Answers what somebody at an edge node asks over its line. */
   serve: (connection: Duplex, remote: string) => void
+  /** Null: the files service runs in another process. */
+  files: { serve(stream: Duplex, link: SiteLink): unknown } | null
 }
 
 /** The edge nodes of the facility, and this node's lines to those that follow it. */
@@ -423,7 +425,7 @@ export class Edges implements Part, EdgesApi {
     edge: EdgeRecord,
     { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
   ): { line: EdgeLink; streams: LinkStreams } {
-    const { directory, log, clock, logger, serve } = this.#o
+    const { log, clock, logger, serve, files } = this.#o
     const follower = new Replicator({
       ...this.#o,
       edgeId: edge.id,
@@ -431,9 +433,17 @@ export class Edges implements Part, EdgesApi {
       isTextUsedUp: () => usage.isUsedUp('text'),
       onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
     })
+    const site: SiteLink = {
+      ...{ edgeId: edge.id, remote, usage },
+      hasChannel: (no) => follower.has(no),
+      authorOf: (write) => speakers.authorOf(write),
+    }
     const streams = new LinkStreams({
       wake: () => line.wake(),
-      opened: (stream, { from }) => serve(stream, throughEdge(from, { remote, name: edge.name })),
+      opened: (stream, { from, isOwn }) =>
+        isOwn && files && !edge.isGateway
+          ? files.serve(stream, site)
+          : serve(stream, throughEdge(from, { remote, name: edge.name })),
     })
     const speakers = forwardedWritesFor(this.#o, edge, {
       remote,

@@ -40,7 +40,7 @@ export function isInScope(
   )
 }
 
-/** What a scope costs on the line, by the traffic of the last days. Files come only when somebody opens them. */
+/** What a scope costs on the line, by the traffic of the last days. Files are not included. */
 export function costOf(
   scope: Scope,
   { directory, feed, now }: { directory: Directory; feed: Feed; now: number },

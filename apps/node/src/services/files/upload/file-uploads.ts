@@ -12,11 +12,9 @@ import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
 import { Turns } from '../../../platform/turns.ts'
 import { unusedMs } from '../../../state/apply/files.ts'
-import { callerActor } from '../../../state/commands.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { admitComing, admitUpload, type Sum } from '../../../state/file-rules.ts'
 import { demandDevice } from '../../auth/device-policy.ts'
-import type { Scanner } from '../scan/scanner.ts'
 import type { FileKeys } from '../store/file-keys.ts'
 import type { FileStore } from '../store/file-store.ts'
 import type { StoreCalls } from '../store/store-protocol.ts'
@@ -35,6 +33,8 @@ const lookBytes = 8 * 1024 * 1024
 
 /** What is said of a file when its upload begins. */
 export interface WantedUpload {
+  /** Set if an edge node has assigned the ID already. */
+  id?: string
   size: number
   name: string
   type: string
@@ -51,12 +51,12 @@ export interface Progress {
 export interface FileUploadsOptions {
   core: Authority
   store: FileStore
-  keys: FileKeys
-  scanner: Scanner
+  keys: Pick<FileKeys, 'recipients' | 'orNew' | 'catchUp'>
   records: UploadRecords
   /** What the log knows of a file; undefined: nothing. */
   row: (id: string) => { size: number; name: string; type: string; personNo: number } | undefined
-  read: (id: string, size: number) => AsyncIterable<Uint8Array>
+  /** Checks and records a file that is complete on the disk. */
+  register: (upload: Upload, digest: string, caller: Caller) => Promise<void>
 }
 
 export class FileUploads {
@@ -85,7 +85,7 @@ export class FileUploads {
     const personNo = core.directory.people.get(caller.personId)?.no ?? 0
     admitUpload(facilitySettings(core.directory), { name, size, personNo }, this.#sum)
     const upload: Upload = {
-      id: newId('f'),
+      id: wanted.id ?? newId('f'),
       personId: caller.personId,
       size,
       name,
@@ -169,6 +169,20 @@ export class FileUploads {
     return { offset, size, expiresAt }
   }
 
+  /** Begins the upload with this ID, or reports its progress. @throws HoldfastError `not-found` if the ID is another user's */
+  async resume(wanted: WantedUpload & { id: string }, caller: Caller): Promise<Progress> {
+    const { id } = wanted
+    const { records, row, store } = this.#o
+    if (row(id) !== undefined) return this.progress(id, caller)
+    if (records.get(id) !== undefined) {
+      this.#own(id, caller)
+      if ((await store.ask('offset', { id, size: wanted.size })) !== null) return this.progress(id, caller)
+    }
+    // A crash can leave content without its record, or the reverse.
+    await this.drop(id)
+    return this.begin(wanted, caller)
+  }
+
   async cancel(id: string, caller: Caller): Promise<void> {
     this.#own(id, caller)
     await this.drop(id)
@@ -223,7 +237,7 @@ export class FileUploads {
     if (stored === 'full') throw noRoom()
     await keys.catchUp(id, recipients)
     try {
-      await this.#add(upload, stored.digest, caller)
+      await this.#o.register(upload, stored.digest, caller)
     } catch (error) {
       await store.ask('remove', { ids: [id] })
       throw error
@@ -324,23 +338,8 @@ export class FileUploads {
     const recipients = keys.recipients()
     const digest = await store.ask('finish', { id, size, recipients })
     await keys.catchUp(id, recipients)
-    await this.#add(upload, digest, caller)
+    await this.#o.register(upload, digest, caller)
     await records.remove(id)
-  }
-
-  /** Tells the log of a file that is on the disk. */
-  async #add({ id, size, name, type, preview }: Upload, digest: string, caller: Caller): Promise<void> {
-    const { core, read, scanner } = this.#o
-    const held = await scanner.reasonToHold(() => read(id, size))
-    await core.proposer.propose('file.add', callerActor(caller), {
-      id,
-      size,
-      digest,
-      name,
-      type,
-      ...(preview !== undefined && { preview }),
-      ...(held !== null && { held }),
-    })
   }
 }
 

@@ -1,0 +1,100 @@
+/** The edge node's end of the calls in link-calls.ts. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Authority } from '../../../data/authority.ts'
+import type { EdgeLog } from '../../../edge/edge-log.ts'
+import { allNodesKnow } from '../../../state/present-rules.ts'
+import type { Fetches } from '../fetches.ts'
+import type { CachedFile } from './cache-index.ts'
+import type { FileCache } from './file-cache.ts'
+import { downloadsPerReport, FileCall, type FileReply, type FileRequest, replySchema } from './link-calls.ts'
+
+const supportedKey = 'files.core-supports-cache'
+const reportedKey = 'files.reported-downloads'
+
+export type Refusal = NonNullable<FileReply['refusal']>
+
+const unsupported: Refusal = {
+  message: 'The core does not accept files from the queue of an edge node.',
+  isFinal: true,
+}
+
+export class CoreClient {
+  readonly #core: Authority
+  readonly #log: Pick<EdgeLog, 'stream'>
+  readonly #cache: FileCache
+  /** Whether the core has answered since the start, or since its nodes changed. */
+  isProbed = false
+
+  constructor(core: Authority, log: Pick<EdgeLog, 'stream'>, cache: FileCache) {
+    this.#core = core
+    this.#log = log
+    this.#cache = cache
+  }
+
+  /** As last heard, so that it is also known during an outage. */
+  get isSupported(): boolean {
+    return (
+      allNodesKnow(this.#core.directory, '0.3.0') && this.#core.values.read(supportedKey)?.value !== false
+    )
+  }
+
+  /** Sends the download records that the core lacks. */
+  async report(fetches: Fetches): Promise<void> {
+    const { values, directory } = this.#core
+    while (allNodesKnow(directory, '0.3.0')) {
+      const rows = fetches.after(Number(values.read(reportedKey)?.value ?? 0), downloadsPerReport)
+      const last = rows.at(-1)
+      if (this.isProbed && (last === undefined || !this.isSupported)) return
+      using call = await this.#open({
+        t: 'report',
+        downloads: rows.map(({ no: _, ...download }) => download),
+      })
+      const reply = await call.receive(replySchema)
+      if ((reply !== null) !== this.isSupported) values.note(supportedKey, reply !== null)
+      this.isProbed = true
+      if (reply === null || reply.refusal !== undefined || last === undefined) return
+      values.note(reportedKey, last.no)
+    }
+  }
+
+  /** Downloads a file into the cache. @returns null if that worked */
+  async get(file: Omit<CachedFile, 'size' | 'digest'>, maxBytes: number): Promise<Refusal | null> {
+    using call = await this.#open({ t: 'get', id: file.id, maxBytes })
+    const { refusal, size, digest = '' } = (await call.receive(replySchema)) ?? {}
+    if (size === undefined) return refusal ?? unsupported
+    const copy = this.#cache.beginCopy({ ...file, size, digest })
+    if (copy !== null)
+      try {
+        let from = 0
+        if (size === 0) await this.#cache.write(copy, 0, new Uint8Array())
+        for await (const bytes of call.content(size)) {
+          await this.#cache.write(copy, from, bytes)
+          from += bytes.length
+        }
+        await this.#cache.commit(copy)
+      } finally {
+        this.#cache.drop(copy)
+      }
+    return this.#cache.get(file.id) ? null : { message: 'The file could not be cached.', isFinal: true }
+  }
+
+  /** Uploads a queued file, or the part of it that the core lacks. @returns null if the core has it */
+  async put(file: CachedFile, write: unknown): Promise<Refusal | null> {
+    const { id, size, name, type, preview } = file
+    using call = await this.#open({ t: 'put', file: { id, size, name, type, preview }, write })
+    const { refusal, offset } = (await call.receive(replySchema)) ?? {}
+    if (offset === undefined) return refusal ?? unsupported
+    for await (const bytes of this.#cache.read(file, offset, size)) await call.write(bytes)
+    const reply = await call.receive(replySchema)
+    return reply === null ? unsupported : (reply.refusal ?? null)
+  }
+
+  /** @throws HoldfastError `busy` if the link is down or its file quota is used up */
+  async #open(request: FileRequest): Promise<FileCall> {
+    const stream = this.#log.stream({ from: '', isFile: true, isOwn: true })
+    if (stream === null) throw new HoldfastError('busy', 'The link to the core is down.')
+    const call = new FileCall(stream)
+    await call.send(request)
+    return call
+  }
+}

@@ -1,0 +1,154 @@
+/** Files at an edge node: the cache, and files that are sent during an outage. */
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { courierWith, startEdge } from '../edge-harness.ts'
+import { announce, ask, upload } from '../file-client.ts'
+import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
+
+const mb = 1024 ** 2
+
+async function site(cacheMb: number) {
+  const core = await startNode()
+  onTestFinished(() => core[Symbol.asyncDispose]())
+  const members = [await core.newPerson({ name: 'ann' }), await core.newPerson({ name: 'bo' })]
+  await core.newPerson({ name: 'cy' })
+  const channel = await core.newChannel(members)
+  const edge = await startEdge(core, { env: { HOLDFAST_FILE_CACHE_MB: String(cacheMb) } })
+  onTestFinished(async () => edge[Symbol.asyncDispose]())
+  const { node, line } = edge
+  const [ann, bo, cy] = [await node.signIn('ann'), await node.signIn('bo'), await node.signIn('cy')]
+  const cut = async () => {
+    const client = await node.connect(bo)
+    line.cut()
+    await client.next('notice', ({ code }) => code === 'home')
+    return client
+  }
+  const pathOf = (id: string) => join(node.dataDir, 'file-cache', 'files', id)
+  const post = (files: string[]) => core.api(ann.token).messages.post.mutate({ channel, text: 'see', files })
+  return { core, node, line, channel, ann, bo, cy, cut, pathOf, post }
+}
+
+async function expectContent(node: TestNode, person: Person, id: string, content: Buffer): Promise<void> {
+  const answer = await ask(node, person, `/files/${id}`)
+  expect(answer?.status).toBe(200)
+  expect(answer?.body.equals(content)).toBe(true)
+}
+
+it('serves prefetched, downloaded and uploaded files during an outage, to members only', async () => {
+  const { core, node, line, channel, ann, bo, cy, cut, pathOf, post } = await site(24)
+  const [small, large, own] = [Buffer.from('valve '.repeat(1000)), randomBytes(5.5 * mb), randomBytes(mb)]
+  const smallId = await upload(core, ann, small, { name: 'small.txt' })
+  const largeId = await upload(core, ann, large, { name: 'large.bin' })
+  const unopenedId = await upload(core, ann, large, { name: 'unopened.bin' })
+  const ownId = await upload(node, ann, own, { name: 'own.bin' })
+  expect(existsSync(pathOf(ownId))).toBe(true)
+  await post([smallId, largeId, unopenedId, ownId])
+  await eventually('the small file is prefetched', async () => existsSync(pathOf(smallId)))
+  expect(readFileSync(pathOf(smallId)).includes('valve')).toBe(false)
+  await expectContent(node, ann, largeId, large)
+
+  await cut()
+  await expectContent(node, bo, smallId, small)
+  await expectContent(node, bo, ownId, own)
+  const range = await ask(node, bo, `/files/${largeId}`, { headers: { range: 'bytes=70000-900000' } })
+  expect(range?.status).toBe(206)
+  expect(range?.body.equals(large.subarray(70_000, 900_001))).toBe(true)
+  expect((await ask(node, bo, `/files/${unopenedId}`))?.status).toBe(503)
+  expect((await ask(node, cy, `/files/${smallId}`))?.status).toBe(503)
+  expect((await bo.api.files.list.query({ channel })).files).toHaveLength(4)
+  await expect(cy.api.files.list.query({ channel })).rejects.toThrow('not a member')
+
+  line.repair()
+  await eventually('the core records the download', async () => {
+    const { fetched } = await core.owner.api.storedFiles.get.query({ id: smallId })
+    return fetched.map(({ personId }) => personId).join() === bo.id
+  })
+  await core.api(ann.token).files.remove.mutate({ id: smallId })
+  await eventually('the deleted file leaves the cache', async () => !existsSync(pathOf(smallId)))
+  expect((await ask(node, bo, `/files/${smallId}`))?.status).toBe(404)
+})
+
+it('queues files during an outage, through a crash and a courier, and delivers or returns each message once', async () => {
+  const { core, node, line, channel, ann, bo, cy, cut, pathOf, post } = await site(4)
+  const cached: string[] = []
+  for (const name of ['a', 'b', 'c']) cached.push(await upload(node, ann, randomBytes(mb), { name }))
+  await post(cached)
+  await eventually(
+    'the site has the message',
+    async () => (await (await node.connect(bo)).history(channel)).entries.length > 0,
+  )
+  const listener = await cut()
+  expect((await ask(node, bo, `/files/${cached[0]}`))?.status).toBe(200)
+  const { version } = await core.owner.api.settings.get.query()
+  await core.owner.api.settings.update.mutate({ version, refusedFileTypes: 'exe' })
+
+  const [photo, thumbnail] = [randomBytes(2 * mb - 5000), randomBytes(3000)]
+  const path = await announce(node, ann, { name: 'p.jpg', size: thumbnail.length }, thumbnail)
+  const preview = path.split('/').at(-1) ?? ''
+  const id = await upload(node, ann, photo, { name: 'leak.jpg', type: 'image/jpeg', preview })
+  // The least recently used file made room.
+  await eventually('a file is evicted', async () => !existsSync(pathOf(cached[1] ?? '')))
+  expect(cached.map((each) => existsSync(pathOf(each)))).toEqual([true, false, true])
+  await expect(upload(node, ann, randomBytes(3 * mb), { name: 'x' })).rejects.toThrow('full of queued files')
+  await expect(upload(node, ann, randomBytes(5 * mb), { name: 'x' })).rejects.toThrow('over 4 MB')
+  const [program, empty] = [
+    await upload(node, ann, randomBytes(10), { name: 'tool.exe' }),
+    await upload(node, ann, Buffer.alloc(0), { name: 'empty.txt' }),
+  ]
+  expect((await ask(node, bo, `/files/${id}`))?.status).toBe(503)
+
+  const sender = await node.connect(ann)
+  sender.send({ t: 'send', channel, id: 'm1', body: 'the leak', files: [id, empty] })
+  sender.send({ t: 'send', channel, id: 'm2', body: 'the tool', files: [program] })
+  const pending = await listener.next('pending', (frame) => frame.id === 'm1')
+  expect(pending.files?.[0]).toEqual({
+    id,
+    name: 'leak.jpg',
+    size: photo.length,
+    type: 'image/jpeg',
+    preview,
+  })
+  await listener.next('pending', (frame) => frame.id === 'm2')
+
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-courier-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  expect(await courierWith(join(folder, 'out'))('export', node)).toEqual({ entries: 0, withFiles: 2 })
+  sender.send({ t: 'send', channel, id: 'm3', body: 'is it bad?' })
+  await listener.next('pending', (frame) => frame.id === 'm3')
+
+  await node.kill('SIGKILL')
+  await node.startAgain()
+  await expectContent(node, bo, id, photo)
+  await expectContent(node, bo, preview, thumbnail)
+  expect((await ask(node, cy, `/files/${id}`))?.status).toBe(503)
+
+  line.repair()
+  const atCore = core.api(ann.token)
+  const entries = await eventually('the core has the queue', async () => {
+    const page = await atCore.messages.page.query({ channel, limit: 50 })
+    const texts = page.entries.filter(({ kind }) => kind === 'text')
+    return texts.length >= 3 && texts
+  })
+  expect(entries.map(({ body }) => body)).toEqual(['see', 'the leak', 'is it bad?'])
+  expect(entries[1]).toMatchObject({ from: ann.id, files: pending.files })
+  await expectContent(core, bo, id, photo)
+  await expectContent(core, bo, preview, thumbnail)
+  expect(await core.owner.api.storedFiles.get.query({ id })).toMatchObject({ personId: ann.id })
+  expect(JSON.stringify(await atCore.messages.setAside.query())).toContain(
+    'tool.exe: Files of type exe are not allowed.',
+  )
+  await eventually('the refused file leaves the cache', async () => !existsSync(pathOf(program)))
+})
+
+it('keeps nothing when the cache is off', async () => {
+  const { node, ann, cut, pathOf, post } = await site(0)
+  const id = await upload(node, ann, randomBytes(1000), { name: 'a' })
+  await post([id])
+  expect((await ask(node, ann, `/files/${id}`))?.status).toBe(200)
+  expect(existsSync(pathOf(id))).toBe(false)
+  await cut()
+  await expect(upload(node, ann, randomBytes(10), { name: 'b' })).rejects.toThrow('file cache is off')
+})
