@@ -108,6 +108,10 @@ describe('who may import whom', () => {
     expect(found).toEqual([])
   })
 
+  it('no files import each other in a cycle, not even by type or lazily', () => {
+    expect(importCycles(files)).toEqual([])
+  })
+
   it('services import each other in no ring', () => {
     const uses = new Map<string, Set<string>>()
     for (const file of nodeFiles.filter(({ path }) => inServices(path)))
@@ -151,6 +155,25 @@ describe('who may import whom', () => {
     expect(found).toEqual([])
   })
 })
+
+/** One line for each import that closes a cycle in a depth-first search. */
+function importCycles(all: readonly Pick<SourceFile, 'path' | 'imports'>[]): string[] {
+  const importsOf = new Map(all.map(({ path, imports }) => [path, imports]))
+  const done = new Set<string>()
+  const visit = (path: string, trail: readonly string[]): string[] => {
+    if (trail.includes(path)) return [[...trail.slice(trail.indexOf(path)), path].join(' -> ')]
+    if (done.has(path)) return []
+    done.add(path)
+    // The UI may leave out the extension.
+    const targets = (importsOf.get(path) ?? []).flatMap((each) =>
+      each.path === null ? [] : [each.path, `${each.path}.ts`, `${each.path}.tsx`],
+    )
+    return [...new Set(targets)]
+      .filter((next) => importsOf.has(next))
+      .flatMap((next) => visit(next, [...trail, path]))
+  }
+  return all.flatMap(({ path }) => visit(path, []))
+}
 
 /** The file behind a name like @holdfast/api/contract/limits, by the package's exports. */
 function apiFile(specifier: string): string | null {
@@ -249,6 +272,16 @@ describe('how files look', () => {
 })
 
 describe('the reader of imports', () => {
+  it('prints a cycle that closes through a type and a lazy import', () => {
+    const texts = {
+      'a.ts': "import './b.ts'",
+      'b.ts': "import type { C } from './c.ts'",
+      'c.ts': "import('./b.ts')",
+    }
+    const all = Object.entries(texts).map(([path, text]) => ({ path, imports: readImports(path, text) }))
+    expect(importCycles(all)).toEqual(['b.ts -> c.ts -> b.ts'])
+  })
+
   it('finds every form', () => {
     const text = [
       "import a from 'a'",
