@@ -13,7 +13,7 @@ import { version } from '../platform/version.ts'
 import type { SessionGuard } from '../services/auth/session-guard.ts'
 import type { SetupService } from '../services/auth/setup.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
-import type { Edges } from '../services/edges/registry/edges.ts'
+import type { EdgeLinks } from '../services/edges/link/edge-links.ts'
 import { isMetricsToken } from '../services/node-config/metrics-token.ts'
 import type { Overview } from '../services/overview/overview.ts'
 import { prometheusText } from '../services/overview/prometheus.ts'
@@ -53,7 +53,7 @@ export interface WebRoutes
     'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'site' | 'home' | 'isSiteMember'
   > {
   /** Takes the lines of edge nodes. */
-  edges?: Pick<Edges, 'accept'>
+  edges?: Pick<EdgeLinks, 'accept'>
   /** The other processes of this node. */
   processes?: Pick<Processes, 'others' | 'reach'>
 }

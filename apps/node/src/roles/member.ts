@@ -131,7 +131,11 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, options),
-    new AlertsService({ ...shared, edges, isReachable: (id) => cluster.attendance.isThere(id) }),
+    new AlertsService({
+      ...shared,
+      edges: edges.registry,
+      isReachable: (id) => cluster.attendance.isThere(id),
+    }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

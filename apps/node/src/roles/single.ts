@@ -123,7 +123,7 @@ export function single({
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, { restart, checkSettings }),
-    new AlertsService({ ...shared, edges, isReachable: () => true }),
+    new AlertsService({ ...shared, edges: edges.registry, isReachable: () => true }),
     shared.use,
     new ChannelsService(shared),
     messagesPart(shared, lost),

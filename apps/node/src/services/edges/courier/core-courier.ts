@@ -5,12 +5,12 @@ import { courierFile, courierKey, openCourier, writeCourier } from '../../../edg
 import { isRefusal, isUndecided, type StateFrame } from '../../../edge/link/protocol.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
-import type { Edges } from '../registry/edges.ts'
+import type { EdgeLinks } from '../link/edge-links.ts'
 
 /** Home's part of a courier: takes in the file of an edge node, and puts the answer in its place. */
 export function coreCourier(
   { folder, logger, disk }: Pick<Authority, 'folder' | 'logger' | 'disk'>,
-  edges: Edges,
+  edges: EdgeLinks,
 ): CourierApi {
   return {
     courierExport: async () => {

@@ -1,46 +1,20 @@
 import type { Duplex } from 'node:stream'
-import type { Caller, Origin } from '@holdfast/api/contract/calls'
-import {
-  type EdgeAdmission,
-  type EdgeCertificate,
-  type EdgeCertify,
-  type EdgeCost,
-  type EdgeInvite,
-  type EdgeJoin,
-  type EdgeLine as EdgeLineChange,
-  type EdgeRemove,
-  type EdgesApi,
-  type EdgeView,
-  type FormerEdgeView,
-  type LineSettings,
-  lineSettings,
-} from '@holdfast/api/contract/edges'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { type EdgeView, type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
-import type Database from 'better-sqlite3'
-import { encodeEdgeCode, type FacilityCode, newSecret, secretHash } from '../../../cluster/join/join-code.ts'
-import type { Config } from '../../../config/config.ts'
 import type { Listeners } from '../../../data/changes.ts'
-import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
-import { courierKey } from '../../../edge/courier/courier-file.ts'
 import { LinkStreams, type SiteLink } from '../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../edge/link/link-usage.ts'
 import type { EdgeFrame, StateFrame } from '../../../edge/link/protocol.ts'
 import type { Log } from '../../../log/log.ts'
-import type { Proposer } from '../../../log/proposer.ts'
 import { noChanges } from '../../../log/settle.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
-import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { throughEdge } from '../../../platform/networks.ts'
-import { newId } from '../../../platform/random.ts'
 import { caChangeOf, caSetting } from '../../../state/ca-change.ts'
-import { callerActor, systemActor } from '../../../state/commands.ts'
-import type { Directory, EdgeRecord } from '../../../state/directory.ts'
+import { systemActor } from '../../../state/commands.ts'
+import type { EdgeRecord } from '../../../state/directory.ts'
 import type { DpopVerifier } from '../../../trust/dpop.ts'
-import { issuerOf } from '../../../trust/files.ts'
-import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Budgets } from '../../budgets/budgets.ts'
 import type { Conversations } from '../../messages/conversations.ts'
 import type { LostEntries } from '../../messages/lost-entries.ts'
@@ -55,9 +29,12 @@ import { returnQueueOfRemoved } from '../courier/removed-node.ts'
 import { Feed } from '../feed/feed.ts'
 import { Replicator, type ReplicatorOptions } from '../feed/replicator.ts'
 import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
-import { parseEdgeFrame, spoken } from '../link/edge-frames.ts'
-import { EdgeLink, type EdgeSocket } from '../link/edge-link.ts'
-import { told } from '../link/ephemeral-messages.ts'
+import { CloneWatch } from '../registry/clone-watch.ts'
+import { EdgeRegistry, type EdgeRegistryOptions } from '../registry/edge-registry.ts'
+import { edgeView } from '../registry/edge-view.ts'
+import { parseEdgeFrame, spoken } from './edge-frames.ts'
+import { EdgeLink, type EdgeSocket } from './edge-link.ts'
+import { told } from './ephemeral-messages.ts'
 import {
   type AuthenticatedLink,
   LinkHandshake,
@@ -65,41 +42,24 @@ import {
   notOurs,
   placeSchema,
   type Wire,
-} from '../link/link-handshake.ts'
-import { leaveReadOnly, watchLink } from '../link/link-watch.ts'
-import { RelayLinks } from '../link/relay-links.ts'
-import type { TypingPeers } from '../link/typing-peers.ts'
-import { CloneWatch } from './clone-watch.ts'
-import { edgeCertificates } from './edge-certificate.ts'
-import { edgeView } from './edge-view.ts'
-import { costOf, scopeOf } from './scope.ts'
-
-const minuteMs = 60_000
-/** Names by which each machine calls itself. */
-const isOwnMachine = /^(localhost|127\..*|::1)$/
-/** A gateway that has been away for so long does not come back. */
-const goneMs = 24 * 60 * minuteMs
+} from './link-handshake.ts'
+import { leaveReadOnly, watchLink } from './link-watch.ts'
+import { RelayLinks } from './relay-links.ts'
+import type { TypingPeers } from './typing-peers.ts'
 
 /** Within the JSON of an entry; quotation marks of its text are escaped. */
 const urgentSign = '"priority":"urgent"'
 
-export interface EdgesOptions extends Pick<ReplicatorOptions, 'snmpUsers'> {
-  folder: DataFolder
-  db: Database.Database
-  directory: Directory
+export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOptions, 'snmpUsers'> {
   log: Log
-  proposer: Proposer
   dpop: DpopVerifier
-  sessions: SessionGuard
   conversations: Conversations
   budgets: Pick<Budgets, 'hold' | 'note'>
   presence: Presence
   typing: TypingPeers
   loads: Loads
   edgeCalls: EdgeCalls
-  config: Pick<Config, 'publicNames' | 'clusterAddress'>
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
-  clock: Clock
   alerts: Alerts
   logger: Logger
   version: string
@@ -107,24 +67,21 @@ export interface EdgesOptions extends Pick<ReplicatorOptions, 'snmpUsers'> {
   readOnly: () => string | null
   /** Null in a cluster. */
   lost: Pick<LostEntries, 'heardOfEdge'> | null
-  /** Where edge nodes reach this facility, and by what they know it. */
-  facility: () => Omit<FacilityCode, 'secret'>
-  /** Resolves when this node has the CA that is in force, if it can. */
-  renewed: () => Promise<void>
   /** Answers what somebody at an edge node asks over its line. */
   serve: (connection: Duplex, remote: string) => void
   /** Null: the files service runs in another process. */
   files: { serve(stream: Duplex, link: SiteLink): unknown } | null
 }
 
-/** The edge nodes of the facility, and this node's lines to those that follow it. */
-export class Edges implements Part, EdgesApi {
+/** This node's links to the edge nodes that follow it. */
+export class EdgeLinks implements Part {
   readonly name = 'edges'
-  readonly api = { edges: this }
+  readonly registry: EdgeRegistry
+  readonly api: { edges: EdgeRegistry }
   readonly committed: Listeners
-  readonly #o: EdgesOptions
+  readonly #o: EdgeLinksOptions
   readonly #feed: Feed
-  readonly #lines = new Map<string, { line: EdgeLink; socket: EdgeSocket }>()
+  readonly #links = new Map<string, { line: EdgeLink; socket: EdgeSocket }>()
   /** What was sent to each edge node lately. */
   readonly #usage = new Map<string, LinkUsage>()
   readonly #copies = new CloneWatch()
@@ -132,20 +89,22 @@ export class Edges implements Part, EdgesApi {
   /** Takes over an upgraded WebSocket, which has to show whose it is. */
   readonly accept: LinkHandshake['accept']
 
-  constructor(options: EdgesOptions) {
+  constructor(options: EdgeLinksOptions) {
     this.#o = options
     this.#feed = new Feed(options.db, options.directory)
-    const door = new LinkHandshake({ ...options, onKnown: (line) => this.#follow(line) })
-    this.accept = (socket, origin, wire) => door.accept(socket, origin, wire)
+    this.registry = new EdgeRegistry(options, this.#feed, (edge) => this.#view(edge))
+    this.api = { edges: this.registry }
+    const handshake = new LinkHandshake({ ...options, onKnown: (line) => this.#follow(line) })
+    this.accept = (socket, origin, wire) => handshake.accept(socket, origin, wire)
     this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
-    const lines = () => [...this.#lines.values()].map(({ line }) => line)
+    const lines = () => [...this.#links.values()].map(({ line }) => line)
     const revalidate = () => {
       for (const { speakers } of lines()) speakers.revalidate()
     }
     this.committed = {
       // The edges come back at once, and learn what both have in common.
       branch: () => {
-        for (const { socket } of this.#lines.values()) socket.close(closeCodes.shuttingDown)
+        for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
       },
       entries: (all) => {
         const written = all.map(({ channelNo, text }) => ({ channelNo, isUrgent: text.includes(urgentSign) }))
@@ -158,7 +117,7 @@ export class Edges implements Part, EdgesApi {
       node: () => this.#relays.changed(),
       edge: () => {
         this.#relays.look()
-        for (const { line } of this.#lines.values()) if (line.follower.edge === undefined) line.remove()
+        for (const { line } of this.#links.values()) if (line.follower.edge === undefined) line.remove()
         if (this.#copies.isOver((id) => options.directory.edges.has(id))) options.alerts.clear('edge-copy')
       },
       // One that begins ends nobody's right to speak, and thousands may begin at once.
@@ -190,118 +149,12 @@ export class Edges implements Part, EdgesApi {
 
   stop(): void {
     this.#relays.stop()
-    for (const { socket } of this.#lines.values()) socket.close(closeCodes.shuttingDown)
+    for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
   }
 
   /** Ids of the sessions that are in use at edge nodes which follow this node. */
   *openSessions(): Iterable<string> {
-    for (const { line } of this.#lines.values()) yield* line.speakers.open()
-  }
-
-  list(): EdgeView[] {
-    return [...this.#o.directory.edges.values()]
-      .toSorted((a, b) => a.name.localeCompare(b.name))
-      .map((edge) => this.#view(edge))
-  }
-
-  former(): FormerEdgeView[] {
-    return this.#o.db
-      .prepare('SELECT id, name, removedAt, trustedAt, lostAt FROM former_edge ORDER BY removedAt DESC')
-      .all() as FormerEdgeView[]
-  }
-
-  cost(value: Parameters<EdgesApi['cost']>[0]): EdgeCost {
-    const { directory, clock } = this.#o
-    return costOf(scopeOf(value, directory), { directory, feed: this.#feed, now: clock.now() })
-  }
-
-  async invite(
-    { minutes, isNumbered, ...value }: EdgeInvite,
-    caller: Caller,
-  ): Promise<{ id: string; code: string; expiresAt: number }> {
-    const name = isNumbered ? await this.#freeName(value.name, caller) : value.name
-    const secret = newSecret()
-    const id = newId('e')
-    const expiresAt = await this.#o.proposer.propose('edge.invite', callerActor(caller), {
-      ...value,
-      ...(isNumbered && { isGateway: true }),
-      name,
-      id,
-      hash: secretHash(secret),
-      lifeMs: minutes * minuteMs,
-    })
-    const { members, caFingerprint } = this.#o.facility()
-    // Elsewhere that is another machine.
-    const away = members.filter(({ address }) => address !== 'localhost')
-    const code = encodeEdgeCode({ members: away.length > 0 ? away : members, caFingerprint, secret })
-    return { id, code, expiresAt: Number(expiresAt) }
-  }
-
-  /** The first number that no gateway has, or that of one which has been away for long. */
-  async #freeName(name: string, caller: Caller): Promise<string> {
-    const { directory, clock, proposer } = this.#o
-    const since = clock.now() - goneMs
-    for (let n = 1; ; n++) {
-      const wanted = `${name}-${n}`
-      const edge = [...directory.edges.values()].find((each) => each.name === wanted)
-      if (edge === undefined) return wanted
-      const { state } = this.#view(edge)
-      if (!edge.isGateway || state === 'connected' || Math.max(edge.createdAt, edge.metAt ?? 0) > since)
-        continue
-      await proposer.propose('edge.remove', callerActor(caller), { id: edge.id, isLost: false })
-      return wanted
-    }
-  }
-
-  async join(value: EdgeJoin, { remote }: Origin): Promise<EdgeAdmission> {
-    const { directory, proposer } = this.#o
-    const { secret, key, version, addresses } = value
-    const hash = secretHash(secret)
-    const { certificate, ca } = await this.#certify(value, await this.#invited(hash))
-    const names = addresses.filter((name) => !isOwnMachine.test(name))
-    const edgeId = String(
-      await proposer.propose('edge.join', { ...systemActor, remote }, { hash, key, version, names }),
-    )
-    return {
-      edgeId,
-      ca,
-      facility: directory.setting('facility', ''),
-      // With a certificate a relay could open what it hands on.
-      own: directory.edges.get(edgeId)?.isRelay
-        ? null
-        : { certificate, courierKey: this.#courierKey(edgeId) },
-    }
-  }
-
-  /** Who guesses at codes costs no certificate, and nothing in the log. @throws HoldfastError `wrong-code` */
-  async #invited(hash: string): Promise<string> {
-    const { db, sessions } = this.#o
-    const find = () =>
-      db.prepare('SELECT id FROM edge WHERE hash = ?').pluck().get(hash) as string | undefined
-    let edge = find()
-    // Another node may have invited it a moment ago.
-    if (edge === undefined) {
-      await sessions.newest()
-      edge = find()
-    }
-    if (edge === undefined)
-      throw new HoldfastError('wrong-code', 'This invitation is not valid. Create a new one.')
-    return edge
-  }
-
-  async #certify(value: EdgeCertify, edge: string): Promise<Omit<EdgeCertificate, 'courierKey'>> {
-    const { folder, directory, config, clock, renewed } = this.#o
-    await renewed()
-    const issued = await edgeCertificates({ folder, directory, config, edge, value, nowMs: clock.now() })
-    return { ca: folder.trust.authority.certificate, ...issued }
-  }
-
-  async line(value: EdgeLineChange, caller: Caller): Promise<void> {
-    await this.#o.proposer.propose('edge.line', callerActor(caller), value)
-  }
-
-  async remove(value: EdgeRemove, caller: Caller): Promise<{ marked: number }> {
-    return { marked: Number(await this.#o.proposer.propose('edge.remove', callerActor(caller), value)) }
+    for (const { line } of this.#links.values()) yield* line.speakers.open()
   }
 
   /**
@@ -317,7 +170,7 @@ export class Edges implements Part, EdgesApi {
     }
     if (edge === undefined) {
       yield* returnQueueOfRemoved(
-        forwardedWritesFor(this.#o, this.#former(edgeId), { remote: 'courier', isRemoved: true }),
+        forwardedWritesFor(this.#o, this.registry.removed(edgeId), { remote: 'courier', isRemoved: true }),
         said(),
       )
       return
@@ -328,11 +181,11 @@ export class Edges implements Part, EdgesApi {
     const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
     // There it hears of what is committed meanwhile.
     const key = `courier ${edge.id}`
-    this.#lines.set(key, { line, socket })
+    this.#links.set(key, { line, socket })
     try {
       yield* carry({ line, socket }, { place, said: said(), index: this.#o.log.index })
     } finally {
-      this.#lines.delete(key)
+      this.#links.delete(key)
       socket.terminate()
     }
   }
@@ -362,8 +215,8 @@ export class Edges implements Part, EdgesApi {
     const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, () => this.#settings(edge.id))
     this.#usage.set(edge.id, usage)
     const { line, streams } = this.#open(socket, edge, { remote, wire, usage })
-    const older = this.#lines.get(edge.id)
-    this.#lines.set(edge.id, { line, socket })
+    const older = this.#links.get(edge.id)
+    this.#links.set(edge.id, { line, socket })
     older?.socket.terminate()
     if (older !== undefined && this.#copies.replaced(edge.id, clock.monotonic()))
       alerts.raise(
@@ -384,8 +237,8 @@ export class Edges implements Part, EdgesApi {
       else line.receive(frame)
     })
     socket.once('close', () => {
-      if (this.#lines.get(edge.id)?.socket !== socket) return
-      this.#lines.delete(edge.id)
+      if (this.#links.get(edge.id)?.socket !== socket) return
+      this.#links.delete(edge.id)
       presence.unfollow(edge.id)
       typing.edges.delete(edge.id)
       topology.unfollow(edge.id)
@@ -451,10 +304,6 @@ export class Edges implements Part, EdgesApi {
       has: (no) => follower.has(no),
       firstHead: (no) => follower.firstHeads.get(no),
     })
-    const certify = async (value: EdgeCertify) => ({
-      ...(await this.#certify(value, edge.id)),
-      courierKey: this.#courierKey(edge.id),
-    })
     const line = new EdgeLink({
       socket,
       wire,
@@ -466,16 +315,9 @@ export class Edges implements Part, EdgesApi {
       speakers,
       log,
       logger,
-      certify,
+      certify: (value) => this.registry.renew(value, edge.id),
     })
     return { line, streams }
-  }
-
-  /** @throws HoldfastError `forbidden` when there never was such an edge node, or long ago */
-  #former(id: string): Pick<EdgeRecord, 'id' | 'no' | 'name'> {
-    const row = this.#o.db.prepare('SELECT id, no, name FROM former_edge WHERE id = ?').get(id)
-    if (row === undefined) throw notOurs()
-    return row as Pick<EdgeRecord, 'id' | 'no' | 'name'>
   }
 
   #settings(edgeId: string): LineSettings {
@@ -488,16 +330,12 @@ export class Edges implements Part, EdgesApi {
     return folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '')
   }
 
-  #courierKey(edgeId: string): string {
-    return courierKey(issuerOf(this.#o.folder.trust.authority).key, edgeId).toString('base64url')
-  }
-
   #view(edge: EdgeRecord): EdgeView {
     const { directory, folder } = this.#o
-    // A node that ended cannot say that its lines did.
+    // A node that was killed cannot report its closed links.
     const isOpen =
       edge.node === folder.identity.nodeId
-        ? this.#lines.has(edge.id) || this.#relays.has(edge.id)
+        ? this.#links.has(edge.id) || this.#relays.has(edge.id)
         : edge.node !== null && directory.nodes.has(edge.node)
     return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
   }
