@@ -42,7 +42,11 @@ test('members try every port that they need, also when too few are there to deci
   await using cluster = await startCluster(2)
   const { first, nodes } = cluster
   const { topology } = first.owner.api
-  const { paths } = await topology.test.mutate()
+  // A member that has just joined announces its HTTPS port through the log.
+  const { paths } = await eventually('every port is known', async () => {
+    const view = await topology.test.mutate()
+    return view.paths.every(({ state }) => state !== 'unknown') && view
+  })
   expect(paths.map(({ port, state }) => `${port} ${state}`).toSorted()).toEqual(
     ['https', 'peer', 'raft'].flatMap((port) => [`${port} open`, `${port} open`]),
   )

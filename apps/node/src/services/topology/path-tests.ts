@@ -66,13 +66,19 @@ export class PathTests {
   /** @param round the question that is answered */
   test(round = this.#round): Promise<void> {
     this.#round = Math.max(this.#round, round)
-    this.#running ??= this.#test().finally(() => {
+    this.#running ??= this.#testUntilCurrent().finally(() => {
       this.#running = null
     })
     return this.#running
   }
 
-  async #test(): Promise<void> {
+  /** A test that began before a request does not answer it: the nodes and their ports may have changed since. */
+  async #testUntilCurrent(): Promise<void> {
+    do await this.#test(this.#round)
+    while (this.latest?.round !== this.#round)
+  }
+
+  async #test(round: number): Promise<void> {
     const { ways, door, waiting, tell, clock } = this.#o
     const paths = await Promise.all(
       ways().map(async (way) => {
@@ -85,7 +91,7 @@ export class PathTests {
       }),
     )
     this.latest = {
-      round: this.#round,
+      round,
       at: clock.now(),
       paths,
       networks: ownNetworks(),
