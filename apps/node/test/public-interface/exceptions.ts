@@ -68,6 +68,12 @@ export const exceptions: readonly Exception[] = [
   {
     kind: 'harmless',
     since: '0.3.0',
+    reason: 'These take every sequence number as before, and also the ID of a queued message.',
+    breaks: /^commands ((delete|edit|pin) \(2\)|send --reply) no longer accepts integer/,
+  },
+  {
+    kind: 'harmless',
+    since: '0.3.0',
     reason: 'These link quotas were lifted, or merged into `lineCalls` and `allLineHour`.',
     breaks: /^limits rates line(Hour|Messages|Urgent|Past) was removed/,
   },

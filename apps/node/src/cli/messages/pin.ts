@@ -78,7 +78,7 @@ async function pins(reference: string, flags: RemoteFlags): Promise<void> {
     if (found === undefined) continue
     const entry = { ...found, body: queuedRevision(queue, found)?.body ?? found.body }
     const isQueued = queuedPin(queue, entry) === true
-    if (flags.json) printJson({ ...entry, ...(isQueued && { pending: true }) })
+    if (flags.json) printJson({ ...entry, seq: entry.seq ?? 0, ...(isQueued && { pending: true }) })
     else print(entryLine(entry, await names.of(entry.from)) + (isQueued ? ` ${dim('(pin queued)')}` : ''))
   }
   if (pinned.length === 0 && !flags.json) print('There are no pinned messages.')
