@@ -43,7 +43,7 @@ test('regression: a courier carries a sign-out behind what was written, and home
   await store.ask('keep', { entries: [{ ...entry, sessionId }], voices: [] })
   await store.ask('endSession', sessionId)
   const { frames } = await new CourierFrames({
-    ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
+    ...{ store, voices: new Map(), isLive: () => false, take: async () => {}, attachments: () => null },
     waiting: { has: () => true, decide: async () => 0 },
   }).toHome('f_1')
   const carried = []
@@ -74,7 +74,7 @@ test('regression: the answer to the file of a copy of this node decides about no
   const { store } = await startStore()
   const decide = async (answers: readonly unknown[]) => answers.length
   const carried = new CourierFrames({
-    ...{ store, voices: new Map(), isLive: () => false, take: async () => {} },
+    ...{ store, voices: new Map(), isLive: () => false, take: async () => {}, attachments: () => null },
     waiting: { has: () => true, decide },
   })
   const { since } = await carried.toHome('f_own')

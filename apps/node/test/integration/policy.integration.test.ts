@@ -50,6 +50,8 @@ const wellFormed: Record<ClientFrameType, Record<string, unknown>> = {
   send: { channel: someChannel, id: 'x', body: 'x' },
   edit: { channel: someChannel, id: 'x', seq: 1, body: 'x' },
   delete: { channel: someChannel, id: 'x', seq: 1 },
+  pin: { channel: someChannel, id: 'x', seq: 1 , pinned: true },
+  react: { channel: someChannel, id: 'x', seq: 1 , emoji: '👍' },
   sign: { id: 'x', proof: 'x' },
   mark: { channel: someChannel, read: 1 },
   history: { id: 'x', channel: someChannel },

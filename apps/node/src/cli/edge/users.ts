@@ -23,7 +23,10 @@ const obstacleTexts: Record<OfflineObstacle, string> = {
 async function users(edge: string | undefined, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const sites = await remote.api.offlineSignIn.sites.query({ edge })
-  if (flags.json) return sites.forEach(printJson)
+  if (flags.json) {
+    for (const site of sites) printJson(site)
+    return
+  }
   if (sites.length === 0) print('No edge node has joined.')
   for (const [i, site] of sites.entries()) {
     if (i > 0) print('')
