@@ -13,7 +13,13 @@ const written = 300
 /** A site whose line is back after somebody wrote much, and may carry so many entries in this hour. */
 async function site(
   allowed: number,
-  { putOff = '', isCutWhileRead = false, isOver = () => false as boolean, signsInWhileRead = false } = {},
+  {
+    putOff = '',
+    uploading = '',
+    isCutWhileRead = false,
+    isOver = () => false as boolean,
+    signsInWhileRead = false,
+  } = {},
 ) {
   let isLive = true
   let isMute = signsInWhileRead
@@ -49,9 +55,16 @@ async function site(
     say: ({ clientId: id }, _waited, answered) => {
       if (isMute) return answered([0, 'unauthenticated', '', null])
       said.push(id)
+      // The first message creates a provisional channel at the core.
+      if (uploading) outbox.renumber(1, 2)
       answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])
     },
     tell: () => {},
+    attachments: () => ({
+      views: () => [],
+      needsLink: () => false,
+      readiness: ({ clientId }) => (clientId === uploading ? 'blocks' : {}),
+    }),
   })
   waiting.found(outbox.counts())
   await waiting.replay()
@@ -82,6 +95,10 @@ test('when a quota refills while the outbox is read, nothing overtakes what had 
 test('regression: when somebody signs in again while the outbox is read, their oldest entry is the first', async () => {
   const { said } = await site(1000, { signsInWhileRead: true })
   expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+})
+
+test('regression: later messages wait for an upload while their provisional channel is renumbered', async () => {
+  expect((await site(1000, { uploading: 'm_1' })).said).toEqual(['m_0'])
 })
 
 test('regression: nothing is said into a line that was cut while the outbox was read', async () => {

@@ -216,7 +216,8 @@ export class QueuedWrites {
         for (const row of rows) {
           const { personNo, channelNo } = row
           if (!batch.isUrgent && (blocked.has(channelNo) || uploading.channels.includes(channelNo))) continue
-          if (batch.isUrgent || this.#hasQuota(personNo)) forwarded.push(this.#forward(row, uploading))
+          if (batch.isUrgent || this.#hasQuota(personNo))
+            forwarded.push(this.#forward(row, uploading, batch.isUrgent))
           else blocked.set(channelNo, personNo)
         }
         const answers = await Promise.all(forwarded)
@@ -278,13 +279,14 @@ export class QueuedWrites {
   }
 
   /** The core's answer under the entry's number; null if the link failed, or the entry waits for its files. */
-  async #forward(row: QueuedWrite, uploading: Uploading): Promise<Answer | null> {
+  async #forward(row: QueuedWrite, uploading: Uploading, isUrgentBatch: boolean): Promise<Answer | null> {
     const { n, personNo } = row
     const [entry, waited] = [parseOperation(row.command), waitedOf(row)]
     const readiness = this.#o.attachments?.()?.readiness(entry, waited) ?? {}
     if (typeof readiness === 'string') {
-      uploading.entries.push(n)
+      // A blocking entry is skipped only through its channel, so it blocks again if a provisional channel is renumbered.
       if (readiness === 'blocks') uploading.channels.push(row.channelNo)
+      if (readiness === 'waits' || isUrgentBatch) uploading.entries.push(n)
       return null
     }
     if (readiness.refusal !== undefined && waited[2] !== null) waited[2].refusal = readiness.refusal
