@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -110,4 +110,23 @@ test('a withdrawn message that a courier has already taken ends as an ordinary d
   edge.line.repair()
   await site.next('entry', ({ kind }) => kind === 'delete')
   expect(await bodiesAt(core, person, channel)).toEqual(['1 before', '2 '])
+})
+
+test('repeating a queued message with a file uploads nothing, and the message is delivered', async () => {
+  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
+  const person = await core.newPerson({ name: 'anna' })
+  const channel = await core.newChannel([person])
+  await using edge = await startEdge(core)
+  const anna = await terminal(edge.node, 'anna')
+  const site = await edge.node.connect(await edge.node.signIn('anna'))
+  edge.line.cut()
+  await site.next('notice', ({ code }) => code === 'home')
+  await anna('logout')
+  await anna.login()
+  const file = join(tempFolder(), 'leak.txt')
+  writeFileSync(file, 'x'.repeat(1024 ** 2))
+  for (let i = 0; i < 2; i++) await anna('send', channel, 'the leak', '--file', file, '--id', 'leak')
+  expect(readdirSync(join(edge.node.dataDir, 'file-cache', 'files'))).toHaveLength(1)
+  edge.line.repair()
+  expect(await site.next('entry')).toMatchObject({ body: 'the leak', files: [{ name: 'leak.txt' }] })
 })

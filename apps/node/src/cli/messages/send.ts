@@ -89,15 +89,18 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     throw new CommandError(
       `Files over ${limits.queuedFileBytes / 1024 ** 2} MB cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.`,
     )
-  const files: string[] = []
-  const withdraw = () => Promise.allSettled(files.map((id) => remote.api.files.remove.mutate({ id })))
+  const queued = waiting.of(to).find(({ id, from }) => id === flags.id && from === client.person?.id)
+  const uploaded: string[] = []
+  const withdraw = () => Promise.allSettled(uploaded.map((id) => remote.api.files.remove.mutate({ id })))
   try {
-    for (const path of paths) files.push(await uploadFile(remote, path, { retries: !isOutage }))
+    for (const path of queued ? [] : paths)
+      uploaded.push(await uploadFile(remote, path, { retries: !isOutage }))
   } catch (error) {
     if (error instanceof HoldfastError) await withdraw()
     // Its code would make it a usage error.
     throw error instanceof FileChangedError ? new CommandError(error.message, { cause: error }) : error
   }
+  const files = queued?.files?.map(({ id }) => id) ?? uploaded
   const signal = AbortSignal.timeout((flags.timeout ?? seconds) * 1000)
   const onDelayed = tellOnce()
   const submit = (id: string) =>

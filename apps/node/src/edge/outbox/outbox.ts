@@ -106,9 +106,10 @@ export class Outbox {
     })()
   }
 
+  /** The first proof stays: a resend under the same ID may differ from the queued entry, such as in its file IDs. */
   sign({ personNo, clientId, proof }: Signed): void {
     this.#db
-      .prepare('UPDATE waiting SET proof = ? WHERE personNo = ? AND clientId = ?')
+      .prepare('UPDATE waiting SET proof = ? WHERE personNo = ? AND clientId = ? AND proof IS NULL')
       .run(proof, personNo, clientId)
   }
 

@@ -129,3 +129,11 @@ test('regression: the answer that a courier brings for a copy of this node takes
   })
   expect(own?.answered(copy?.after(0, 1).map(({ n }) => n) ?? [])).toEqual([])
 })
+
+test('regression: the signature of a resend does not replace that of the queued entry', () => {
+  const outbox = new Outbox(new Database(':memory:'))
+  const key = { personNo: 1, clientId: 'm_1' }
+  outbox.keep([{ ...key, channelNo: 1, command: '', at: 0, isUrgent: false, writer: null }], [], () => null)
+  for (const proof of ['first', 'second']) outbox.sign({ ...key, proof })
+  expect(outbox.after(0, 1)).toMatchObject([{ proof: 'first' }])
+})
