@@ -13,7 +13,7 @@ import type { EdgeLog } from '../../../edge/edge-log.ts'
 import type { Attachments, Readiness } from '../../../edge/outbox/attachments.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { encodeOperation, type Operation } from '../../../state/operations/codec.ts'
+import { encodeOperation, isUrgent, type Operation } from '../../../state/operations/codec.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { CoreClient } from './core-client.ts'
 import type { FileCache } from './file-cache.ts'
@@ -133,9 +133,12 @@ export class QueuedFiles implements Attachments {
     return isHeld
   }
 
-  #followsHeld({ queued }: Operation): boolean {
+  /** An urgent reply does not wait for its target, and becomes an ordinary message if it arrives first. */
+  #followsHeld(entry: Operation): boolean {
+    const { queued } = entry
     return (
       queued !== undefined &&
+      !isUrgent(entry) &&
       this.#held.has(`${this.#o.core.directory.people.get(queued.from)?.no} ${queued.id}`)
     )
   }
