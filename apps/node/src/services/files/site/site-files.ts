@@ -101,11 +101,13 @@ export class SiteFiles implements Part {
   }
 
   async stop(): Promise<void> {
+    const hasStarted = this.#timer !== null
     if (this.#timer) clearInterval(this.#timer)
     this.#timer = null
     await this.cache.store.stop()
     this.#fetches.write()
-    this.#sweep()
+    // After a failed start the queue is unknown, so its files would look unused.
+    if (hasStarted) this.#sweep()
     this.cache.index.close()
   }
 
