@@ -3,6 +3,7 @@ import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/
 import { limits } from '@holdfast/api/contract/limits'
 import { allowed, type Role } from '@holdfast/api/contract/policy'
 import type { RawData } from 'ws'
+import { compile } from 'zod'
 import { type PersonRecord, readsNothing } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 
@@ -35,6 +36,9 @@ export function parseFrames(data: RawData, isBinary: boolean): unknown[] | Holdf
   return value
 }
 
+/** Nearly all frames of a busy node are sends, so their schema is compiled. */
+const schemas = { ...clientFrames, send: compile(clientFrames.send) }
+
 /** A frame of the protocol, or what is wrong with it. */
 export function checkFrame(value: unknown): ClientFrame | Fault {
   const type = (value as { t?: unknown } | null)?.t
@@ -45,7 +49,7 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
       counts: true,
     }
   }
-  const parsed = clientFrames[type as ClientFrameType].safeParse(value)
+  const parsed = schemas[type as ClientFrameType].safeParse(value)
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
   const where = issue && issue.path.length > 0 ? `${issue.path.join('.')}: ` : ''
