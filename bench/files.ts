@@ -84,7 +84,10 @@ const rate = ({ bytes, seconds }: Run): number => bytes / seconds
 const runsOf = (server: FileServer, kind: Kind): Run[] =>
   runs.filter((run) => run.server === server.name && run.kind === kind)
 const medianRun = (server: FileServer, kind: Kind): Run => medianOf(runsOf(server, kind), rate)
-const ratioOf = (kind: Kind): number => rate(medianRun(servers[0], kind)) / rate(medianRun(servers[1], kind))
+/** Holdfast flushes every upload, so its peer does too. */
+const peerOf = (kind: Kind): FileServer => (kind.endsWith('up') ? nginx.flushed : nginx)
+const ratioOf = (kind: Kind): number =>
+  rate(medianRun(servers[0], kind)) / rate(medianRun(peerOf(kind), kind))
 
 function printTransfers(kind: Kind): void {
   const perGb = (part: keyof CpuParts) => (run: Run) =>
@@ -167,7 +170,7 @@ if (line !== null)
   )
 const ofNode = runs.filter((run) => run.server === holdfast.name)
 const goals = judge({
-  ratios: kinds.map((kind) => ({ what: titles[kind], ratio: ratioOf(kind) })),
+  ratios: kinds.map((kind) => ({ what: titles[kind], peer: peerOf(kind).name, ratio: ratioOf(kind) })),
   rssBytes: Math.max(...[...ofNode, ...messages].map((run) => run.peakRssBytes)),
   p99Ms: { quiet: quiet.p99Ms, uploading: uploading.p99Ms },
   timesBytes: line === null ? null : line.receivedBytes / line.bytes,

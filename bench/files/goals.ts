@@ -1,11 +1,11 @@
 import type { Goal } from '../lib/goals.ts'
 import { megabytes, times } from '../lib/report.ts'
 
-const goals = { ofNginx: 0.4, ofNginxWished: 0.6, rssBytes: 250e6, moreP99Ms: 20, timesBytes: 1.3 }
+const goals = { ofNginx: 0.6, rssBytes: 250e6, moreP99Ms: 20, timesBytes: 1.3 }
 
 export interface Judged {
-  /** Holdfast's rate with nginx as 1. */
-  ratios: { what: string; ratio: number }[]
+  /** Holdfast's rate with the peer's as 1. */
+  ratios: { what: string; peer: string; ratio: number }[]
   /** The highest of the node's memory. */
   rssBytes: number
   /** Slowest hundredth of the acknowledgements of messages. */
@@ -17,13 +17,11 @@ export interface Judged {
 export function judge({ ratios, rssBytes, p99Ms, timesBytes }: Judged): Goal[] {
   const more = p99Ms.uploading - p99Ms.quiet
   return [
-    ...ratios.flatMap(({ what, ratio }) =>
-      [goals.ofNginx, goals.ofNginxWished].map((least) => ({
-        goal: `${what}: ≥ ${least}× nginx${least === goals.ofNginxWished ? ', wished' : ''}`,
-        value: times(ratio),
-        reached: ratio >= least,
-      })),
-    ),
+    ...ratios.map(({ what, peer, ratio }) => ({
+      goal: `${what}: ≥ ${goals.ofNginx}× ${peer}`,
+      value: times(ratio),
+      reached: ratio >= goals.ofNginx,
+    })),
     {
       goal: `node's RSS ≤ ${megabytes(goals.rssBytes)} MB`,
       value: `${megabytes(rssBytes)} MB`,
