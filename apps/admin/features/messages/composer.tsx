@@ -26,8 +26,8 @@ interface ComposerProps {
   autoFocus: boolean
   /** What goes with the next message; null: nothing. */
   attached: ReactNode
-  /** Buttons that attach something. */
-  attachButtons: ReactNode
+  /** The buttons beside the field, given a function that inserts text at the caret. */
+  tools: (insert: (text: string) => void) => ReactNode
   onText: (text: string) => void
   onSend: (text: string, priority: Priority) => void
   onCancelMode: () => void
@@ -151,6 +151,13 @@ export function Composer(props: ComposerProps) {
       props.onTyping()
     }
   }
+  const insert = (inserted: string) => {
+    const field = inputRef.current
+    if (field === null) return
+    field.setRangeText(inserted, field.selectionStart, field.selectionEnd, 'end')
+    field.focus()
+    onChange(field.value)
+  }
 
   return (
     <div className={css.composer}>
@@ -171,7 +178,7 @@ export function Composer(props: ComposerProps) {
         />
         {hasFiles && <div className={css.attached}>{props.attached}</div>}
         <div className={css.composerBar}>
-          {mode.kind !== 'edit' && props.attachButtons}
+          {mode.kind !== 'edit' && props.tools(insert)}
           {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}
           <span className={`${css.subtle} ${css.hint}`}>
             {isTooLong

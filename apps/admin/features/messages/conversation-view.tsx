@@ -14,7 +14,6 @@ import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
-import { AttachButtons } from '../files/attach-buttons.tsx'
 import { DropPlace } from '../files/drop-place.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
 import { isViewable } from '../files/viewable.ts'
@@ -22,6 +21,7 @@ import { useDirectory } from '../people/use-directory.ts'
 import { BackButton } from './back-button.tsx'
 import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-looks.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
+import { ComposerTools } from './composer-tools.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import { LostBanner } from './lost-banner.tsx'
@@ -303,7 +303,7 @@ export function ConversationView(props: ConversationViewProps) {
           attached={
             attached.length === 0 ? null : <UploadList uploads={messaging.uploads} place={id} isDraft />
           }
-          attachButtons={<AttachButtons onFiles={attach} />}
+          tools={(insert) => <ComposerTools channel={channel} insert={insert} attach={attach} />}
           onText={mode.kind === 'edit' ? setChanged : onDraft}
           onSend={send}
           onCancelMode={() => setMode({ kind: 'new' })}

@@ -12,6 +12,7 @@ import {
   Spinner,
 } from '@patternfly/react-core'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
+import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
 import { useMutation } from '@tanstack/react-query'
 import { useCallback, useContext, useEffect, useRef, useState } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
@@ -20,6 +21,7 @@ import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { changeQuery, usePageQuery } from '../../lib/page-query.ts'
 import { paths } from '../../lib/paths.ts'
+import { AccountMenuItems } from './account-menu.tsx'
 import { BrowserDeviceButton } from './browser-device.tsx'
 import { ChannelList } from './channel-list.tsx'
 import { channelTitle } from './channel-looks.tsx'
@@ -30,8 +32,14 @@ import { LostBanner } from './lost-banner.tsx'
 import { MessageSearch } from './message-search.tsx'
 import css from './messages.module.css'
 import { NewsAnnouncer } from './news-announcer.tsx'
+import { isPanel, Panel } from './panels.tsx'
 import { SetAsideBanner } from './set-aside.tsx'
+import { SidebarLinks } from './sidebar-links.tsx'
 import { StartButtons, StartMenu } from './start-menu.tsx'
+import { DialogHost } from './ui/dialogs.tsx'
+import { IconButton } from './ui/icon-button.tsx'
+import { Menu } from './ui/menu.tsx'
+import { showMessage } from './ui/panel-address.ts'
 import { NoticesButton } from './unread-signs.tsx'
 import { MessagingContext, useLive } from './use-messaging.tsx'
 
@@ -57,6 +65,7 @@ function useAddress() {
   const seq = Number(query.get('seq') ?? Number.NaN)
   return {
     id: query.get('id'),
+    panel: query.get('panel'),
     person: query.get('person'),
     seq: Number.isSafeInteger(seq) && seq > 0 ? seq : null,
     go: changeQuery,
@@ -94,7 +103,7 @@ function useSearchKey(focus: () => void): void {
 }
 
 function Talk() {
-  const { id, person, seq, go } = useAddress()
+  const { id, panel, person, seq, go } = useAddress()
   const channels = useLive((state) => state.channels)
   const isConnected = useLive((state) => state.me !== null)
   const [text, setText] = useState('')
@@ -111,9 +120,9 @@ function Talk() {
   const onJump = useCallback(
     (next: number | null) => {
       if (id === null || next === seq) return
-      go(next === null ? paths.messages(id) : paths.message(id, next))
+      showMessage(id, next)
     },
-    [id, seq, go],
+    [id, seq],
   )
   const wanted = text.trim().toLocaleLowerCase()
   const shown = [...channels.values()].filter((each) =>
@@ -133,7 +142,7 @@ function Talk() {
   }
 
   return (
-    <div className={css.layout} data-open={id !== null}>
+    <div className={css.layout} data-open={id !== null} data-panel={isPanel(panel)}>
       <h1 className="pf-v6-screen-reader">
         <Trans>Messages</Trans>
       </h1>
@@ -155,6 +164,7 @@ function Talk() {
           <NoticesButton />
           <StartMenu onOpen={open} />
         </div>
+        <SidebarLinks />
         <nav ref={found} className={css.channels} aria-label={t`Channels`}>
           <ChannelList channels={shown} selectedId={id} onOpen={open} />
           {/* All that a phone shows then. */}
@@ -178,6 +188,13 @@ function Talk() {
         </nav>
         <SetAsideBanner />
         <BrowserDeviceButton />
+        <Menu
+          label={t`Account menu`}
+          align="start"
+          trigger={(button) => <IconButton label={t`Chat settings`} icon={<UserIcon />} {...button} />}
+        >
+          <AccountMenuItems />
+        </Menu>
       </div>
       <section className={css.conversation} aria-label={channel ? channelTitle(channel) : t`Conversation`}>
         {channel !== undefined ? (
@@ -203,6 +220,8 @@ function Talk() {
           </>
         )}
       </section>
+      {isPanel(panel) && <Panel name={panel} channel={channel} />}
+      <DialogHost />
       <NewsAnnouncer openChannel={id} />
     </div>
   )

@@ -14,11 +14,11 @@ import { noneWaiting } from './live-state.ts'
 import css from './messages.module.css'
 import { type AnyMessage, useQueuedPin } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
-import { ToolButton } from './tool-button.tsx'
+import { MenuItem } from './ui/menu.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** Pins a message for everybody in the channel, or unpins it; nothing for people who may not. */
-export function PinTool({ entry, tabIndex }: { entry: AnyMessage; tabIndex: number }) {
+export function PinItem({ entry }: { entry: AnyMessage }) {
   const { channel, seq = 0 } = entry
   const messaging = useMessaging()
   const toasts = useToasts()
@@ -35,12 +35,9 @@ export function PinTool({ entry, tabIndex }: { entry: AnyMessage; tabIndex: numb
       .catch(onRefused)
   if (!mayPin) return null
   return (
-    <ToolButton
-      label={isPinned ? t`Unpin` : t`Pin`}
-      icon={<ThumbtackIcon />}
-      tabIndex={tabIndex}
-      onClick={() => void toggle()}
-    />
+    <MenuItem icon={<ThumbtackIcon />} onSelect={() => void toggle()}>
+      {isPinned ? t`Unpin` : t`Pin`}
+    </MenuItem>
   )
 }
 

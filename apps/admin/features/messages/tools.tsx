@@ -1,70 +1,48 @@
 'use client'
 /** The buttons of a conversation, in their order: those at each message, and those above it for the whole channel. */
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
-import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
+import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
 import { ReplyIcon } from '@patternfly/react-icons/dist/esm/icons/reply-icon'
-import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
-import { LeaveButton } from './leave-button.tsx'
+import { ChannelMenuItems } from './channel-menu.tsx'
 import { MembersButton } from './members-button.tsx'
+import type { MessageMenuProps } from './message-actions.ts'
+import { MessageMenuItems } from './message-menu.tsx'
 import css from './messages.module.css'
-import { PinsButton, PinTool } from './pins.tsx'
-import type { AnyMessage } from './queued.tsx'
+import { PinsButton } from './pins.tsx'
 import { ReactTool } from './reactions.tsx'
-import { ToolButton } from './tool-button.tsx'
+import { IconButton } from './ui/icon-button.tsx'
+import { Menu } from './ui/menu.tsx'
 
-export interface MessageActions {
-  reply(message: AnyMessage): void
-  edit(message: AnyMessage): void
-  remove(message: AnyMessage): void
-  jump(seq: number): void
-  /** Shows a file on the whole page. */
-  open(file: FileView): void
-  activate(seq: number): void
-}
-
-export interface MessageToolsProps {
+export interface MessageToolsProps extends MessageMenuProps {
   entry: Entry
   /** The one message that Tab reaches; arrow keys move it. */
   active: boolean
-  mayReply: boolean
-  mayChange: boolean
-  actions: MessageActions
 }
 
-export function MessageTools(props: Omit<MessageToolsProps, 'entry'> & { entry: Entry | AnyMessage }) {
-  const { entry, active, mayReply, mayChange, actions } = props
+export function MessageTools(props: MessageMenuProps & { active: boolean }) {
+  const { entry, active, mayReply, actions } = props
   const tabIndex = active ? 0 : -1
   return (
     <div className={css.tools}>
       <ReactTool entry={entry} tabIndex={tabIndex} />
       {mayReply && (
-        <ToolButton
+        <IconButton
           label={t`Reply`}
           icon={<ReplyIcon />}
           tabIndex={tabIndex}
           onClick={() => actions.reply(entry)}
         />
       )}
-      <PinTool entry={entry} tabIndex={tabIndex} />
-      {mayChange && (
-        <>
-          <ToolButton
-            label={t`Edit`}
-            icon={<PencilAltIcon />}
-            tabIndex={tabIndex}
-            onClick={() => actions.edit(entry)}
-          />
-          <ToolButton
-            label={entry.seq === undefined ? t`Withdraw` : t`Delete`}
-            icon={<TrashIcon />}
-            tabIndex={tabIndex}
-            onClick={() => actions.remove(entry)}
-          />
-        </>
-      )}
+      <Menu
+        label={t`More actions`}
+        trigger={(button) => (
+          <IconButton label={t`More actions`} icon={<EllipsisVIcon />} tabIndex={tabIndex} {...button} />
+        )}
+      >
+        <MessageMenuItems {...props} />
+      </Menu>
     </div>
   )
 }
@@ -82,7 +60,12 @@ export function ChannelTools({ channel, detail, onJump, onLeft }: ChannelToolsPr
     <>
       <PinsButton channel={channel} onJump={onJump} />
       {detail && channel.kind !== 'direct' && <MembersButton detail={detail} />}
-      {detail && <LeaveButton detail={detail} onLeft={onLeft} />}
+      <Menu
+        label={t`Channel menu`}
+        trigger={(button) => <IconButton label={t`Channel menu`} icon={<EllipsisVIcon />} {...button} />}
+      >
+        <ChannelMenuItems channel={channel} detail={detail} onLeft={onLeft} />
+      </Menu>
     </>
   )
 }

@@ -1,0 +1,19 @@
+'use client'
+import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { LeaveItem } from './leave-item.tsx'
+
+interface ChannelMenuProps {
+  channel: ChannelState
+  /** Undefined until it is loaded. */
+  detail: ChannelDetail | undefined
+  onLeft: () => void
+}
+
+/** The items of the channel menu in the conversation header, in their order. Each renders a `MenuItem` or nothing. */
+export function ChannelMenuItems(props: ChannelMenuProps) {
+  return (
+    // biome-ignore lint/complexity/noUselessFragments: a list
+    <>{props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}</>
+  )
+}

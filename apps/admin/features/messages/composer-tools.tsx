@@ -1,0 +1,20 @@
+'use client'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { AttachButtons } from '../files/attach-buttons.tsx'
+
+interface ComposerToolsProps {
+  channel: ChannelState
+  /** Inserts text at the caret and focuses the field. */
+  insert: (text: string) => void
+  attach: (files: File[]) => void
+}
+
+/** The buttons in the composer's line, in their order. Each renders an `IconButton` or nothing. */
+export function ComposerTools(props: ComposerToolsProps) {
+  return (
+    // biome-ignore lint/complexity/noUselessFragments: a list
+    <>
+      <AttachButtons onFiles={props.attach} />
+    </>
+  )
+}

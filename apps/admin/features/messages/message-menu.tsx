@@ -1,0 +1,26 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
+import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
+import type { MessageMenuProps } from './message-actions.ts'
+import { PinItem } from './pins.tsx'
+import { MenuItem } from './ui/menu.tsx'
+
+/** The items of a message's "More actions" menu, in their order. Each renders a `MenuItem` or nothing. */
+export function MessageMenuItems({ entry, mayChange, actions }: MessageMenuProps) {
+  return (
+    <>
+      <PinItem entry={entry} />
+      {mayChange && (
+        <>
+          <MenuItem icon={<PencilAltIcon />} onSelect={() => actions.edit(entry)}>
+            {t`Edit`}
+          </MenuItem>
+          <MenuItem isDanger icon={<TrashIcon />} onSelect={() => actions.remove(entry)}>
+            {entry.seq === undefined ? t`Withdraw` : t`Delete`}
+          </MenuItem>
+        </>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,9 @@
+'use client'
+import type { ComponentType } from 'react'
+
+/** The shortcuts above the channel list, in their order. Each renders a `SidebarLink` or nothing. */
+const links: Record<string, ComponentType> = {
+  // name: Component,
+}
+
+export const SidebarLinks = () => Object.entries(links).map(([name, Link]) => <Link key={name} />)

@@ -1,0 +1,49 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
+import { type ReactNode, useEffect, useRef } from 'react'
+import { IconButton } from './icon-button.tsx'
+import { closePanel } from './panel-address.ts'
+import css from './ui.module.css'
+
+interface SidePanelProps {
+  title: string
+  /** Buttons before the close button. */
+  actions?: ReactNode
+  /** Stays below the scrolling content, such as a composer. */
+  footer?: ReactNode
+  children: ReactNode
+}
+
+/** The frame of a panel beside the conversation; on a phone it fills the screen. Escape closes it. */
+export function SidePanel({ title, actions, footer, children }: SidePanelProps) {
+  const panel = useRef<HTMLElement>(null)
+  const opener = useRef(document.activeElement)
+  useEffect(() => {
+    if (!panel.current?.contains(document.activeElement)) panel.current?.focus()
+    return () => {
+      if (document.activeElement === document.body && opener.current instanceof HTMLElement)
+        opener.current.focus()
+    }
+  }, [])
+  return (
+    <section
+      ref={panel}
+      className={css.panel}
+      aria-label={title}
+      tabIndex={-1}
+      onKeyDown={({ key, defaultPrevented, currentTarget, target }) => {
+        // Key events of a dialog reach this handler through React's portal.
+        if (key === 'Escape' && !defaultPrevented && currentTarget.contains(target as Node)) closePanel()
+      }}
+    >
+      <header className={css.panelTop}>
+        <h2 dir="auto">{title}</h2>
+        {actions}
+        <IconButton label={t`Close panel`} icon={<TimesIcon />} onClick={closePanel} />
+      </header>
+      <div className={css.panelBody}>{children}</div>
+      {footer}
+    </section>
+  )
+}

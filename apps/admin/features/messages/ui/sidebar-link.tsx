@@ -1,0 +1,23 @@
+'use client'
+import type { ReactNode } from 'react'
+import css from './ui.module.css'
+
+interface SidebarLinkProps {
+  icon: ReactNode
+  children: ReactNode
+  /** Unread items; 0 shows nothing. */
+  count?: number
+  isCurrent?: boolean
+  onClick: () => void
+}
+
+/** A shortcut above the channel list. */
+export function SidebarLink({ icon, children, count = 0, isCurrent = false, onClick }: SidebarLinkProps) {
+  return (
+    <button type="button" className={css.link} aria-current={isCurrent} onClick={onClick}>
+      {icon}
+      <span>{children}</span>
+      {count > 0 && <span className={css.count}>{count > 99 ? '99+' : count}</span>}
+    </button>
+  )
+}
