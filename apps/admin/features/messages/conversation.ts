@@ -42,11 +42,16 @@ function revise(entry: Entry, change: Entry): Entry {
   if (entry.kind !== 'text' || entry.seq !== change.target) return entry
   if (change.kind === 'reaction') return { ...entry, reactions: withReaction(entry.reactions ?? [], change) }
   if ((entry.revision ?? 0) >= change.seq) return entry
-  const { files: _, ...rest } = entry
+  const { files: _, data: __, ...rest } = entry
   const revised = { ...rest, revision: change.seq, ...(change.lostNode && { lostNode: change.lostNode }) }
   return change.kind === 'delete'
     ? { ...revised, body: '', deleted: true }
-    : { ...revised, body: change.body, ...(change.files && { files: change.files }) }
+    : {
+        ...revised,
+        body: change.body,
+        ...(change.files && { files: change.files }),
+        ...(change.data && { data: change.data }),
+      }
 }
 
 /** Puts a page in place of the window: the newest page, or one around an entry that was searched for. */

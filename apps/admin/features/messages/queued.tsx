@@ -1,13 +1,14 @@
 'use client'
 /** Shows the operations that are queued at an edge node as if the core had applied them, and says that it has not. */
 import { type Identified, queuedPin, queuedRevision } from '@holdfast/api/client/queued'
+import { editedData, type MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import { noneWaiting } from './live-state.ts'
 import css from './messages.module.css'
 import { useLive } from './use-messaging.tsx'
 
 /** A stored or queued message. */
-export type AnyMessage = Identified & { channel: string; body: string; deleted?: true }
+export type AnyMessage = Identified & { channel: string; body: string; deleted?: true; data?: MessageData }
 
 const useRevision = (message: AnyMessage | null | undefined) =>
   useLive((state) =>
@@ -22,7 +23,8 @@ export const useQueuedPin = (message: AnyMessage) =>
 export function useRevised<T extends AnyMessage | null | undefined>(message: T): T {
   const revision = useRevision(message)
   if (!message || revision === undefined || message.deleted) return message
-  return { ...message, body: revision.body, ...(revision.kind === 'delete' && { deleted: true }) }
+  const data = editedData(message.data, revision.data)
+  return { ...message, body: revision.body, data, ...(revision.kind === 'delete' && { deleted: true }) }
 }
 
 export function QueuedMarks({ message }: { message: AnyMessage }) {

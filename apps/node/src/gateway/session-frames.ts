@@ -76,7 +76,13 @@ export class SessionFrames {
       const { nodes, homeLine } = gateway
       gateway.ready(connection, {
         t: 'ready',
-        person: { id: person.id, name: person.name, displayName: person.displayName, role: caller.role },
+        person: {
+          id: person.id,
+          name: person.name,
+          displayName: person.displayName,
+          role: caller.role,
+          groups: this.o.directory.groupIdsOf(person.id),
+        },
         session: caller.sessionId,
         device: caller.deviceId,
         channels: takesPart(person.role) ? this.o.channelViews.all(person, frame.branch) : [],

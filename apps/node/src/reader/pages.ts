@@ -17,7 +17,8 @@ export interface EntryRow extends EntryFields {
  * An edit entry stores no text: it shows what its target says now, so that deleted words are gone everywhere. Who wrote a message is
  * uncertain when it, or its newest change, came through an edge node that was lost.
  */
-export const entryColumns = `m.key, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.body, m.files, m.writtenAt, m.data, p.id AS fromId,
+export const entryColumns = `m.key, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.body, m.files, m.writtenAt, p.id AS fromId,
+  CASE WHEN m.kind = 1 THEN (SELECT t.data FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) ELSE m.data END AS data,
   CASE WHEN m.kind = 1 THEN (SELECT t.body FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) END AS targetBody,
   CASE WHEN m.kind = 1 THEN (SELECT t.files FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target) END AS targetFiles,
   coalesce(${lostNodeOf('m')}, CASE WHEN m.revision IS NOT NULL

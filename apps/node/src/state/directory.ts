@@ -286,6 +286,12 @@ export class Directory {
     return this.channelsOfPerson.get(personNo) ?? emptyChannels
   }
 
+  groupIdsOf(personId: string): string[] {
+    const ids: string[] = []
+    for (const { id, members } of this.groups.values()) if (members.has(personId)) ids.push(id)
+    return ids
+  }
+
   setting<T>(key: string, fallback: T): T {
     return (this.settings.get(key)?.value as T | undefined) ?? fallback
   }

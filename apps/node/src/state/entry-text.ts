@@ -18,7 +18,7 @@ export interface EntryFields {
   writtenAt: number | null
   /** Name of the edge node that it came through after that was lost. */
   lostNode: string | null
-  /** Of an annotation: the fields of its kind, JSON. */
+  /** JSON text of `Entry.data`. */
   data: string | null
 }
 

@@ -34,7 +34,12 @@ export interface ChangeOptions {
   signal?: AbortSignal
 }
 
-export interface SendOptions extends ChangeOptions {
+export interface EditOptions extends ChangeOptions {
+  /** Absent: a new message is plain text, and an edited one keeps its format. */
+  format?: 'markdown'
+}
+
+export interface SendOptions extends EditOptions {
   priority?: Priority
   /** The message that this answers. */
   reply?: MessageRef

@@ -7,7 +7,13 @@
 import { HoldfastError } from '../contract/errors.ts'
 import type { ChannelState, ClientFrame, Entry, HomeLine, ServerFrame } from '../contract/frames.ts'
 import { ChannelTable } from './channel-table.ts'
-import type { ChangeOptions, ClientEvents, ClientOptions, SendOptions } from './client-options.ts'
+import type {
+  ChangeOptions,
+  ClientEvents,
+  ClientOptions,
+  EditOptions,
+  SendOptions,
+} from './client-options.ts'
 import { Connection, type ReadyFrame, type StateChange } from './connection.ts'
 import type { ConnectionState } from './connection-state.ts'
 import { Emitter, type Handler } from './emitter.ts'
@@ -33,6 +39,7 @@ export type {
   ClientEvents,
   ClientOptions,
   ConnectionState,
+  EditOptions,
   Gap,
   HistoryPage,
   SendOptions,
@@ -191,8 +198,8 @@ export class Client {
   }
 
   /** Replaces the text of an own message. */
-  edit(channel: string, seq: MessageRef, body: string, options?: ChangeOptions): Promise<Acknowledgement> {
-    return this.perform({ t: 'edit', channel, ...targetFields(seq), body }, options)
+  edit(channel: string, seq: MessageRef, body: string, options?: EditOptions): Promise<Acknowledgement> {
+    return this.perform({ t: 'edit', channel, ...targetFields(seq), body, format: options?.format }, options)
   }
 
   /** Deletes a message's text, or withdraws an own queued message. */

@@ -16,7 +16,7 @@ export function messageFrame(
   channel: string,
   id: string,
   body: string,
-  { priority, reply, files }: Pick<SendOptions, 'priority' | 'reply' | 'files'>,
+  { priority, reply, files, format }: SendOptions,
 ): Submission {
   return {
     t: 'send',
@@ -27,6 +27,7 @@ export function messageFrame(
     ...(typeof reply === 'number' && { reply }),
     ...(typeof reply === 'object' && { queued: { from: reply.from, id: reply.id } }),
     ...(files === undefined ? {} : { files: [...files] }),
+    ...(format && { format }),
   }
 }
 

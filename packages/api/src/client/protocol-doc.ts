@@ -34,6 +34,7 @@ const meanings: {
     priority: '`normal` when absent.',
     reply: 'Sequence of the entry replied to.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
+    format: '`markdown`: clients render the text as Markdown. Absent: plain text.',
   },
   edit: {
     channel: 'Channel ID.',
@@ -42,6 +43,7 @@ const meanings: {
       'Sender and ID of a queued message, in place of its sequence; see [outages](#during-an-edge-outage).',
     seq: 'Sequence of the text entry to change.',
     body: 'The new text.',
+    format: '`markdown`, as in `send`. Absent: the message keeps its format.',
   },
   delete: {
     channel: 'Channel ID.',

@@ -46,8 +46,10 @@ export async function writtenDigest({ t, channel, id, ...said }: Submission): Pr
     ...data
   } = said as { [field: string]: unknown }
   const { from, id: queuedId } = (queued ?? {}) as { from?: string; id?: string }
+  // An older node drops the optional data of a message or an edit, and the signature must still be valid.
+  const signedData = t === 'send' || t === 'edit' ? {} : data
   // Fields that came after 0.2.0 follow by name, so that the digest of an entry without them stays the same.
-  const later = Object.entries({ ...data, queued: queued && [from, queuedId] })
+  const later = Object.entries({ ...signedData, queued: queued && [from, queuedId] })
     .filter(([, value]) => value !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1))
   const all = [t, channel, id, seq, body, priority, reply, files, ...later]

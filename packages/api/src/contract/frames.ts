@@ -7,6 +7,7 @@ import type { ChannelFacts } from './channels.ts'
 import type { ErrorCode } from './errors.ts'
 import type { FileView } from './files.ts'
 import { limits } from './limits.ts'
+import type { MessageData } from './message-data.ts'
 import { clientIdSchema, type EntryKind, idSchema, lineSchema, type Priority, seqSchema } from './names.ts'
 import { operationSchemas, type QueuedTarget, type Summaries } from './operations.ts'
 import type { OperationKind } from './protocol.ts'
@@ -111,8 +112,11 @@ export interface Entry extends Summaries {
   writtenAt?: number
   /** Name of the edge node that it, or its newest change, came through after that was lost: it is not certain who wrote it. */
   lostNode?: string
-  /** Of an annotation, such as a reaction: the fields of its kind. `body` then describes it in plain text. */
-  data?: Record<string, unknown>
+  /**
+   * Of a message: its format and mentions; an edit entry has its target's. Of an annotation, such as a reaction: the fields of its
+   * kind, which `body` describes in plain text.
+   */
+  data?: MessageData
 }
 
 export interface ChannelState extends ChannelFacts {
@@ -181,7 +185,8 @@ export type ServerFrame =
     }
   | {
       t: 'ready'
-      person: { id: string; name: string; displayName: string; role: string }
+      /** `groups`: IDs of the person's groups, for `mentionsUser`; absent before version 0.3. */
+      person: { id: string; name: string; displayName: string; role: string; groups?: string[] }
       session: string
       device: string | null
       channels: ChannelState[]

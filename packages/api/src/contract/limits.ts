@@ -47,6 +47,8 @@ export const limits = {
   /** Annotations, such as reactions and their removals, of one message: in total, and by one user. */
   annotationsPerMessage: 2000,
   annotationsPerPerson: 40,
+  /** People and groups that one message mentions; further names stay text. */
+  messageMentions: 100,
   /** Files of one message. */
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */

@@ -4,6 +4,7 @@ import { type Caller, reference } from './calls.ts'
 import { bodySchema, type Entry, kindsSchema, messageFilesSchema } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
+import { formatSchema } from './operations.ts'
 
 export const messagesPage = z.object({
   /** By id or name. */
@@ -40,6 +41,8 @@ export const messagePost = z.strictObject({
   id: clientIdSchema.optional(),
   /** Ids of the files that it carries, which were uploaded before. */
   files: messageFilesSchema.optional(),
+  /** Absent: plain text. */
+  format: formatSchema.optional(),
 })
 export type MessagePost = z.infer<typeof messagePost>
 

@@ -32,6 +32,17 @@ const emojiSchema = z
   // biome-ignore lint/complexity/useRegexLiterals: browsers before 2023 could not parse a literal with this flag
   .refine((text) => new RegExp('^\\p{RGI_Emoji}$', 'v').test(text), 'use exactly one emoji')
 
+export const formatSchema = z.literal('markdown')
+
+/** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
+const messageData = {
+  format: formatSchema.optional(),
+}
+export const messageDataFields = Object.keys(messageData)
+/** While a core node runs an older version, messages and edits are stored without `data`. */
+export const messageDataSince = '0.3.0'
+export const carriesMessageData = (name: string): boolean => name === 'send' || name === 'edit'
+
 const envelope = { channel: idSchema, id: clientIdSchema, queued: queuedSchema.optional() }
 const onMessage = { ...envelope, seq: seqSchema }
 
@@ -86,6 +97,7 @@ export const operations = {
       reply: seqSchema.optional(),
       /** Ids of the files that it carries, which were uploaded before. */
       files: messageFilesSchema.optional(),
+      ...messageData,
     }),
     kind: 'text',
     permission: 'send',
@@ -97,7 +109,7 @@ export const operations = {
     revises: false,
   },
   edit: {
-    schema: z.object({ t: z.literal('edit'), ...onMessage, body: bodySchema }),
+    schema: z.object({ t: z.literal('edit'), ...onMessage, body: bodySchema, format: messageData.format }),
     kind: 'edit',
     permission: 'change',
     target: 'own',

@@ -1,11 +1,12 @@
 /** The compact form of an entry on the link. No other code reads it by position. */
 import { entryKinds } from '@holdfast/api/contract/names'
 import type { EntryFields } from '../../state/entry-text.ts'
+import { isFirstReleaseKind } from '../../state/operations/placeholders.ts'
 
 /** Null and 0 are omitted at the end. */
 export type WireEntry = (string | number | null)[]
 
-/** An edit has the current text and files of its target; its `body` is null when a later edit replaces them. */
+/** An edit has the current text, files and data of its target; its `body` is null when a later edit replaces them. */
 export interface ReplicatedEntry extends Omit<EntryFields, 'key' | 'fromId' | 'lostNode' | 'body'> {
   sender: number
   body: string | null
@@ -44,9 +45,10 @@ export function decodeEntry(wire: WireEntry, frameAt: number): ReplicatedEntry {
   }
 }
 
-/** An edge node before 0.3.0 gets a later kind of entry as a notice, as an old client does. */
+/** An edge node before 0.3.0 gets a later kind of entry as a notice, as an old client does, and a message without its data. */
 export function asPlaceholder(wire: WireEntry): WireEntry {
   const entry = decodeEntry(wire, 0)
   if (entry.data === null) return wire
+  if (isFirstReleaseKind(entry.kind)) return encodeEntry({ ...entry, data: null }, 0)
   return encodeEntry({ ...entry, kind: entryKinds.indexOf('notice'), target: null, data: null }, 0)
 }

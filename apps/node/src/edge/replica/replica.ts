@@ -320,17 +320,17 @@ export class Replica implements RowReader {
     { channelNo, channelId, seq }: { channelNo: number; channelId: string; seq: number },
     entry: ReplicatedEntry,
   ): string {
-    const { sender, kind, target, body, files, edge } = entry
+    const { sender, kind, target, body, files, data, edge } = entry
     const key = messageKey(channelNo, seq)
     const targetKey = messageKey(channelNo, target ?? 0)
     // A later edit has the text. Until it comes the message stays as it is here, and is asked for: the core may lose that edit.
-    const row = { ...entry, key, ...(body === null ? this.#saysNow(targetKey) : { body, files }) }
+    const row = { ...entry, key, ...(body === null ? this.#saysNow(targetKey) : { body, files, data }) }
     const revises = revisingKinds.includes(kind)
-    this.#run(insertEntrySql, revises ? { ...row, body: '', files: null } : row)
+    this.#run(insertEntrySql, revises ? { ...row, body: '', files: null, data: null } : row)
     if (revises) {
       this.#run(
-        'UPDATE message SET body = ?, files = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
-        ...[row.body, row.files, seq, targetKey],
+        'UPDATE message SET body = ?, files = ?, data = ?, revision = max(coalesce(revision, 0), ?) WHERE key = ?',
+        ...[row.body, row.files, row.data, seq, targetKey],
       )
       if (body === null) this.#stale.add([targetKey])
       else this.#stale.remove(targetKey)
@@ -340,9 +340,9 @@ export class Replica implements RowReader {
     return `{"t":"entry",${entryText({ ...row, fromId, lostNode }, channelId)}`
   }
 
-  #saysNow(key: number): { body: string; files: string | null } {
-    const sql = 'SELECT body, files FROM message WHERE key = ?'
-    return this.all<{ body: string; files: string | null }>(sql, key)[0] ?? { body: '', files: null }
+  #saysNow(key: number): Content {
+    const sql = 'SELECT body, files, data FROM message WHERE key = ?'
+    return this.all<Content>(sql, key)[0] ?? { body: '', files: null, data: null }
   }
 
   #storeMark([channelNo, personNo, delivered, read]: MarkRow, authors: AuthorsBetween): MovedMark | null {
@@ -393,6 +393,9 @@ export class Replica implements RowReader {
     return statement
   }
 }
+
+/** The columns that an edit or a deletion replaces. */
+type Content = { body: string; files: string | null; data: string | null }
 
 const revisingKinds = kindsWith('revises')
 const entryColumns =

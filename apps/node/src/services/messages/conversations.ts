@@ -17,7 +17,13 @@ import type { Stored } from '../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
 import { channelNoOf, messageKey, seqOf } from '../../state/keys.ts'
-import { type Operation, operationOf, operationText, versionFor } from '../../state/operations/codec.ts'
+import {
+  messageDataOf,
+  type Operation,
+  operationOf,
+  operationText,
+  versionFor,
+} from '../../state/operations/codec.ts'
 import {
   admitAuthor,
   admitTarget,
@@ -29,6 +35,7 @@ import { allNodesKnow } from '../../state/present-rules.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'
+import { withMessageData } from './message-data.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
 export interface Participant {
@@ -56,6 +63,7 @@ export interface OutgoingMessage {
   reply?: number | undefined
   /** Ids of uploaded files that it carries. */
   files?: readonly string[] | undefined
+  format?: 'markdown' | undefined
   /** The queued message that it answers. */
   queued?: QueuedTarget | undefined
   /** When it was queued at an edge node. */
@@ -155,6 +163,7 @@ export class Conversations {
       body,
       priority: priority === undefined ? 0 : priorities.indexOf(priority),
       files,
+      data: messageDataOf(message),
       writtenAt,
       edge: by.edge,
     }
@@ -302,8 +311,8 @@ export class Conversations {
   private propose(by: Participant, operation: Operation, settled: Settled): void {
     const refusal = this.options.refusal()
     if (refusal) throw refusal
-    const { budgets, audience, log } = this.options
-    const command = operationText(operation)
+    const { budgets, audience, log, directory } = this.options
+    const command = operationText(withMessageData(directory, operation))
     budgets.spend('storedBytes', by.personId, command.length)
     budgets.spend('frames', by.personId, (command.length * audience(operation.channelNo)) / bytesPerFrame)
     const settle: Settle = (error, value, at) => {

@@ -10,7 +10,7 @@ import type { OnMessage } from './messages.ts'
 /** Selects the annotations `a` of a message; its parameters are the sequence, the key, and the first key of the next channel. */
 export const annotationsOf = {
   from: 'message a INDEXED BY message_annotation',
-  where: 'a.data IS NOT NULL AND a.target = ? AND a.key > ? AND a.key < ?',
+  where: 'a.data IS NOT NULL AND a.kind <> 0 AND a.target = ? AND a.key > ? AND a.key < ?',
 }
 
 const countSql = `SELECT count(*) AS total, count(*) FILTER (WHERE a.sender = ?) AS own FROM ${annotationsOf.from} WHERE ${annotationsOf.where}`

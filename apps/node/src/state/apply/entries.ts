@@ -34,8 +34,8 @@ export interface NewEntry {
   files: string | null
   /** When it was written, if that was before it came; never after it was stored. */
   writtenAt?: number | null | undefined
-  /** Of an annotation: the fields of its kind, JSON. */
-  data?: string
+  /** JSON text of `Entry.data`; an edit's is in its target's row. */
+  data?: string | null
   /** Number of the edge node that it came through. */
   edge?: number | null | undefined
 }
@@ -62,7 +62,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
     entry.kind === 'text' ? files : null,
     writtenAt,
     edge,
-    data,
+    entry.kind === 'edit' ? null : data,
   )
   if (inserted.changes === 0) return duplicate(applying, entry)
   const row = {

@@ -19,6 +19,7 @@ import { scrubSince } from '../erased.ts'
 import { facilitySettings } from '../facility-settings.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
+import { type TargetRow, targetSql } from '../operations/target.ts'
 import { allNodesKnow } from '../present-rules.ts'
 import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
@@ -340,6 +341,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     // A text that only names the files names those that are left. With the last file, the message is deleted.
     const followsFiles = left.length > 0 || allNodesKnow(applying.directory, scrubSince)
     const text = followsFiles && body === fileNames(before) ? fileNames(left) : body
+    const data = text === '' ? null : (applying.get<TargetRow>(targetSql, key)?.data ?? null)
     const { seq } = append(applying, {
       channel,
       person,
@@ -350,9 +352,17 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
       stored: '',
       body: text,
       files: views,
+      data,
       edge,
     })
-    applying.run('UPDATE message SET body = ?, files = ?, revision = ? WHERE key = ?', text, views, seq, key)
+    applying.run(
+      'UPDATE message SET body = ?, files = ?, data = ?, revision = ? WHERE key = ?',
+      text,
+      views,
+      data,
+      seq,
+      key,
+    )
     releaseUnshown(applying, key, left)
     if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)

@@ -3,6 +3,7 @@
  * entries of their own that change an earlier one, so that a client that resumes after a sequence misses nothing.
  */
 import { createHash } from 'node:crypto'
+import { editedData } from '@holdfast/api/contract/message-data'
 import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
@@ -53,12 +54,14 @@ export function applyMessage(
     stored: body,
     body,
     files: files === undefined ? null : useFiles(applying, files, { channel, person }),
+    data: dataText(operation.data),
     writtenAt,
     edge,
   })
 }
 
-export const applyEdit: OnMessage = (applying, { clientId, body, edge, seen }, { channel, person, row }) => {
+export const applyEdit: OnMessage = (applying, operation, { channel, person, row }) => {
+  const { clientId, body, edge, seen } = operation
   const target = seqOf(row.key)
   if (body === '') refuse('bad-request', 'A message cannot be empty.')
   if (seen !== undefined && row.revision !== null && row.revision > seen) {
@@ -67,6 +70,7 @@ export const applyEdit: OnMessage = (applying, { clientId, body, edge, seen }, {
     if (applying.get('SELECT 1 FROM message WHERE key = ? AND edge = ?', key, edge) === undefined)
       refuse('conflict', 'The message was edited elsewhere while this edit was queued.')
   }
+  const data = dataText(editedData(row.data === null ? undefined : JSON.parse(row.data), operation.data))
   const stored = append(applying, {
     channel,
     person,
@@ -77,9 +81,16 @@ export const applyEdit: OnMessage = (applying, { clientId, body, edge, seen }, {
     stored: '',
     body,
     files: row.files,
+    data,
     edge,
   })
-  applying.run('UPDATE message SET body = ?, revision = ? WHERE key = ?', body, stored.seq, row.key)
+  applying.run(
+    'UPDATE message SET body = ?, data = ?, revision = ? WHERE key = ?',
+    body,
+    data,
+    stored.seq,
+    row.key,
+  )
   applying.audit(actorOf(person), {
     action: 'message.edited',
     target: channel.id,
@@ -102,7 +113,11 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
     files: null,
     edge,
   })
-  applying.run("UPDATE message SET body = '', files = NULL, revision = ? WHERE key = ?", stored.seq, row.key)
+  applying.run(
+    "UPDATE message SET body = '', files = NULL, data = NULL, revision = ? WHERE key = ?",
+    stored.seq,
+    row.key,
+  )
   releaseFiles(applying, row.key, row.key + 1)
   if (applying.run('DELETE FROM pin WHERE key = ?', row.key).changes > 0)
     applying.changed('channel', channel.id)
@@ -119,7 +134,7 @@ export function applyWithdrawal(applying: Applying, operation: Operation, by: Pa
   const { channelNo, personNo, clientId, queued, edge } = operation
   const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'delete' })
   if (earlier) return earlier
-  const empty = { priority: 0, target: null, stored: '', body: '', files: null }
+  const empty = { priority: 0, target: null, stored: '', body: '', files: null, data: null }
   const { seq } = append(applying, { ...by, ...empty, clientId: queued?.id ?? '', kind: 'text', edge })
   const row = { ...empty, key: messageKey(channelNo, seq), sender: personNo, kind: 0, revision: null }
   return applyDelete(applying, operation, { ...by, row })
@@ -244,5 +259,7 @@ export const messageHandlers = {
   'channel.expire': { apply: expire, by: 'node' },
 } satisfies Handlers
 
+const dataText = (data: object | undefined): string | null =>
+  data === undefined ? null : JSON.stringify(data)
 const actorOf = (person: PersonRecord) => ({ id: person.id, name: person.name, remote: '' })
 const digest = (body: string): string => createHash('sha256').update(body).digest('hex')

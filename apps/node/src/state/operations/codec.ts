@@ -2,6 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { priorities } from '@holdfast/api/contract/names'
 import {
+  messageDataFields,
   type OperationFrame,
   type OperationName,
   operations,
@@ -23,7 +24,7 @@ export interface Operation {
   body: string
   priority: number
   files?: readonly string[] | undefined
-  /** The fields that only its kind has. */
+  /** The fields that only its kind has; of a message or an edit, its `MessageData`. */
   data?: Record<string, unknown> | undefined
   /** When it was queued at an edge node, ms since 1970. */
   writtenAt?: number | undefined
@@ -45,15 +46,16 @@ export const isUrgent = ({ priority }: Operation): boolean => priorities[priorit
 export const isOperationCommand = (command: Command): command is OperationCommand =>
   command[0] <= commandTypes.delete || command[0] === commandTypes.operation
 
-/** Sends, edits and deletions keep the compact commands that every version knows. */
+/** Sends, edits and deletions without `data` keep the compact commands that every version knows. */
 export function encodeOperation(operation: Operation): OperationCommand {
   const { name, channelNo, personNo, clientId, target, body, priority, files, writtenAt, edge } = operation
   const { queued, data, seen } = operation
-  if (queued === undefined && name === 'send')
+  const isCompact = queued === undefined && data === undefined
+  if (isCompact && name === 'send')
     return withOptional([0, channelNo, personNo, clientId, body, priority, target], files, writtenAt, edge)
-  if (queued === undefined && name === 'edit')
+  if (isCompact && name === 'edit')
     return withOptional([1, channelNo, personNo, clientId, target ?? 0, body], edge, seen)
-  if (queued === undefined && name === 'delete')
+  if (isCompact && name === 'delete')
     return withOptional([2, channelNo, personNo, clientId, target ?? 0], edge)
   const fields = { target, body, priority, queued, files, data, writtenAt, edge, seen }
   return [commandTypes.operation, channelNo, personNo, clientId, name, fields]
@@ -84,6 +86,18 @@ export const operationText = (operation: Operation): string => JSON.stringify(en
 
 /** @param text from `operationText` */
 export const parseOperation = (text: string): Operation => decodeOperation(JSON.parse(text))
+
+/** The fields of a `send` frame that travel as `data`. Faster than the rest pattern of `operationOf`, as every message passes here. */
+export function messageDataOf(frame: object): Operation['data'] {
+  let data: Operation['data']
+  for (const field of messageDataFields) {
+    const value = (frame as Record<string, unknown>)[field]
+    if (value === undefined) continue
+    data ??= {}
+    data[field] = value
+  }
+  return data
+}
 
 export function operationOf(frame: OperationFrame, channelNo: number, personNo: number): Operation {
   const { t, channel: _, id, queued, seq, reply, body, priority, files, ...data } = frame as AnyFrame

@@ -23,13 +23,19 @@ const pageText = (machine) =>
 const entriesOf = (text) => JSON.parse(`[${text}]`)
 
 test('every operation survives the log, the outbox and the link with its signature', async () => {
-  const [seq, body] = [fc.nat(0xffff_ffff), fc.string({ minLength: 1 })]
+  const [seq, body, format] = [fc.nat(0xffff_ffff), fc.string({ minLength: 1 }), fc.constant('markdown')]
   const fields = {
     send: fc.record(
-      { body, reply: seq, priority: fc.constantFrom('normal', 'urgent'), files: fc.constant([idOf('f', 1)]) },
+      {
+        body,
+        format,
+        reply: seq,
+        priority: fc.constantFrom('normal', 'urgent'),
+        files: fc.constant([idOf('f', 1)]),
+      },
       { requiredKeys: ['body', 'priority'] },
     ),
-    edit: fc.record({ seq, body }),
+    edit: fc.record({ seq, body, format }, { requiredKeys: ['seq', 'body'] }),
     delete: fc.record({ seq }),
     pin: fc.record({ seq, pinned: fc.boolean() }),
     react: fc.record({ seq, emoji: fc.constantFrom(...Object.values(commonEmoji)), remove: fc.boolean() }),
@@ -94,6 +100,32 @@ test('a page has the reactions of a message, and a notice for a client that does
     { refused: ['not-found', 'There is no message 3 in this channel.'] },
   ])
   expect(sequenceFault(machine.db)).toBeNull()
+})
+
+test('a signature stays valid when an older node drops the data of a message', async () => {
+  const frame = { t: 'send', channel, id: 'x', body: '*hot*' }
+  expect(await writtenDigest({ ...frame, format: 'markdown' })).toBe(await writtenDigest(frame))
+})
+
+test('the data of a message follows its edits, reaches old clients, and goes with its deletion', () => {
+  using machine = new TestMachine().setUp().populate()
+  const [format, mentions] = ['markdown', { channel: true }]
+  const data = () =>
+    entriesOf(withPlaceholders(pageText(machine), []))
+      .slice(2)
+      .map((entry) => [entry.kind, entry.data])
+  machine.apply([command(2, { t: 'send', reply: 1, body: '@channel', format, mentions }), react(2, '👍')])
+  expect(data()).toEqual([
+    ['text', { format, mentions }],
+    ['notice', undefined],
+  ])
+  machine.apply([command(2, { t: 'edit', seq: 3, body: 'nobody' })])
+  expect(data().filter(([kind]) => kind !== 'notice')).toEqual([
+    ['text', { format }],
+    ['edit', { format }],
+  ])
+  machine.apply([command(2, { t: 'delete', seq: 3 })])
+  expect(machine.db.prepare('SELECT kind FROM message WHERE data IS NOT NULL').pluck().all()).toEqual([4])
 })
 
 test('a user at the limit can still remove a reaction, and does not stop others', () => {

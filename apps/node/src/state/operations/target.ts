@@ -4,7 +4,7 @@ import { operations } from '@holdfast/api/contract/operations'
 import { admitChange, admitRewrite, type Participant } from '../conversation.ts'
 import type { Operation } from './codec.ts'
 
-export const targetSql = 'SELECT key, sender, kind, revision, body, files FROM message WHERE key = ?'
+export const targetSql = 'SELECT key, sender, kind, revision, body, files, data FROM message WHERE key = ?'
 
 export interface TargetRow {
   key: number
@@ -13,6 +13,7 @@ export interface TargetRow {
   revision: number | null
   body: string
   files: string | null
+  data: string | null
 }
 
 export const noSuchMessage = (seq: number): HoldfastError =>

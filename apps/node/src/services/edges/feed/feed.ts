@@ -68,7 +68,7 @@ export class Feed {
     const ofTarget = (column: string) =>
       `CASE WHEN m.kind = 1 THEN (SELECT t.${column} FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target AND (t.revision <= m.key % 4294967296 OR (t.body = '' AND t.files IS NULL))) ELSE m.${column} END AS ${column}`
     this.#entries = db.prepare(
-      `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, m.data, ${ofTarget('body')}, ${ofTarget('files')}
+      `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, ${ofTarget('data')}, ${ofTarget('body')}, ${ofTarget('files')}
        FROM message m WHERE m.key > ? AND m.key <= ? ORDER BY m.key LIMIT ?`,
     )
     this.#marks = db

@@ -1,0 +1,44 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { findMentions, mentionsUser } from './mentions.ts'
+
+const known = new Set(['bo', 'bo.berg', 'josé', 'night-watch', 'channel'])
+const find = (text: string) => findMentions(text, (name) => (known.has(name) ? name : undefined))
+
+test.each([
+  ['@bo look', ['bo']],
+  ['ask @Bo, @bo.berg or (@night-watch).', ['bo', 'bo.berg', 'night-watch']],
+  ['@bo... @channel!', ['bo', 'channel']],
+  ['**@bo** _@bo_', ['bo', 'bo']],
+  ['@jose\u0301', ['josé']],
+  ['@bob @bo.x @', []],
+  ['anna@bo anna_@bo @bo@example.org https://example.org/?to=@bo /home/@bo', []],
+  ['`@bo` ``a ` @bo`` @channel', ['channel']],
+  ['a ` b @bo', ['bo']],
+  ['a ` b\n\n@bo `', ['bo']],
+  ['```sh\n@bo\n\n@bo\n```\n@channel', ['channel']],
+  ['> ~~~\n> @bo', []],
+  ['```@bo``` @channel', ['channel']],
+])('%j mentions %j', (text, names) => {
+  expect(find(text).map(({ name }) => name)).toEqual(names)
+})
+
+test('offsets point at the names in any text', () => {
+  const piece = fc.constantFrom('@bo', '@', '`', '```', '~~~', '\n', '\r\n', ' ', '.', 'x', '😀', '> ')
+  fc.assert(
+    fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
+      const text = pieces.join('')
+      for (const { start, end } of find(text)) expect(text.slice(start, end)).toBe('@bo')
+    }),
+    { seed: 1, numRuns: 500 },
+  )
+})
+
+test('a message mentions a user directly, by group or by @channel, but never its author', () => {
+  const user = { id: 'p_bo', groups: ['g_ops'] }
+  const from = (author: string, mentions: object) =>
+    mentionsUser({ from: author, kind: 'text', data: { mentions } }, user)
+  for (const mentions of [{ people: ['p_bo'] }, { groups: ['g_x', 'g_ops'] }, { channel: true }])
+    expect([from('p_al', mentions), from('p_bo', mentions)]).toEqual([true, false])
+  expect(from('p_al', { people: ['p_cy'], groups: ['g_x'] })).toBe(false)
+})

@@ -1,0 +1,116 @@
+/** Mentions: their syntax, and whom they address. Has no schemas, so that any client can load it. */
+import { limits } from './limits.ts'
+import { plainName } from './name-text.ts'
+
+/** `@channel` addresses every member, even if a person or group has this name. */
+export const channelMention = 'channel'
+
+export interface Mentions {
+  /** Person IDs; only members of the channel. */
+  people?: string[]
+  /** Group IDs. */
+  groups?: string[]
+  channel?: true
+  /** The ID behind each name in the text, for highlighting. */
+  names?: Record<string, string>
+}
+
+/** A user with the IDs of their groups, such as `client.person`. */
+export interface MentionedUser {
+  id: string
+  groups?: readonly string[] | undefined
+}
+
+/** Whether a stored or queued message of somebody else mentions the user: directly, by group or by `@channel`. */
+export function mentionsUser(
+  entry: { from: string; kind: string; data?: { mentions?: Mentions } | undefined },
+  user: MentionedUser | null | undefined,
+): boolean {
+  const mentions = entry.data?.mentions
+  if (!mentions || !user || entry.kind !== 'text' || entry.from === user.id) return false
+  return (
+    mentions.channel === true ||
+    (mentions.people?.includes(user.id) ?? false) ||
+    (mentions.groups?.some((id) => user.groups?.includes(id)) ?? false)
+  )
+}
+
+export interface FoundMention<Target> {
+  /** Offsets of `@name` in the text. */
+  start: number
+  end: number
+  name: string
+  target: Target
+}
+
+const addressOrMention = /\bhttps?:\/\/\S+|@[\p{L}\p{N}][\p{L}\p{M}\p{N}._-]*/giu
+/** The end of the local part of an e-mail address, or of a path. */
+const attached = /(?:[\p{L}\p{M}\p{N}][._+-]?|[/\\@=])$/u
+
+/** Whether an `@` at this offset may begin a mention. */
+export const beginsMention = (text: string, offset: number): boolean =>
+  !attached.test(text.slice(Math.max(0, offset - 3), offset))
+
+/**
+ * Finds the mentions outside code, URLs and e-mail addresses, in linear time.
+ * @param resolve gets a normalised name; undefined: the name stays text
+ */
+export function findMentions<Target>(
+  text: string,
+  resolve: (name: string) => Target | undefined,
+): FoundMention<Target>[] {
+  if (!text.includes('@')) return []
+  const found: FoundMention<Target>[] = []
+  for (const { 0: match, index: start } of withoutCode(text).matchAll(addressOrMention)) {
+    if (match[0] !== '@' || !beginsMention(text, start) || text[start + match.length] === '@') continue
+    // A name may end in punctuation, but so does a sentence. Up to 3 characters are dropped, for "@bo...".
+    for (let end = match.length; end >= match.length - 3 && end <= limits.nameLength + 4; end--) {
+      const name = plainName(match.slice(1, end))
+      const target = resolve(name)
+      if (target !== undefined) found.push({ start, end: start + end, name, target })
+      if (target !== undefined || !'._-'.includes(match.charAt(end - 1))) break
+    }
+  }
+  return found
+}
+
+const blank = (text: string): string => ' '.repeat(text.length)
+/** A fence may be inside a quote or a list item. */
+const fenceLine = /^(?:[ \t>]|[-+*] |\d{1,9}[.)] ){0,32}(`{3,}(?=[^`]*$)|~{3,})(.*)/
+
+/** Replaces fenced and inline code with spaces, so that offsets stay. Applies to plain text too. */
+function withoutCode(text: string): string {
+  if (!/`|~~~/.test(text)) return text
+  let open: string | null = null
+  const lines = text.split('\n').map((line) => {
+    const [, fence, rest = ''] = fenceLine.exec(line) ?? []
+    if (open === null && fence === undefined) return line
+    if (open === null) open = fence ?? null
+    else if (fence?.startsWith(open) && rest.trim() === '') open = null
+    return blank(line)
+  })
+  // A code span ends with its paragraph.
+  const paragraphs: string[][] = [[]]
+  for (const line of lines) {
+    paragraphs.at(-1)?.push(line)
+    if (line.trim() === '') paragraphs.push([])
+  }
+  return paragraphs.flatMap((each) => (each.length === 0 ? [] : withoutSpans(each.join('\n')))).join('\n')
+}
+
+/** A run of backticks opens a span that the next run of the same length closes (CommonMark, section 6.1). */
+function withoutSpans(paragraph: string): string {
+  const runs = [...paragraph.matchAll(/`+/g)]
+  const lastOfLength = new Map(runs.map((run) => [run[0].length, run]))
+  let result = ''
+  let open: RegExpExecArray | null = null
+  for (const run of runs) {
+    if (open === null) open = lastOfLength.get(run[0].length) === run ? null : run
+    else if (run[0] === open[0]) {
+      const end = run.index + run[0].length
+      result += paragraph.slice(result.length, open.index) + ' '.repeat(end - open.index)
+      open = null
+    }
+  }
+  return result + paragraph.slice(result.length)
+}

@@ -1,0 +1,19 @@
+/** The `data` of a message: optional fields that an older node omits, so a message must make sense without them. */
+import type { Mentions } from './mentions.ts'
+
+export interface MessageData {
+  /** Absent: plain text. */
+  format?: 'markdown'
+  /** Resolved by the node from the text; absent if it mentions nobody. */
+  mentions?: Mentions
+  [field: string]: unknown
+}
+
+/** A message's data after an edit: the edit's mentions replace the previous ones, and other fields stay unless it sets them. */
+export function editedData(
+  { mentions: _, ...kept }: MessageData = {},
+  edit: MessageData = {},
+): MessageData | undefined {
+  const data = { ...kept, ...edit }
+  return Object.keys(data).length === 0 ? undefined : data
+}
