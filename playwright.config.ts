@@ -39,6 +39,8 @@ export default defineConfig({
     viewport: { width: 1280, height: 720 },
     // Each node of a test makes its own CA, which no browser knows.
     ignoreHTTPSErrors: true,
+    // A service worker would hide requests from `page.route`. offline.spec.ts allows it.
+    serviceWorkers: 'block',
     screenshot: 'only-on-failure',
     // Costs a quarter of the time: npx playwright test --trace retain-on-failure NAME.
     trace: 'off',

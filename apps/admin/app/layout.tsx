@@ -12,6 +12,11 @@ export const metadata: Metadata = {
   title: { default: 'Holdfast', template: '%s · Holdfast' },
   description: t`Secure messaging for places with no internet`,
   robots: { index: false, follow: false },
+  manifest: '/manifest.webmanifest',
+  icons: { icon: '/icon.svg', apple: '/icons/apple-touch-icon.png' },
+  appleWebApp: { title: 'Holdfast', statusBarStyle: 'default' },
+  // The service worker and the page compare their builds by this.
+  other: { 'holdfast-build': process.env.HOLDFAST_BUILD_ID ?? 'development' },
 }
 
 export const viewport: Viewport = { width: 'device-width', initialScale: 1, colorScheme: 'light dark' }

@@ -11,6 +11,7 @@ import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { Messaging } from './messaging.ts'
+import { useServiceWorker } from './offline/service-worker.ts'
 import { hasUnsent } from './sends.ts'
 import { Unsent } from './unsent.ts'
 import { UrgentInbox } from './urgent/urgent-inbox.ts'
@@ -107,6 +108,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     }
   }, [key, personId, uploads, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
+  useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
   useUnloadWarning(useLiveOr(false, (state) => hasUnsent(state.sends)))
   return null
 }

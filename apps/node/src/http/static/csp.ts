@@ -25,11 +25,15 @@ export function pagePolicy(html: string): string {
     "font-src 'self'",
     "connect-src 'self'",
     "manifest-src 'self'",
+    "worker-src 'self'",
     "frame-ancestors 'none'",
     "base-uri 'none'",
     "form-action 'self'",
   ].join('; ')
 }
+
+/** A service worker runs under the policy of its own script. It fetches the UI's files and the icons of notifications. */
+export const serviceWorkerPolicy = "default-src 'none'; connect-src 'self'; img-src 'self'"
 
 function inlineHashes(html: string, element: RegExp): string[] {
   const hashes = new Set<string>()

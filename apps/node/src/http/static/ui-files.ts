@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { extname, join, relative, sep } from 'node:path'
 import { httpBounds } from '../limits/bounds.ts'
-import { pagePolicy } from './csp.ts'
+import { pagePolicy, serviceWorkerPolicy } from './csp.ts'
 
 /** Encodings in order of preference, with the ending of a file that was compressed at build time. */
 export const encodings = [
@@ -25,7 +25,7 @@ export interface UiFile {
   contentType: string
   cacheControl: string
   etag: string
-  /** Content-Security-Policy of a page; null for everything else. */
+  /** Content-Security-Policy of a page or the service worker; null for everything else. */
   policy: string | null
 }
 
@@ -53,6 +53,7 @@ const contentTypes: Record<string, string> = {
 const hashedPrefixes = ['/_next/static/', '/manual/assets/']
 /** The manual's pages are large and seldom read, so they stay on disk. */
 const manualPrefix = '/manual/'
+const serviceWorkerPath = '/sw.js'
 const cacheForever = 'public, max-age=31536000, immutable'
 const cacheWithCheck = 'no-cache'
 
@@ -90,6 +91,7 @@ async function loadFile(path: string, url: string, present: ReadonlySet<string>)
   const isHashed = hashedPrefixes.some((prefix) => url.startsWith(prefix))
   const isInMemory = isPage && !url.startsWith(manualPrefix)
   const content = isHashed ? null : await readFile(path)
+  const scriptPolicy = url === serviceWorkerPath ? serviceWorkerPolicy : null
   const compressed: UiFile['compressed'] = {}
   for (const [encoding, end] of encodings) {
     const copy = path + end
@@ -106,7 +108,7 @@ async function loadFile(path: string, url: string, present: ReadonlySet<string>)
       .update(content ?? url)
       .digest('base64url')
       .slice(0, 22),
-    policy: isPage && content ? pagePolicy(content.toString('utf8')) : null,
+    policy: isPage && content ? pagePolicy(content.toString('utf8')) : scriptPolicy,
   }
 }
 
