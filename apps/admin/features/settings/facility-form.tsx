@@ -108,6 +108,11 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           field={form.field('defaultRetentionDays')}
           label={t`Message retention for new channels`}
         />
+        <CheckboxField
+          field={form.field('browserStorage')}
+          label={t`Store messages in browsers`}
+          description={t`The chat opens without a connection, and unsent messages survive closing the tab. Turn this off for shared computers: each browser then deletes its stored messages when it next connects.`}
+        />
         <NumberField
           field={form.field('serviceBudget')}
           label={t`Rate limit for programs`}

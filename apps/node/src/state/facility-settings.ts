@@ -14,6 +14,7 @@ export const defaultPolicy = {
   defaultRetentionDays: null,
   factorRules: {},
   factorGraceDays: 14,
+  browserStorage: true,
   serviceBudget: 20,
   allowedOrigins: '',
   largestFileMb: limits.fileBytes / 1024 ** 2,

@@ -85,6 +85,8 @@ export interface AuthApi {
   /** What needs a fresh proof is possible in this session for some minutes. */
   prove(value: ProveInput, caller: Caller): Promise<void>
   logout(caller: Caller): Promise<void>
+  /** Until when a browser may store the caller's messages: the session's expiry, in ms since 1970. Null if policy forbids it. */
+  storeUntil(caller: Caller): number | null
   changePassword(value: ChangePasswordInput, caller: Caller): Promise<void>
   /** Replaces all of the caller's codes. */
   renewRecoveryCodes(

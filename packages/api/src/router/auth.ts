@@ -34,8 +34,12 @@ export const auth = router({
     await ctx.services.auth.logout(ctx.caller)
     ctx.setSessionCookie(null)
   }),
-  /** Who is signed in, and which other nodes they can use. */
-  me: procedure.query(({ ctx }) => ({ ...ctx.caller, others: ctx.services.others?.() ?? [] })),
+  /** Who is signed in, which other nodes they can use, and until when a browser may store their messages. */
+  me: procedure.query(({ ctx }) => ({
+    ...ctx.caller,
+    others: ctx.services.others?.() ?? [],
+    storeUntil: ctx.services.auth.storeUntil(ctx.caller),
+  })),
   changePassword: procedure
     .input(changePasswordInput)
     .mutation(({ ctx, input }) => ctx.services.auth.changePassword(input, ctx.caller)),

@@ -24,6 +24,7 @@ import { type Actor, callerActor } from '../../state/commands.ts'
 import type { DeviceRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { factorDemand } from '../../state/factor-demand.ts'
+import { sessionLife } from '../../state/session-life.ts'
 import type { DpopVerifier } from '../../trust/dpop.ts'
 import { checkPassword } from '../../trust/password-rules.ts'
 import type { Passwords, Rank } from '../../trust/passwords.ts'
@@ -254,6 +255,13 @@ export class AuthService implements AuthApi {
       if (!isWithoutMajority(error)) throw error
       proofs.add(caller.sessionId)
     }
+  }
+
+  storeUntil({ sessionId }: Caller): number | null {
+    const { directory } = this.o
+    const session = directory.sessions.get(sessionId)
+    if (session === undefined || !facilitySettings(directory).browserStorage) return null
+    return sessionLife(directory, session).expiresAt
   }
 
   async logout(caller: Caller): Promise<void> {
