@@ -6,6 +6,7 @@ import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
 import type { ChannelState, Entry, HomeLine, PresenceState, ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import type { QuietHours } from '@holdfast/api/contract/preferences'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { type Conversation, receive } from './conversation.ts'
 import { discard, keep, type Sends, settle } from './sends.ts'
@@ -52,6 +53,7 @@ export interface LiveState {
   lost: readonly Gap[]
   /** The newest message of somebody else, for the screen reader's live region. */
   news: Entry | null
+  quietHours: QuietHours | null
 }
 
 export const initialState = (now: number, sends: Sends = new Map()): LiveState => ({
@@ -67,6 +69,7 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   typing: new Map(),
   lost: [],
   news: null,
+  quietHours: null,
 })
 
 function withKey<K, V>(map: ReadonlyMap<K, V>, key: K, value: V): ReadonlyMap<K, V> {

@@ -110,6 +110,9 @@ export class Messaging {
       client.on('channel', (frame) => this.#update((state) => onChannel(state, frame))),
       client.on('presence', (people) => this.#update((state) => onPresence(state, people))),
       client.on('typing', (frame) => this.#update((state) => onTyping(state, frame, Date.now()))),
+      client.on('preferences', ({ quietHours = null }) =>
+        this.#update((state) => ({ ...state, quietHours })),
+      ),
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
       client.on('branch', ({ undone }) => this.#update((state) => onBranch(state, undone))),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),

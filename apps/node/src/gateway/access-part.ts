@@ -7,6 +7,7 @@ import type { AuthService } from '../services/auth/auth.ts'
 import type { SetupService } from '../services/auth/setup.ts'
 import type { ChannelViews } from '../services/channels/channel-views.ts'
 import { callerActor } from '../state/commands.ts'
+import { tellPreference } from './preference-frames.ts'
 import { SessionFrames, type SessionFramesOptions } from './session-frames.ts'
 
 export interface AccessOptions
@@ -22,7 +23,12 @@ export interface AccessOptions
 /** What every process has that somebody comes to: who they are, and the set-up. */
 export const accessPart = (o: AccessOptions): Part => ({
   name: 'auth',
-  committed: o.attempts.committed,
+  committed: {
+    ...o.attempts.committed,
+    preference: (ids) => {
+      for (const id of ids) tellPreference(o, id)
+    },
+  },
   hears: {
     setUp: () =>
       o.logger.info(`the facility is set up; its CA has the fingerprint ${o.folder.caFingerprint.colons}`),

@@ -52,9 +52,13 @@ export function pendingText(
 export const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boolean =>
   kinds.includes(operations[name].kind)
 
-/** Sends the `pending` frame of a queued operation to the channel's clients that know its kind. */
-export function tellChannel(fanOut: FanOut, { channelNo, name }: PendingEffect, text: string): void {
-  fanOut.toChannel(channelNo, text, undefined, operations[name].kind)
+/** Sends the `pending` frame of a queued operation to the channel's clients that know its kind; if it is private, only to its author's. */
+export function tellChannel(fanOut: FanOut, entry: PendingEffect, text: string): void {
+  const { kind, isPrivate } = ruleOf(entry.name)
+  if (!isPrivate) fanOut.toChannel(entry.channelNo, text, undefined, kind)
+  else
+    for (const connection of fanOut.ofPeople(entry.channelNo, [entry.personNo]))
+      if (knowsKind(connection, entry)) connection.sendText(text)
 }
 
 /** An entry ends the `pending` frame of its operation. An operation that stores none needs a frame of its own. */
@@ -69,6 +73,7 @@ export async function tellPending(connection: Connection, home: Home, directory:
   for (const entry of await home.pending()) {
     if (!mayRead(directory.channelsByNo.get(entry.channelNo), connection.personNo)) continue
     if (!knowsKind(connection, entry)) continue
+    if (ruleOf(entry.name).isPrivate && entry.personNo !== connection.personNo) continue
     const isToSign = entry.personNo === connection.personNo && home.offline.has(connection.sessionId)
     connection.sendText(pendingText(directory, entry, isToSign ? { sign: true } : {}))
   }

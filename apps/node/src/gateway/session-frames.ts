@@ -10,6 +10,7 @@ import { knownKinds } from '../state/operations/placeholders.ts'
 import type { Connection } from './connection.ts'
 import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
+import { knowsPreferences, preferencesFrame } from './preference-frames.ts'
 import { WriteOrder } from './write-order.ts'
 
 export interface SessionFramesOptions {
@@ -93,6 +94,7 @@ export class SessionFrames {
         ...(nodes.length > 0 && { nodes }),
         ...(homeLine !== null && { home: homeLine }),
       })
+      if (knowsPreferences(connection)) connection.send(preferencesFrame(this.o.channelViews, person.id))
     } catch (error) {
       const { code, message } = asRefusal(error)
       connection.send({ t: 'error', code, message, fatal: true })

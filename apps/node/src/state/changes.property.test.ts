@@ -25,6 +25,7 @@ const recordOf: Record<string, (row: Row) => string> = {
   edge: (row) => `edge ${row.id}`,
   former_edge: (row) => `former_edge ${row.id}`,
   set_aside: (row) => `set_aside ${row.personId} ${row.clientId}`,
+  preference: (row) => `preference ${row.personId} ${row.channelId}`,
 }
 /** Known from entries, or only of use where they are. */
 const unnoted: Record<string, readonly string[]> = {

@@ -218,6 +218,9 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'file.decide': fc.record({ id: fileId, isReleased: fc.boolean() }),
   'file.expire': fc.record({ channel: channelId }),
   'file.remove': fc.record({ id: fileId, entry: hash }),
+  'preference.setQuietHours': fc.record({
+    quietHours: fc.constantFrom(null, { from: '22:00', to: '06:00', timeZone: 'UTC' }),
+  }),
   'message.settle': fc.record({ ids: fc.array(hash, { maxLength: 3 }) }),
   'channel.expire': fc.record({ id: channelId, floor: fc.integer({ min: 0, max: 12 }) }),
   'grant.create': fc.record({

@@ -52,6 +52,8 @@ export type RecordKind =
   | 'former_edge'
   /** A message that waits for its sender's decision; the id is theirs and the message's, with a blank between. */
   | 'set_aside'
+  /** A user's preferences for a channel; the id is the user's and the channel's, with a space between. */
+  | 'preference'
   /** Rows of messages that changed without an entry that says so; the id is `FIRST-LAST`, their keys. */
   | 'messages'
 

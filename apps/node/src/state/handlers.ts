@@ -18,6 +18,7 @@ import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
+import { preferenceHandlers } from './apply/preferences.ts'
 import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
@@ -41,6 +42,7 @@ const table = {
   ...alertHandlers,
   ...channelHandlers,
   ...messageHandlers,
+  ...preferenceHandlers,
   ...fileHandlers,
   ...setAsideHandlers,
   ...deviceHandlers,

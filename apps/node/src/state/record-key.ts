@@ -1,8 +1,12 @@
 import type { RecordKind } from './effects.ts'
 
 /** The columns by which a record is found. The id of one with several has their values, with a blank between. */
-const keyColumns = (kind: RecordKind): readonly string[] =>
-  kind === 'setting' ? ['key'] : kind === 'set_aside' ? ['personId', 'clientId'] : ['id']
+const keyColumns = (kind: RecordKind): readonly string[] => otherKeys[kind] ?? ['id']
+const otherKeys: { readonly [Kind in RecordKind]?: readonly string[] } = {
+  setting: ['key'],
+  set_aside: ['personId', 'clientId'],
+  preference: ['personId', 'channelId'],
+}
 
 /** SQL for the columns of the key. */
 export const keySql = (kind: RecordKind): string =>

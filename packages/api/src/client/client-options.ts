@@ -77,6 +77,8 @@ export interface ClientEvents {
   pending: Extract<ServerFrame, { t: 'pending' }>
   marks: Extract<ServerFrame, { t: 'marks' }>
   presence: PresenceState[]
+  /** The preferences of the user's account. Those for a channel come with `channel`. */
+  preferences: Extract<ServerFrame, { t: 'preferences' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
   notice: Extract<ServerFrame, { t: 'notice' }>
   /** Something went wrong that ends neither the connection nor a call of the application. */

@@ -416,6 +416,7 @@ export class Client {
         this.#emit('notice', frame)
         return
       case 'marks':
+      case 'preferences':
       case 'typing':
         this.#emit(frame.t, frame)
         return

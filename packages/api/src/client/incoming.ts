@@ -12,6 +12,7 @@ const types: Record<ServerFrame['t'], true> = {
   marks: true,
   channel: true,
   presence: true,
+  preferences: true,
   typing: true,
   resync: true,
   branch: true,

@@ -50,6 +50,7 @@ test('every example of a node is one that the SDK takes, and every server frame 
     'page',
     'pending',
     'pong',
+    'preferences',
     'presence',
     'ready',
     'resync',

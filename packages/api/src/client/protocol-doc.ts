@@ -69,6 +69,16 @@ const meanings: {
     emoji: 'One fully qualified emoji (Unicode `RGI_Emoji`).',
     remove: '`true` removes the sender’s reaction.',
   },
+  prefer: {
+    channel: 'Channel ID.',
+    id: 'Client-generated ID of the change.',
+    queued: 'Sender and ID of a queued message, in place of `seq`.',
+    notify: 'Notification level.',
+    favourite: 'Whether the channel is a favourite.',
+    unreadFrom: 'Marks the channel as unread from this sequence on; 0 clears the mark.',
+    seq: 'Sequence of the text entry that `saved` refers to.',
+    saved: '`true` saves the message, `false` removes it from the saved messages.',
+  },
   sign: {
     id: 'ID of the queued entry.',
     proof: 'A DPoP proof with the entry’s digest as its nonce.',

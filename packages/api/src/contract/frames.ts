@@ -10,6 +10,7 @@ import { limits } from './limits.ts'
 import type { MessageData } from './message-data.ts'
 import { clientIdSchema, type EntryKind, idSchema, lineSchema, type Priority, seqSchema } from './names.ts'
 import { operationSchemas, type QueuedTarget, type Summaries } from './operations.ts'
+import type { ChannelPreferences, QuietHours } from './preferences.ts'
 import type { OperationKind } from './protocol.ts'
 
 export { bodySchema, messageFilesSchema } from './operations.ts'
@@ -131,6 +132,8 @@ export interface ChannelState extends ChannelFacts {
   mayPin?: true
   /** Sequences of the pinned messages, in order; absent when there are none. */
   pins?: number[]
+  /** This user's private preferences; absent while all have their defaults. */
+  preferences?: ChannelPreferences
   /** Only in a `ready` on another branch than the client's: newest sequence that both have with the same entry. */
   shared?: number
   /** direct: the other person. */
@@ -230,6 +233,8 @@ export type ServerFrame =
   | { t: 'marks'; channel: string; person: string; delivered: number; read: number }
   | { t: 'channel'; change: 'added' | 'updated'; channel: ChannelState }
   | { t: 'channel'; change: 'removed'; channel: { id: string } }
+  /** The preferences of the user's account: after `ready`, and when they change. */
+  | { t: 'preferences'; quietHours?: QuietHours }
   | { t: 'presence'; people: PresenceState[] }
   | { t: 'typing'; channel: string; person: string }
   | { t: 'resync'; reason: string }

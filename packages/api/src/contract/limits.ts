@@ -49,6 +49,8 @@ export const limits = {
   annotationsPerPerson: 40,
   /** People and groups that one message mentions; further names stay text. */
   messageMentions: 100,
+  /** Saved messages of one user, in all channels together. */
+  savedMessages: 200,
   /** Files of one message. */
   messageFiles: 20,
   /** One file, unless the facility's policy says less. */

@@ -4,6 +4,7 @@ import { type Caller, reference } from './calls.ts'
 import { bodySchema, type Entry, kindsSchema, messageFilesSchema } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
+import { isTimeZone } from './notifications.ts'
 import { formatSchema } from './operations.ts'
 
 export const messagesPage = z.object({
@@ -79,6 +80,21 @@ export interface ExportView {
 export const messagePin = z.object({ channel: idSchema, seq: seqSchema, pinned: z.boolean() })
 export type MessagePin = z.infer<typeof messagePin>
 
+const timeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'use HH:MM, such as 22:00')
+
+export const quietHoursInput = z.object({
+  /** Null turns them off. */
+  quietHours: z
+    .object({
+      from: timeOfDay,
+      to: timeOfDay,
+      timeZone: z.string().max(limits.nameLength).refine(isTimeZone, 'use a time zone such as Europe/Berlin'),
+    })
+    .refine(({ from, to }) => from !== to, 'the start and the end must differ')
+    .nullable(),
+})
+export type QuietHoursInput = z.infer<typeof quietHoursInput>
+
 export const messageSettle = z.object({
   ids: z.array(clientIdSchema).min(1).max(limits.listRows),
   /** False: they are discarded. */
@@ -125,6 +141,7 @@ export interface MessagesApi {
   /** Notes in the audit log that the caller takes a copy, and says of what. */
   export(value: MessagesExport, caller: Caller): Promise<ExportView>
   pin(value: MessagePin, caller: Caller): Promise<void>
+  setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void>
   setAside(caller: Caller): Promise<SetAsideView[]>
   /** @returns why some could not be posted, by their ids; those stay */
   settle(value: MessageSettle, caller: Caller): Promise<{ refused: { id: string; reason: string }[] }>

@@ -6,6 +6,7 @@
 import * as z from 'zod'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
+import { notifyLevels } from './preferences.ts'
 import { entryKinds, type OperationKind } from './protocol.ts'
 import { type Reaction, withReaction } from './reactions.ts'
 
@@ -63,7 +64,7 @@ export interface OperationRule {
   /** The `kind` of its entry and `pending` frame. An operation whose kind is not in `entryKinds` stores no entry. */
   kind: OperationKind
   /** The channel permission that it needs, in addition to the role in the policy table's `frame.NAME`. */
-  permission: 'send' | 'change' | 'pin'
+  permission: 'read' | 'send' | 'change' | 'pin'
   /** Whose message it may act on: only the author's own, also as a manager, or anybody's. Null: it acts on none. */
   target: 'own' | 'managed' | 'any' | null
   /** The version that every core node must run. */
@@ -75,6 +76,8 @@ export interface OperationRule {
   isIndexed: boolean
   /** Whether it replaces the text of its target. */
   revises: boolean
+  /** Whether only its author may learn of it. It must store no entry. */
+  isPrivate?: true
   /** Whether its author cancels a queued message with it; see edge/outbox/withdrawals.ts. */
   withdraws?: true
   /**
@@ -164,6 +167,27 @@ export const operations = {
       const reactions = annotations.reduce<Reaction[]>(withReaction, [])
       return reactions.length === 0 ? {} : { reactions }
     },
+  },
+  prefer: {
+    schema: z.object({
+      t: z.literal('prefer'),
+      ...envelope,
+      notify: z.enum(notifyLevels).optional(),
+      favourite: z.boolean().optional(),
+      unreadFrom: seqSchema.optional(),
+      seq: seqSchema.optional(),
+      saved: z.boolean().optional(),
+    }),
+    kind: 'preference',
+    permission: 'read',
+    // Its handler checks `seq`, because a saved message can be removed from the list after it was deleted.
+    target: null,
+    since: '0.3.0',
+    isQueued: true,
+    isUnread: false,
+    isIndexed: false,
+    revises: false,
+    isPrivate: true,
   },
 } as const satisfies Record<string, OperationRule>
 

@@ -147,6 +147,7 @@ export const policy = {
   'messages.export': { who: ['owner', 'security'], result: 'talks' },
   'messages.setAside': { who: talkers, result: 'own' },
   'messages.settle': { who: talkers, result: 'own' },
+  'messages.setQuietHours': { who: talkers, result: 'own' },
   'files.list': { who: talkers, result: 'talks' },
   // Only what the caller sent, or may delete as a message.
   'files.remove': { who: talkers, result: 'talks' },
@@ -276,6 +277,7 @@ export const policy = {
   'frame.delete': { who: talkers, result: 'talks' },
   'frame.pin': { who: talkers, result: 'talks' },
   'frame.react': { who: talkers, result: 'talks' },
+  'frame.prefer': { who: talkers, result: 'own' },
   'frame.sign': { who: talkers, result: 'talks' },
   'frame.mark': { who: talkers, result: 'talks' },
   'frame.history': { who: talkers, result: 'talks' },
@@ -373,6 +375,7 @@ export const programActions: Readonly<Record<Ability, ReadonlySet<string>>> = {
     'frame.sync',
     'frame.history',
     'frame.mark',
+    'frame.prefer',
   ] satisfies Action[]),
   post: new Set([
     'auth.me',

@@ -7,6 +7,7 @@ import {
   messagesExport,
   messagesPage,
   messagesSearch,
+  quietHoursInput,
 } from '../contract/messages.ts'
 import { procedure, router } from './trpc.ts'
 
@@ -28,6 +29,9 @@ export const messages = router({
     .input(messagesExport)
     .mutation(({ ctx, input }) => ctx.services.messages.export(input, ctx.caller)),
   pin: procedure.input(messagePin).mutation(({ ctx, input }) => ctx.services.messages.pin(input, ctx.caller)),
+  setQuietHours: procedure
+    .input(quietHoursInput)
+    .mutation(({ ctx, input }) => ctx.services.messages.setQuietHours(input, ctx.caller)),
   setAside: procedure.query(({ ctx }) => ctx.services.messages.setAside(ctx.caller)),
   settle: procedure
     .input(messageSettle)

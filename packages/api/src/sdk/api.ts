@@ -4,6 +4,9 @@ export { type ErrorCode, HoldfastError } from '../contract/errors.ts'
 
 export type Priority = 'normal' | 'high' | 'urgent'
 
+/** Which messages of a channel notify the account's devices. Urgent messages always do. */
+export type NotifyLevel = 'all' | 'mentions' | 'none'
+
 export interface Channel {
   id: string
   /** Of a direct channel `@` and the other person's name. */
@@ -164,6 +167,11 @@ export interface Holdfast {
     emoji: string,
     options?: CancelOptions & { remove?: boolean },
   ): Promise<Stored>
+  /**
+   * Sets the account's notification level for a channel; without `level` it only reads it. Resolves with the level. Handlers get
+   * every message at any level.
+   */
+  notify(channel: string, level?: NotifyLevel, options?: CancelOptions): Promise<NotifyLevel>
   /**
    * Uploads a file, to be sent with a message; resolves with its id. A connection that breaks costs little, and at another node the
    * upload begins again. In Node `openAsBlob` of node:fs gives a file of the disk without reading it at once.

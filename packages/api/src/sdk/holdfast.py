@@ -96,18 +96,28 @@ class Client:
         frame = {"t": "react", "id": secrets.token_hex(16), "seq": seq, "emoji": emoji, "remove": remove}
         self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
 
+    def notify(self, channel, level=None, timeout=None):
+        """Sets the account's notification level for a channel: "all", "mentions" or "none". Returns the level; without one it only reads it."""
+        frame = level and {"t": "prefer", "id": secrets.token_hex(16), "notify": level}
+        before = self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
+        return level or before.get("preferences", {}).get("notify", "all")
+
     def _perform(self, node, channel, frame):
+        """Sends the frame, if there is one. Returns the channel as it was before."""
         with _Socket(node, self.tls) as link:
             link.receive("hello")
             link.send({"t": "auth", "token": self.token, "client": "holdfast.py"})
-            ids = [each["id"] for each in link.receive("ready")["channels"] if channel in (each["id"], _name(each))]
-            if not ids:
+            found = [each for each in link.receive("ready")["channels"] if channel in (each["id"], _name(each))]
+            if not found:
                 raise Refused(f'This program is not in channel "{channel}".', "not-found")
-            link.send({**frame, "channel": ids[0]})
+            if not frame:
+                return found[0]
+            link.send({**frame, "channel": found[0]["id"]})
             while (answer := link.receive()).get("id") != frame["id"]:
                 pass
             if answer["t"] == "error":
                 raise Refused(answer["message"], answer["code"])
+            return found[0]
 
     def upload(self, path, timeout=None):
         """Uploads a file and returns its id, for `files` of `send`. What breaks off goes on where it was."""

@@ -6,6 +6,7 @@ import { ConnectionStoppedError, UnreachableError } from '../client/errors.ts'
 import { handOver } from '../client/hand-over.ts'
 import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
+import { setPreferences } from '../client/preferences.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
@@ -21,6 +22,7 @@ import type {
   Holdfast,
   Message,
   MessageFile,
+  NotifyLevel,
   SendOptions,
   Stored,
   UploadOptions,
@@ -181,6 +183,13 @@ class ProgramClient implements Holdfast {
       ...(remove && { remove }),
     }
     return this.#stored(this.#client.perform({ t: 'react', ...reaction }, options))
+  }
+
+  async notify(channel: string, level?: NotifyLevel, options: CancelOptions = {}): Promise<NotifyLevel> {
+    const { id } = this.#find(channel)
+    if (level === undefined) return this.#client.channels.get(id)?.preferences?.notify ?? 'all'
+    await setPreferences(this.#client, id, { notify: level }, { ...options, onRefused: this.#fail })
+    return level
   }
 
   upload(content: Blob | Uint8Array, options: UploadOptions): Promise<string> {

@@ -39,7 +39,9 @@ export class WaitingEntries {
   #showAll(): Promise<unknown> {
     if (this.#begun === null) return Promise.resolve()
     const { channel, show } = this.#begun
-    const here = [...this.#entries.values()].filter(({ entry }) => entry.channel === channel)
+    const here = [...this.#entries.values()].filter(
+      ({ entry }) => entry.channel === channel && entry.kind !== 'preference',
+    )
     for (const each of here) each.shown ??= show(each.entry)
     return Promise.all(here.map(({ shown }) => shown))
   }

@@ -93,6 +93,7 @@ export const columns = {
   ],
   former_edge: ['id', 'no', 'name', 'removedAt', 'trustedAt', 'lostAt'],
   set_aside: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
+  preference: ['personId', 'channelId', 'value'],
 } as const
 export type ReplicatedKind = keyof typeof columns
 
@@ -163,6 +164,8 @@ export interface Place {
   version: string
   /** It stores entries of any kind; an edge node before 0.3.0 gets placeholders. */
   anyKind?: boolean | undefined
+  /** Whether it has any `preference` record. Absent before 0.3.0: such an edge node cannot store them. */
+  hasPreferences?: boolean | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */

@@ -26,7 +26,7 @@ import { channelLists } from './channel-lists.ts'
 import { StaleEntries } from './stale-entries.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
-const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside'] as const
+const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside', 'preference'] as const
 /** What no two records of a kind have at the same time. */
 const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   node: 'name',
@@ -95,6 +95,7 @@ export class Replica implements RowReader {
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       anyKind: true,
+      hasPreferences: this.all('SELECT 1 FROM preference LIMIT 1').length > 0,
       at: this.at,
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',

@@ -9,6 +9,7 @@ import { firstReadable, may, mayRead } from '../../state/conversation.ts'
 import { peerIdOf } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
+import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
 
 interface MarkRow {
   channelNo: number
@@ -40,6 +41,7 @@ export class ChannelViews {
   private readonly groups: Database.Statement
   private readonly newer: Database.Statement
   private readonly pins: Database.Statement
+  private readonly preferences: Database.Statement<[string, string], { value: string }>
 
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
@@ -53,6 +55,7 @@ export class ChannelViews {
        FROM (SELECT sender, kind FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
     )
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()
+    this.preferences = db.prepare(preferenceSql)
     this.groups = db.prepare('SELECT groupId FROM channel_group WHERE channelId = ?').pluck()
   }
 
@@ -113,6 +116,10 @@ export class ChannelViews {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
   }
 
+  accountPreferences(personId: string): AccountPreferences {
+    return JSON.parse(this.preferences.get(personId, accountScope)?.value ?? '{}')
+  }
+
   /** Ids of the groups whose people are in the channel. */
   groupsOf(channelId: string): string[] {
     return this.groups.all(channelId) as string[]
@@ -140,6 +147,8 @@ export class ChannelViews {
       messageKey(channel.no + 1, 0),
     ) as number[]
     if (pins.length > 0) state.pins = pins.map(seqOf)
+    const preferences = this.preferences.get(person.id, channel.id)?.value ?? '{}'
+    if (preferences !== '{}') state.preferences = JSON.parse(preferences)
     const peer = channel.kind === 'direct' ? this.peerOf(channel, person) : undefined
     if (peer) state.peer = peer
     if (isProvisional(channel.no)) state.provisional = true

@@ -7,6 +7,7 @@ import {
   type OperationName,
   operations,
   type QueuedTarget,
+  ruleOf,
 } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../log/log.ts'
@@ -314,7 +315,8 @@ export class Conversations {
     const { budgets, audience, log, directory } = this.options
     const command = operationText(withMessageData(directory, operation))
     budgets.spend('storedBytes', by.personId, command.length)
-    budgets.spend('frames', by.personId, (command.length * audience(operation.channelNo)) / bytesPerFrame)
+    const recipients = ruleOf(operation.name).isPrivate ? 1 : audience(operation.channelNo)
+    budgets.spend('frames', by.personId, (command.length * recipients) / bytesPerFrame)
     const settle: Settle = (error, value, at) => {
       // A plain message's result is its sequence alone, and a refusal has none.
       settled(

@@ -12,6 +12,7 @@ import type {
   MessagesPage,
   MessagesSearch,
   PostedView,
+  QuietHoursInput,
   SearchHit,
   SetAsideView,
 } from '@holdfast/api/contract/messages'
@@ -204,6 +205,11 @@ export class MessagesService {
         'A session opened during an outage must sign its writes. Pin in the browser, or with "holdfast pin".',
       )
     await this.perform({ t: 'pin', id: newId('m'), ...value }, caller)
+  }
+
+  async setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void> {
+    this.personNo(caller)
+    await this.options.proposer.propose('preference.setQuietHours', callerActor(caller), value)
   }
 
   async setAside(caller: Caller): Promise<SetAsideView[]> {

@@ -11,6 +11,7 @@ import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { scrubSince } from '../erased.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { append } from './entries.ts'
+import { dropPreferences } from './preferences.ts'
 
 /** Names in the notice of one change; of a larger one it gives the number. */
 const namesTold = 5
@@ -56,8 +57,9 @@ function settle(
   }
   for (const no of before.members.keys()) {
     const person = directory.peopleByNo.get(no)
-    if (person !== undefined && !directory.channels.get(before.id)?.members.has(no))
-      readFrom(applying, { channelId: before.id, personId: person.id, seq: 1 })
+    if (person === undefined || directory.channels.get(before.id)?.members.has(no)) continue
+    readFrom(applying, { channelId: before.id, personId: person.id, seq: 1 })
+    dropPreferences(applying, person.id, before.id)
   }
   // The change has been told; what was settled since is read again.
   directory.refresh('channel', before.id)

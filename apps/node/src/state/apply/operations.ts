@@ -15,6 +15,7 @@ import {
   applyWithdrawal,
   type OnMessage,
 } from './messages.ts'
+import { applyPreference } from './preferences.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
 
@@ -25,6 +26,7 @@ const handlers: Record<OperationName, Handler> = {
   delete: onMessage(applyDelete),
   pin: onMessage(applyPin),
   react: onMessage(applyAnnotation),
+  prefer: applyPreference,
 }
 
 export function applyOperation(applying: Applying, operation: Operation): Stored {

@@ -21,6 +21,7 @@ import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
 import { closePast, passwordChosen } from './past.ts'
 import { demandSession, forgetBrowsers, removeSession } from './places.ts'
+import { dropPreferences } from './preferences.ts'
 import { dropSetAside } from './set-aside.ts'
 
 export interface PersonAddPayload {
@@ -229,6 +230,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
   dropGivenPowers(applying, person)
   dropSetAside(applying, id)
+  dropPreferences(applying, id)
   dropSnmpUser(applying, id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)
   applying.run('DELETE FROM browser WHERE personId = ?', id)

@@ -38,6 +38,10 @@ test('every operation survives the log, the outbox and the link with its signatu
     edit: fc.record({ seq, body, format }, { requiredKeys: ['seq', 'body'] }),
     delete: fc.record({ seq }),
     pin: fc.record({ seq, pinned: fc.boolean() }),
+    prefer: fc.record(
+      { seq, saved: fc.boolean(), unreadFrom: seq, notify: fc.constant('none') },
+      { requiredKeys: [] },
+    ),
     react: fc.record({ seq, emoji: fc.constantFrom(...Object.values(commonEmoji)), remove: fc.boolean() }),
   }
   const queued = fc.record({ queued: fc.constant({ from: idOf('p', 2), id: 'q' }) }, { requiredKeys: [] })

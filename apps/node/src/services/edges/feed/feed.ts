@@ -32,6 +32,7 @@ const kinds = [
   'session',
   'channel',
   'set_aside',
+  'preference',
 ] as const satisfies ReplicatedKind[]
 
 /** A record that changed; `messages` names rows of messages by their keys, `FIRST-LAST`. */
@@ -104,6 +105,7 @@ export class Feed {
       channel: row('channel'),
       former_edge: row('former_edge'),
       set_aside: row('set_aside'),
+      preference: row('preference'),
     }
   }
 
@@ -154,13 +156,13 @@ export class Feed {
     ]
   }
 
-  /** Messages of somebody that wait for their decision. */
-  setAsideOf(personId: string): Change[] {
+  /** A user's undelivered messages or preferences. */
+  recordsOf(kind: 'set_aside' | 'preference', personId: string): Change[] {
     const ids = this.#db
-      .prepare(`SELECT ${idSql('set_aside')} FROM set_aside WHERE personId = ?`)
+      .prepare(`SELECT ${idSql(kind)} FROM ${kind} WHERE personId = ?`)
       .pluck()
       .all(personId) as string[]
-    return ids.map((id) => ({ kind: 'set_aside', id }))
+    return ids.map((id) => ({ kind, id }))
   }
 
   /** Ids of the users who have signed in at an edge node and have an approved device, so they can do so again during an outage. */

@@ -64,6 +64,7 @@ export class Replicator {
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
   #takesAnyKind = false
+  #takesPreferences = false
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -118,6 +119,10 @@ export class Replicator {
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
     for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
+    this.#takesPreferences = place.hasPreferences !== undefined
+    // An edge node that was just updated has skipped the changes to them.
+    if (!isKnown || place.hasPreferences === false)
+      for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
     this.#due.push(...this.#rescoped())
     // An edit that is still to come brings the text.
@@ -289,16 +294,17 @@ export class Replicator {
       const session = directory.sessions.get(id)
       if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
-    }
+    } else if (kind === 'preference' && !this.#takesPreferences) return []
     const record = feed.record(kind, id)
     if (record === null) return []
-    const isOthers = kind === 'set_aside' && !this.#met.has(keyOf(kind, id)[0] ?? '')
+    const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null
+    const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
     return isOthers && record[0] !== 'gone' ? [] : [record]
   }
 
   /**
-   * Somebody's first session at the edge: their devices come with it, what is set aside for them, and the direct channels that are in
-   * scope now.
+   * Somebody's first session at the edge: their devices, undelivered messages and preferences come with it, and the direct channels
+   * that are in scope now.
    */
   #meet(personId: string): void {
     const { directory } = this.#o
@@ -306,7 +312,8 @@ export class Replicator {
     this.#met.add(personId)
     for (const device of directory.devices.values())
       if (device.personId === personId) this.#due.push({ kind: 'device', id: device.id })
-    this.#due.push(...this.#o.feed.setAsideOf(personId))
+    for (const kind of ['set_aside', 'preference'] as const)
+      this.#due.push(...this.#o.feed.recordsOf(kind, personId))
     for (const channel of directory.channelsOf(directory.people.get(personId)?.no ?? 0))
       if (!this.has(channel.no) && this.#isInScope(channel))
         this.#due.push({ kind: 'channel', id: channel.id })

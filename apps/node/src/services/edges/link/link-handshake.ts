@@ -40,6 +40,7 @@ export const placeSchema = z.object({
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     at: z.number().optional(),
     anyKind: z.boolean().optional(),
+    hasPreferences: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),

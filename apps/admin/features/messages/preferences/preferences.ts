@@ -1,0 +1,32 @@
+/** Selectors for the user's preferences in the live state. Operations that are queued at an edge node count at once. */
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { type ChannelPreferences, withQueuedPreferences } from '@holdfast/api/contract/preferences'
+import type { LiveState } from '../live-state.ts'
+
+type Source = Pick<LiveState, 'channels' | 'waiting'>
+
+/** May return a new object each time: select one of its fields in `useLive`. */
+export const preferencesOf = ({ channels, waiting }: Source, channel: string): ChannelPreferences =>
+  withQueuedPreferences(channels.get(channel)?.preferences, waiting.get(channel))
+
+export interface ChannelFlags {
+  isFavourite: boolean
+  /** Its notification level is `none`. */
+  isMuted: boolean
+  isMarkedUnread: boolean
+}
+
+export function flagsOf(state: Source, channel: string): ChannelFlags {
+  const { favourite, notify, unreadFrom } = preferencesOf(state, channel)
+  return {
+    isFavourite: favourite === true,
+    isMuted: notify === 'none',
+    isMarkedUnread: unreadFrom !== undefined,
+  }
+}
+
+/** A channel's part of the count in the title and the app badge: 0 if it is muted, at least 1 if it is marked as unread. */
+export function countedUnread(state: Source, { id, archived, unread }: ChannelState): number {
+  const { isMuted, isMarkedUnread } = flagsOf(state, id)
+  return archived || isMuted ? 0 : Math.max(unread, isMarkedUnread ? 1 : 0)
+}

@@ -1,0 +1,58 @@
+/** Preferences are private, so they have no audit events. */
+import { limits } from '@holdfast/api/contract/limits'
+import { type ChannelPreferences, type QuietHours, withChange } from '@holdfast/api/contract/preferences'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { admitRewrite, type Participant } from '../conversation.ts'
+import { messageKey } from '../keys.ts'
+import type { Operation } from '../operations/codec.ts'
+import { liveMessage, noSuchMessage, type TargetRow, targetSql } from '../operations/target.ts'
+import { type AccountPreferences, accountScope, preferenceSql } from '../preferences.ts'
+import { idSql } from '../record-key.ts'
+import type { Stored } from './entries.ts'
+
+export function applyPreference(applying: Applying, { target, data }: Operation, by: Participant): Stored {
+  const { channel, person } = by
+  const before = read<ChannelPreferences>(applying, person.id, channel.id)
+  const seq = target ?? 0
+  if (data?.saved === true && !before.saved?.includes(seq)) admitSaving(applying, seq, by)
+  if (Number(data?.unreadFrom) > channel.head) throw noSuchMessage(Number(data?.unreadFrom))
+  const after = withChange(before, { ...data, seq })
+  if (JSON.stringify(after) !== JSON.stringify(before)) write(applying, person.id, channel.id, after)
+  return { seq }
+}
+
+function admitSaving(applying: Applying, seq: number, by: Participant): void {
+  admitRewrite(seq, by)
+  liveMessage(applying.get<TargetRow>(targetSql, messageKey(by.channel.no, seq)), seq)
+  const sql = "SELECT total(json_array_length(value, '$.saved')) AS saved FROM preference WHERE personId = ?"
+  if ((applying.get<{ saved: number }>(sql, by.person.id)?.saved ?? 0) >= limits.savedMessages)
+    refuse('too-many', `You can save up to ${limits.savedMessages} messages. Remove one first.`)
+}
+
+const setQuietHours: Handler<{ quietHours: QuietHours | null }> = (applying, { quietHours }, actor) => {
+  if (applying.directory.people.get(actor.id)?.status !== 'active')
+    refuse('session-ended', 'This account is not active.')
+  const before = read<AccountPreferences>(applying, actor.id, accountScope)
+  write(applying, actor.id, accountScope, { ...before, quietHours: quietHours ?? undefined })
+}
+
+/** Removes a user's preferences for one channel, or all of them. */
+export function dropPreferences(applying: Applying, personId: string, channelId?: string): void {
+  const sql = `DELETE FROM preference WHERE personId = ? AND channelId = coalesce(?, channelId) RETURNING ${idSql('preference')} AS id`
+  for (const { id } of applying.all<{ id: string }>(sql, personId, channelId ?? null))
+    applying.changed('preference', id)
+}
+
+const read = <Value>(applying: Applying, personId: string, channelId: string): Value =>
+  JSON.parse(applying.get<{ value: string }>(preferenceSql, personId, channelId)?.value ?? '{}')
+
+/** A row stays when it is empty again: a deletion would be sent to every edge node, not only to those of the user. */
+function write(applying: Applying, personId: string, channelId: string, value: object): void {
+  const sql = 'INSERT OR REPLACE INTO preference (personId, channelId, value) VALUES (?, ?, ?)'
+  applying.run(sql, personId, channelId, JSON.stringify(value))
+  applying.changed('preference', `${personId} ${channelId}`)
+}
+
+export const preferenceHandlers = {
+  'preference.setQuietHours': { apply: setQuietHours, by: 'person', since: '0.3.0' },
+} satisfies Handlers

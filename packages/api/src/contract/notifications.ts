@@ -1,0 +1,45 @@
+/** The rule for whether an entry notifies a user. It is pure, so that clients and nodes decide alike. */
+import type { Priority } from './names.ts'
+import type { NotifyLevel, QuietHours } from './preferences.ts'
+import { isChange, type OperationKind } from './protocol.ts'
+
+export interface Recipient {
+  personId: string
+  /** The user's level for the entry's channel; default: `all`. */
+  level?: NotifyLevel | undefined
+  /** Whether the channel is a direct conversation, where every message counts as a mention. */
+  isDirect: boolean
+  isMentioned: boolean
+  quietHours?: QuietHours | null | undefined
+}
+
+/** @param now ms since 1970 */
+export function notifies(
+  entry: { kind: OperationKind; from: string; priority?: Priority | undefined; deleted?: true },
+  { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
+  now: number,
+): boolean {
+  if (isChange(entry.kind) || entry.deleted || entry.from === personId) return false
+  if (entry.priority === 'urgent') return true
+  if (level === 'none' || (level === 'mentions' && !isDirect && !isMentioned)) return false
+  return !quietHours || !isQuiet(quietHours, now)
+}
+
+/** Compares wall-clock times, so the period follows daylight saving time. In an unknown time zone it is never quiet. */
+export function isQuiet({ from, to, timeZone }: QuietHours, now: number): boolean {
+  const time = wallClock(timeZone, now)
+  if (time === null) return false
+  return from <= to ? from <= time && time < to : from <= time || time < to
+}
+
+export const isTimeZone = (name: string): boolean => wallClock(name, 0) !== null
+
+/** `HH:MM`; null: this runtime does not know the time zone. */
+function wallClock(timeZone: string, at: number): string | null {
+  try {
+    const options = { timeZone, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const
+    return new Intl.DateTimeFormat('en-GB', options).format(at)
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,68 @@
+/** A user's private preferences. No schemas here, so that a browser does not load the validator for them. */
+
+export const notifyLevels = ['all', 'mentions', 'none'] as const
+export type NotifyLevel = (typeof notifyLevels)[number]
+
+/** One user's preferences for one channel. A field with its default value is absent. */
+export interface ChannelPreferences {
+  /** Default: `all`. */
+  notify?: Exclude<NotifyLevel, 'all'>
+  favourite?: true
+  /** The user has marked the channel as unread from this message on. Read receipts are not affected. */
+  unreadFrom?: number
+  /** Sequences of saved messages, ascending. */
+  saved?: number[]
+}
+
+/** The fields of a `prefer` frame; absent ones stay as they are. */
+export interface PreferenceChange {
+  notify?: NotifyLevel | undefined
+  favourite?: boolean | undefined
+  /** 0 clears the mark. */
+  unreadFrom?: number | undefined
+  /** The message that `saved` refers to. */
+  seq?: number | undefined
+  saved?: boolean | undefined
+}
+
+/** A daily period without notifications, in wall-clock time. It spans midnight if `to` is earlier than `from`. */
+export interface QuietHours {
+  /** `HH:MM`, inclusive. */
+  from: string
+  /** `HH:MM`, exclusive. */
+  to: string
+  /** IANA name, such as `Europe/Berlin`. */
+  timeZone: string
+}
+
+export function withChange(before: ChannelPreferences, change: PreferenceChange): ChannelPreferences {
+  const { notify = before.notify, favourite = before.favourite, unreadFrom = before.unreadFrom } = change
+  const saved = new Set(before.saved)
+  if (change.seq && change.saved === true) saved.add(change.seq)
+  if (change.seq && change.saved === false) saved.delete(change.seq)
+  return {
+    ...(notify !== undefined && notify !== 'all' && { notify }),
+    ...(favourite === true && { favourite }),
+    ...(unreadFrom ? { unreadFrom } : {}),
+    ...(saved.size > 0 && { saved: [...saved].sort((a, b) => a - b) }),
+  }
+}
+
+interface QueuedOperation {
+  kind: string
+  target?: number
+  data?: Record<string, unknown>
+}
+
+const defaults: ChannelPreferences = {}
+
+/** A channel's preferences as they will be once the core has applied the operations that are queued at an edge node. */
+export const withQueuedPreferences = (
+  stored: ChannelPreferences | undefined,
+  queue: readonly QueuedOperation[] = [],
+): ChannelPreferences =>
+  queue.reduce(
+    (now, { kind, target, data }) =>
+      kind === 'preference' ? withChange(now, { ...data, seq: target }) : now,
+    stored ?? defaults,
+  )
