@@ -276,10 +276,10 @@ export class EdgeLog implements Log {
     if (answer === null || isRefusal(answer)) throw noChanges('The core did not report its latest state.')
   }
 
-  /** Asks for the session of a token that was shown here. @returns whether home has answered */
-  async find(tokenHash: string, remote = ''): Promise<boolean> {
+  /** Asks the core for a token's session, and returns whether it answered. `remote` is null for a token that the core just issued. */
+  async find(tokenHash: string, remote: string | null = ''): Promise<boolean> {
     if (!this.#isLive) return false
-    using _slot = await this.#o.admitLookup(remote)
+    using _slot = remote === null ? null : await this.#o.admitLookup(remote)
     const answer = await this.#ask((n) => ({ t: 'show', n, tokenHash, proof: null, nonce: '' }))
     return answer !== null && !(isRefusal(answer) && (isTransient(answer[1]) || answer[1] === 'disk-full'))
   }

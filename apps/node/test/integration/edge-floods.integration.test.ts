@@ -17,15 +17,17 @@ async function startSite() {
   const anna = await home.newPerson()
   const channel = await home.newChannel([anna])
   const edge = stack.use(await startEdge(home, { env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0.0/8' } }))
+  // An unknown token could not be looked up once the quota for unauthenticated clients is exhausted.
+  await edge.node.metrics(home.owner)
   await home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text: hourKb } } })
   const client = await edge.node.connect(anna)
   // Its answer comes behind the bound.
   await client.say(channel, 'before')
-  const http = edge.node.http()
   const post = async (from: string, path: string, input: object, more: Record<string, string> = {}) => {
     const headers = { 'content-type': 'application/json', 'x-forwarded-for': from, ...more }
     const body = JSON.stringify(input)
-    // A body that is refused may be cut.
+    // A refused body can end its connection, so each request has its own.
+    const http = edge.node.http()
     return (await http.call(`/trpc/${path}`, { method: 'POST', headers, body }).catch(() => null))?.status
   }
   const signIn = (from: string, name: string) => post(from, 'auth.login', { name, password: testPassword })

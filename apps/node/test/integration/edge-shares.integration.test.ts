@@ -24,6 +24,8 @@ async function startSite() {
   const edge = stack.use(await startEdge(home, { groups: [crew.id], env }))
   const bound = (text: number | null) =>
     home.owner.api.edges.line.mutate({ id: edge.id, line: { hourlyKb: { text } } })
+  // An unknown token could not be looked up once the quota for unauthenticated clients is exhausted.
+  await edge.node.metrics(home.owner)
   await bound(hourKb)
   const [hers, annas, bens] = [
     await edge.node.connect(mallory),
@@ -97,14 +99,14 @@ test('regression: large calls of one member are refused, and she still sends urg
   await api.auth.logout.mutate()
 })
 
-test('regression: large answers, asked for all at once, do not use up the hour', async () => {
+test('regression: large answers, asked for 6 at a time as a browser does, do not use up the hour', async () => {
   await using site = await startSite()
   const { home, mallory, call } = site
   const archive = await home.newChannel([mallory])
   const atHome = await home.connect(mallory)
   for (let i = 0; i < 4; i++) await atHome.say(archive, 'a'.repeat(30_000))
   const page = () => call('/api/v1/messages.page', { channel: archive })
-  await Promise.all(times(30, page))
+  for (let i = 0; i < 5; i++) await Promise.all(times(6, page))
   expect(await page()).toBe(429)
   await site.expectOthersGoOn('lineCalls')
 })
@@ -118,6 +120,9 @@ test('regression: live data ends before the quota does, and is then refused', as
       origin: edge.node.url,
       headers: { cookie: `__Host-holdfast=${mallory.token}` },
     })
+  // With a larger cap, the core's limit on pings would end the socket first.
+  await site.bound(200)
+  await site.annas.say(channel, 'behind the bound')
   const socket = open()
   await once(socket, 'open')
   const closed = once(socket, 'close')

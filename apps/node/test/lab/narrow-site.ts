@@ -18,7 +18,9 @@ export async function urgentBesideFile(plan: {
   loss?: number
 }): Promise<SiteReport> {
   await using lab = await Lab.create({ nodes: 2 })
-  const [home, site] = [new LabNode(lab, 'hf1'), new LabNode(lab, 'hf2')]
+  const home = new LabNode(lab, 'hf1')
+  // The download must cross the link.
+  const site = new LabNode(lab, 'hf2', { flags: ['--file-cache-mb', '0'] })
   await home.initialize({ facility: 'Testbed', admin: person.name, password: person.password })
   await home.start()
   const env = { XDG_CONFIG_HOME: join(lab.folder, 'config') }

@@ -60,7 +60,7 @@ test('reactions work at the core and during an outage, and are neither unread no
   expect(oldClient.all('entry').map(({ kind }) => kind)).toEqual(['notice', 'notice'])
   expect(await reactions(anna)).toEqual(expected)
   expect(await reactions(ben)).toEqual(expected)
-  const { channels } = await (await core.connect(people[0])).next('ready')
+  const [{ channels }] = (await core.connect(people[0])).all('ready')
   expect(channels).toMatchObject([{ head: 5, unread: 0 }])
   const search = async (text) => await people[0].api.messages.search.query({ text })
   await eventually('the index is current', async () => (await search('pump')).lag === 0)

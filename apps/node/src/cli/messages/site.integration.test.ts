@@ -186,7 +186,7 @@ test('a file is sent and opened during an outage, and a repeated send uploads no
   expect(await send('second')).toMatchObject({ pending: true })
   expect(await run(['files', 'list', channel])).toContain('first.txt')
   const tail = await run(['tail', channel, '--no-follow'])
-  const [, id = ''] = /\(queued\).*\n.*file (\S+).*second\.txt/.exec(tail) ?? []
+  const [, id = ''] = /\(queued second\).*\n.*file (\S+).*second\.txt/.exec(tail) ?? []
   expect(await run(['files', 'get', id, '--out', '-'])).toBe('second')
   edge.line.repair()
   await eventually('the core has the file', async () =>

@@ -53,7 +53,7 @@ export function edgeSignIns(
 
   return async ({ personId, password, token }) => {
     // The link may fail before the session is first used.
-    if (token !== undefined) await log.find(hashToken(token))
+    if (token !== undefined) await log.find(hashToken(token), null)
     const isSafe = directory.people.get(personId)?.role === 'member' || coreLimitsStaff()
     if (!isSafe || leaseHours() === 0) return
     const cached = passwords
