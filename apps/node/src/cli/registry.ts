@@ -74,6 +74,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'pin or unpin a message for everyone in the channel',
     load: async () => (await import('./messages/pin.ts')).pinCommand(),
   },
+  thread: {
+    summary: 'print a message with all its replies',
+    load: async () => (await import('./messages/thread.ts')).threadCommand(),
+  },
   pins: {
     summary: 'list the pinned messages of a channel',
     load: async () => (await import('./messages/pin.ts')).pinsCommand(),

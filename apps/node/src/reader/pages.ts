@@ -5,7 +5,8 @@ import type Database from 'better-sqlite3'
 import { annotationsOf } from '../state/apply/annotations.ts'
 import { type EntryFields, entryText, lostNodeOf } from '../state/entry-text.ts'
 import { messageKey, seqOf } from '../state/keys.ts'
-import type { PageAnswer, PageQuestion } from './protocol.ts'
+import type { PageAnswer, PageQuestion, ThreadAnswer, ThreadQuestion } from './protocol.ts'
+import { summaryOf, Threads } from './threads.ts'
 
 export interface EntryRow extends EntryFields {
   /** Current text and files of the entry that an edit changes. */
@@ -28,13 +29,19 @@ export const entryColumns = `m.key, m.clientId, m.at, m.kind, m.priority, m.targ
 export const storedEntryText = (row: EntryRow, channelId: string): string =>
   `{${entryText(row.targetBody === null ? row : { ...row, body: row.targetBody, files: row.targetFiles }, channelId)}`
 
-/** Reads pages of a channel's entries; every page is one range scan of the message table. */
+/** Reads pages of a channel's entries, each one range scan of the message table, and pages of threads. */
 export class Pages {
   private readonly forward: Database.Statement
   private readonly backward: Database.Statement
   private readonly annotations: Database.Statement<number[], { kind: number; from: string; data: string }>
+  private readonly one: Database.Statement<[number], EntryRow>
+  private readonly threads: Threads
 
   constructor(db: Database.Database) {
+    this.one = db.prepare(
+      `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key = ?`,
+    )
+    this.threads = new Threads(db)
     const from = `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ?
       AND (@urgentFor IS NULL OR (m.priority = ${priorities.indexOf('urgent')} AND m.kind = 0 AND m.sender <> @urgentFor AND m.body <> ''))
       ORDER BY m.key`
@@ -57,6 +64,46 @@ export class Pages {
     return JSON.stringify(Object.assign(JSON.parse(text), ...summaries))
   }
 
+  /** Adds the summary of its replies to the JSON text of a root message. */
+  private withThread(text: string, { key, kind, target }: EntryRow, from: number): string {
+    const summary = kind === 0 && target === null ? summaryOf(this.threads.replies(key, from)) : undefined
+    return summary === undefined ? text : `${text.slice(0, -1)},"thread":${JSON.stringify(summary)}}`
+  }
+
+  thread({ channelNo, channelId, from, seq, before, after, limit }: ThreadQuestion): ThreadAnswer {
+    const textAt = (key: number) => {
+      const row = this.one.get(key)
+      return row && this.withSummaries(storedEntryText(row, channelId), row, channelNo)
+    }
+    const rootSeq = this.threads.rootOf(channelNo, seq, from)
+    const rootKey = messageKey(channelNo, rootSeq)
+    const replies = this.threads.replies(rootKey, from)
+    const wanted = replies.filter(
+      ({ key }) => seqOf(key) > (after ?? 0) && (before === undefined || seqOf(key) < before),
+    )
+    if (after === undefined) wanted.reverse()
+    const texts: string[] = []
+    let bytes = 0
+    let more = false
+    for (const { key } of wanted) {
+      more = texts.length === limit || bytes > limits.pageBytes
+      if (more) break
+      // Retention may have removed the row since the walk.
+      const text = textAt(key)
+      if (text === undefined) continue
+      bytes += Buffer.byteLength(text)
+      texts.push(text)
+    }
+    if (after === undefined) texts.reverse()
+    return {
+      rootSeq,
+      rootText: (rootSeq < from ? undefined : textAt(rootKey)) ?? null,
+      summary: summaryOf(replies) ?? null,
+      text: texts.join(','),
+      more,
+    }
+  }
+
   page({ channelNo, channelId, from, before, after, limit, urgentFor }: PageQuestion): PageAnswer {
     const low = messageKey(channelNo, Math.max(after ?? 0, from - 1))
     const high = before === undefined ? messageKey(channelNo + 1, 0) : messageKey(channelNo, before)
@@ -67,7 +114,11 @@ export class Pages {
     let bytes = 0
     for (const row of rows) {
       if (texts.length === limit || bytes > limits.pageBytes) break
-      const text = this.withSummaries(storedEntryText(row, channelId), row, channelNo)
+      const text = this.withThread(
+        this.withSummaries(storedEntryText(row, channelId), row, channelNo),
+        row,
+        from,
+      )
       bytes += Buffer.byteLength(text)
       texts.push(text)
     }

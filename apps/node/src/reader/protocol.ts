@@ -1,4 +1,5 @@
 /** Questions that the reader thread answers: reads of messages, which may take longer than a point read. */
+import type { ThreadSummary } from '@holdfast/api/contract/frames'
 
 export interface PageQuestion {
   channelNo: number
@@ -22,6 +23,16 @@ export interface PageAnswer {
   /** Whether there are entries beyond the page in the direction asked. */
   more: boolean
 }
+export interface ThreadQuestion extends Omit<PageQuestion, 'urgentFor'> {
+  /** Any entry of the thread. */
+  seq: number
+}
+export interface ThreadAnswer extends Pick<PageAnswer, 'text' | 'more'> {
+  rootSeq: number
+  /** JSON text of the root; null: it does not exist, or the reader may not see it. */
+  rootText: string | null
+  summary: ThreadSummary | null
+}
 export interface SearchQuestion {
   text: string
   channels: { no: number; id: string; from: number }[]
@@ -43,6 +54,7 @@ export interface StatsAnswer {
 
 export type ReaderCalls = {
   page: { question: PageQuestion; answer: PageAnswer }
+  thread: { question: ThreadQuestion; answer: ThreadAnswer }
   /** `ms`: how long it took. */
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
   stats: { question: null; answer: StatsAnswer }

@@ -98,6 +98,7 @@ function stepNow(): void {
 answerCalls<ReaderCalls>({
   answers: {
     page: (question) => pages.page(question),
+    thread: (question) => pages.thread(question),
     search: (question) => {
       const startedAt = performance.now()
       return { ...withRepair(() => index.search(question)), ms: performance.now() - startedAt }

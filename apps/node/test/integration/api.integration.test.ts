@@ -88,6 +88,7 @@ test('the node answers what the description says', async () => {
   const inputs: Record<string, object> = {
     'messages.post': { channel, text: 'Pump 3 is hot' },
     'messages.page': { channel },
+    'messages.thread': { channel, seq: 1 },
     'messages.marks': { channel },
     'channels.get': { id: channel },
     'people.get': { id: node.owner.id },

@@ -84,6 +84,14 @@ export const clientFrameSchema = z.discriminatedUnion(
 )
 export type ClientFrame = z.infer<typeof clientFrameSchema>
 
+/** The replies that lead to a root message, without the deleted ones. */
+export interface ThreadSummary {
+  replies: number
+  /** Sequence and time of the newest. */
+  lastSeq: number
+  lastAt: number
+}
+
 /**
  * One entry of a channel. `edit` and `delete` name the entry they change in `target`; a `notice` with one says that entries from there on
  * are shown in another way since.
@@ -105,6 +113,8 @@ export interface Entry extends Summaries {
   target?: number
   /** Sequence of the newest edit or delete entry of this one. */
   revision?: number
+  /** In a page, on a message that has replies and is not a reply itself. */
+  thread?: ThreadSummary
   /** Set on a text entry that was deleted. */
   deleted?: true
   /** What it carries; an edit entry has what its target carries now. */

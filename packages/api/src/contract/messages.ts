@@ -1,7 +1,7 @@
 /** Messages: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
-import { bodySchema, type Entry, kindsSchema, messageFilesSchema } from './frames.ts'
+import { bodySchema, type Entry, kindsSchema, messageFilesSchema, type ThreadSummary } from './frames.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
 import { isTimeZone } from './notifications.ts'
@@ -16,6 +16,28 @@ export const messagesPage = z.object({
   kinds: kindsSchema.optional(),
 })
 export type MessagesPage = z.infer<typeof messagesPage>
+
+/** `before` and `after` select replies, as they select entries in a page. */
+export const messagesThread = messagesPage.omit({ kinds: true }).extend({
+  /** Any message of the thread. */
+  seq: seqSchema,
+})
+export type MessagesThread = z.infer<typeof messagesThread>
+
+/** One page of a thread. */
+export interface ThreadView {
+  rootSeq: number
+  /** Null: retention has removed it, or it precedes the history that the caller may read. */
+  root: Entry | null
+  /** Of the whole thread; null: it has no replies. */
+  summary: ThreadSummary | null
+  /** Oldest first. */
+  replies: Entry[]
+  /** Whether there are more replies in the direction asked. */
+  more: boolean
+  /** The page reflects at least the channel's entries up to this sequence. */
+  head: number
+}
 
 export const messagesSearch = z.object({
   text: z.string().trim().min(1).max(limits.searchLength),
@@ -130,6 +152,7 @@ export interface MessagesApi {
     value: MessagesPage,
     caller: Caller,
   ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }>
+  thread(value: MessagesThread, caller: Caller): Promise<ThreadView>
   search(value: MessagesSearch, caller: Caller): Promise<{ hits: SearchHit[]; more: boolean; lag: number }>
   /** The caller's stored message with this client ID; null: there is none. */
   sent(value: z.infer<typeof messageSent>, caller: Caller): Promise<{ seq: number; at: number } | null>

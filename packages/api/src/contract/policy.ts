@@ -138,6 +138,7 @@ export const policy = {
   'channels.join': { who: talkers, result: 'talks' },
   'channels.leave': { who: talkers, result: 'talks' },
   'messages.page': { who: talkers, result: 'talks' },
+  'messages.thread': { who: talkers, result: 'talks' },
   'messages.search': { who: talkers, result: 'talks' },
   'messages.marks': { who: talkers, result: 'talks' },
   'messages.sent': { who: talkers, result: 'own' },
@@ -335,6 +336,7 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'channels.get',
   'channels.direct',
   'messages.page',
+  'messages.thread',
   'messages.search',
   'messages.marks',
   'messages.pin',
@@ -369,6 +371,7 @@ export const programActions: Readonly<Record<Ability, ReadonlySet<string>>> = {
   read: new Set([
     'auth.me',
     'messages.page',
+    'messages.thread',
     'messages.search',
     'messages.marks',
     'files.download',

@@ -7,6 +7,7 @@ import {
   messagesExport,
   messagesPage,
   messagesSearch,
+  messagesThread,
   quietHoursInput,
 } from '../contract/messages.ts'
 import { procedure, router } from './trpc.ts'
@@ -15,6 +16,9 @@ export const messages = router({
   page: procedure
     .input(messagesPage)
     .query(({ ctx, input }) => ctx.services.messages.page(input, ctx.caller)),
+  thread: procedure
+    .input(messagesThread)
+    .query(({ ctx, input }) => ctx.services.messages.thread(input, ctx.caller)),
   search: procedure
     .input(messagesSearch)
     .query(({ ctx, input }) => ctx.services.messages.search(input, ctx.caller)),

@@ -181,6 +181,8 @@ export interface Holdfast {
   download(id: string, options?: DownloadOptions): AsyncGenerator<Uint8Array, void, void>
   /** Messages of the past, oldest first. */
   history(channel: string, options?: HistoryOptions): Promise<Message[]>
+  /** The thread that contains the message `seq`: its root and all replies, oldest first. */
+  thread(channel: string, seq: number, options?: CancelOptions): Promise<Message[]>
   /**
    * Calls the handler for each new message of others, or for those that the pattern finds. The next message comes when its promise
    * is done. Returns the function that ends this.

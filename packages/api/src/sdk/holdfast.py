@@ -102,6 +102,20 @@ class Client:
         before = self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
         return level or before.get("preferences", {}).get("notify", "all")
 
+    def thread(self, channel, seq, timeout=None):
+        """The thread that contains the message `seq`, as a list of `Message`: its root and all replies, oldest first."""
+        name = channel.lstrip("#")
+        return self._insist(lambda node: self._thread(node, name, seq), timeout)
+
+    def _thread(self, node, channel, seq):
+        replies, page = [], {"more": True}
+        while page["more"]:
+            value = {"channel": channel, "seq": seq, "after": replies[-1]["seq"] if replies else 0, "limit": 200}
+            page = self._call(node, "messages.thread", value, "GET")
+            replies += page["replies"]
+        entries = [page["root"], *replies] if page["root"] else replies
+        return [Message(self, entry, channel, self._sender(node, entry)) for entry in entries]
+
     def _perform(self, node, channel, frame):
         """Sends the frame, if there is one. Returns the channel as it was before."""
         with _Socket(node, self.tls) as link:

@@ -7,9 +7,11 @@ import { handOver } from '../client/hand-over.ts'
 import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { setPreferences } from '../client/preferences.ts'
+import { wholeThread } from '../client/threads.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
+import type { ThreadView } from '../contract/messages.ts'
 import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
 import type {
@@ -208,6 +210,21 @@ class ProgramClient implements Holdfast {
     const { entries } = await unlessAborted(this.#client.history(this.#find(channel).id, range), signal)
     const messages: Message[] = []
     for (const entry of entries) messages.push(await this.#messageOf(entry))
+    return messages
+  }
+
+  async thread(channel: string, seq: number, { signal }: CancelOptions = {}): Promise<Message[]> {
+    const page = async (range: { after: number; limit: number }) => {
+      await this.live(signal && { signal })
+      const token = this.#token()
+      const answer = callNode(this.#fetch, `${this.#client.node.url}/trpc/messages.thread`, {
+        input: { channel: this.#find(channel).id, seq, ...range },
+        ...(token !== undefined && { token }),
+      })
+      return (await unlessAborted(answer, signal)) as ThreadView
+    }
+    const messages: Message[] = []
+    for await (const entry of wholeThread(page)) messages.push(await this.#messageOf(entry))
     return messages
   }
 

@@ -12,7 +12,6 @@ const refusedFeatures = [
   'gyroscope',
   'hid',
   'magnetometer',
-  'microphone',
   'midi',
   'payment',
   'serial',
@@ -24,7 +23,11 @@ const always: readonly (readonly [string, string])[] = [
   ['Referrer-Policy', 'no-referrer'],
   ['Cross-Origin-Opener-Policy', 'same-origin'],
   ['Cross-Origin-Resource-Policy', 'same-origin'],
-  ['Permissions-Policy', refusedFeatures.map((feature) => `${feature}=()`).join(', ')],
+  // Voice notes need the microphone; the browser still asks the user.
+  [
+    'Permissions-Policy',
+    [...refusedFeatures.map((feature) => `${feature}=()`), 'microphone=(self)'].join(', '),
+  ],
   ['Content-Security-Policy', inertPolicy],
   ['Cache-Control', 'no-store'],
 ]

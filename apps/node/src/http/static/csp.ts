@@ -19,9 +19,9 @@ export function pagePolicy(html: string): string {
     ["script-src 'self'", ...scripts].join(' '),
     ["style-src 'self'", ...styles].join(' '),
     "style-src-attr 'unsafe-inline'",
-    // `blob:` is what this browser has, such as a picture that is about to be sent.
+    // `blob:` is what this browser has, such as a picture or voice note that is about to be sent.
     "img-src 'self' data: blob:",
-    "media-src 'self'",
+    "media-src 'self' blob:",
     "font-src 'self'",
     "connect-src 'self'",
     "manifest-src 'self'",

@@ -13,6 +13,7 @@ import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../log/log.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Metrics } from '../../platform/metrics.ts'
+import type { ThreadAnswer } from '../../reader/protocol.ts'
 import type { Reader } from '../../reader/reader.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../state/conversation.ts'
@@ -265,6 +266,23 @@ export class Conversations {
       head: Math.max(head, newest),
       more,
     }
+  }
+
+  /** A page of the thread that contains the entry `seq`. It reflects at least the channel's entries up to `head`. */
+  async thread(
+    personNo: number,
+    channelId: string,
+    range: Omit<PageRange, 'unreadUrgent'> & { seq: number },
+  ): Promise<ThreadAnswer & { head: number }> {
+    const { reader, directory } = this.options
+    const channel = this.joined(channelId, personNo)
+    const { no: channelNo, head } = channel
+    const question = { channelNo, channelId, from: firstReadable(channel, personNo), ...range }
+    const answer = await reader.askFor(directory.peopleByNo.get(personNo)?.id ?? '', 'thread', question)
+    // Membership may have ended while the page was read.
+    this.joined(channelId, personNo)
+    if (answer.rootText === null && answer.summary === null) throw noSuchMessage(range.seq)
+    return { ...answer, head }
   }
 
   /** A page of what came after the given sequences, channel by channel; those that the person is not in are left out. */

@@ -11,10 +11,12 @@ import type {
   MessagesExport,
   MessagesPage,
   MessagesSearch,
+  MessagesThread,
   PostedView,
   QuietHoursInput,
   SearchHit,
   SetAsideView,
+  ThreadView,
 } from '@holdfast/api/contract/messages'
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
@@ -77,6 +79,15 @@ export class MessagesService {
     const id = this.channelId(channel)
     const { text, floor, head, more } = await conversations.page(this.personNo(caller), id, range)
     return { entries: JSON.parse(`[${withPlaceholders(text, kinds)}]`) as Entry[], floor, head, more }
+  }
+
+  async thread({ channel, ...range }: MessagesThread, caller: Caller): Promise<ThreadView> {
+    const { rootText, text, ...facts } = await this.options.conversations.thread(
+      this.personNo(caller),
+      this.channelId(channel),
+      range,
+    )
+    return { ...facts, root: JSON.parse(rootText ?? 'null'), replies: JSON.parse(`[${text}]`) }
   }
 
   async search(
