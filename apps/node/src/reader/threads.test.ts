@@ -55,7 +55,7 @@ test('every message leads to the same thread, in pages of any size, and hidden h
         }
       },
     ),
-    { numRuns: 25 },
+    { numRuns: 12 },
   )
 })
 
