@@ -10,6 +10,8 @@ import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { api } from '../../lib/api.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
+import { voiceNoteSeconds } from '../messages/voice/voice-note.ts'
+import { VoicePlayer } from '../messages/voice/voice-player.tsx'
 import { FileIcon } from './file-icon.tsx'
 import css from './files.module.css'
 import { smallPictureBytes } from './pictures.ts'
@@ -77,6 +79,8 @@ function CarriedFile(props: FileProps) {
   const { file, tabIndex, onOpen } = props
   const [isRefused, setIsRefused] = useState(false)
   if (file.expired || file.held) return <FileCard {...props} />
+  const seconds = voiceNoteSeconds(file)
+  if (seconds !== null) return <VoicePlayer src={paths.file(file.id)} seconds={seconds} tabIndex={tabIndex} />
   const isShown = file.preview !== undefined || file.size <= smallPictureBytes
   if (kindOfFile(file.type) !== 'picture' || !isShown || isRefused) return <FileCard {...props} />
   return (

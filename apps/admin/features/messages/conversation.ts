@@ -6,6 +6,7 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { withReaction } from '@holdfast/api/contract/reactions'
+import { withDistantReply } from './threads/reply-counts.ts'
 
 /** Entries kept in the window; beyond it the far end is dropped and fetched again when somebody scrolls there. */
 export const windowEntriesMax = 600
@@ -38,7 +39,8 @@ export function hasOlder(state: Conversation): boolean {
   return oldest !== undefined && oldest.seq > Math.max(1, state.floor)
 }
 
-function revise(entry: Entry, change: Entry): Entry {
+/** Applies an edit, deletion or reaction, if it acts on this entry. */
+export function revise(entry: Entry, change: Entry): Entry {
   if (entry.kind !== 'text' || entry.seq !== change.target) return entry
   if (change.kind === 'reaction') return { ...entry, reactions: withReaction(entry.reactions ?? [], change) }
   if ((entry.revision ?? 0) >= change.seq) return entry
@@ -94,7 +96,7 @@ export function receive(state: Conversation, entry: Entry): Conversation {
   const last = state.entries.at(-1)
   const contiguous = last === undefined ? state.head + 1 >= entry.seq : entry.seq === last.seq + 1
   const revised = isChange(entry.kind) ? state.entries.map((known) => revise(known, entry)) : state.entries
-  const entries = contiguous ? [...revised, entry].slice(-windowEntriesMax) : revised
+  const entries = contiguous ? [...revised, entry].slice(-windowEntriesMax) : withDistantReply(revised, entry)
   return {
     entries,
     floor: state.floor,

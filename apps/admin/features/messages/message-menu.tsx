@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { PencilAltIcon } from '@patternfly/react-icons/dist/esm/icons/pencil-alt-icon'
 import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
+import { ShareItems } from './forward/share-items.tsx'
 import type { MessageMenuProps } from './message-actions.ts'
 import { PinItem } from './pins.tsx'
 import { MenuItem } from './ui/menu.tsx'
@@ -10,6 +11,7 @@ import { MenuItem } from './ui/menu.tsx'
 export function MessageMenuItems({ entry, mayChange, actions }: MessageMenuProps) {
   return (
     <>
+      <ShareItems entry={entry} />
       <PinItem entry={entry} />
       {mayChange && (
         <>

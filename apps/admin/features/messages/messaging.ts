@@ -57,6 +57,11 @@ export interface Draft {
   body: string
   priority: Priority
   reply: MessageRef | null
+  format?: 'markdown' | undefined
+  /** The place of its uploads, by default the channel. */
+  place?: string
+  /** Files that the node already has, instead of uploads. */
+  fileIds?: string[]
 }
 
 /** What becomes of a change at a site whose line is cut. */
@@ -144,6 +149,11 @@ export class Messaging {
     for (const end of this.#endings) end()
     this.#endings = []
     this.#client.close()
+  }
+
+  /** Reports every live entry. @returns the function that ends this */
+  onEntry(listener: (entry: Entry) => void): () => void {
+    return this.#client.on('entry', listener)
   }
 
   /** Cuts the wait for the next attempt short. */
@@ -238,10 +248,10 @@ export class Messaging {
   }
 
   /** Sends a message with what is attached to the channel's next one. It goes when its files are there; later ones do not wait. */
-  send(channel: string, { body, priority, reply }: Draft): void {
+  send(channel: string, { place = channel, ...draft }: Draft): void {
     const id = this.#nextId()
-    const withFiles = this.uploads.move(channel, id)
-    const send: PendingSend = { id, body, priority, reply, withFiles, at: Date.now(), failure: null }
+    const withFiles = draft.fileIds === undefined && this.uploads.move(place, id)
+    const send: PendingSend = { ...draft, id, withFiles, at: Date.now(), failure: null }
     void this.#submit(channel, send)
   }
 
@@ -320,10 +330,10 @@ export class Messaging {
   }
 
   async #submit(channel: string, send: PendingSend): Promise<void> {
-    const { id, body, priority, reply, withFiles } = send
+    const { id, body, priority, reply, format, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
     try {
-      const files = withFiles === true ? await this.uploads.arrived(id) : []
+      const files = withFiles === true ? (await this.uploads.arrived(id)).map((file) => file.id) : fileIds
       // Another connection has taken over what waits.
       if (this.#endings.length === 0) return
       const cancel = new AbortController()
@@ -334,9 +344,8 @@ export class Messaging {
         id,
         ...(priority === 'normal' ? {} : { priority }),
         ...(reply === null ? {} : { reply }),
-        ...(files.length === 0
-          ? {}
-          : { files: files.map((file) => file.id), signal: cancel.signal, onDelayed }),
+        ...(format && { format }),
+        ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
       })
       // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a
       // message which the node had already was there before.

@@ -11,6 +11,9 @@ export interface PendingSend {
   reply: MessageRef | null
   /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */
   withFiles?: boolean
+  /** Files that the node already has, as in a forwarded message. */
+  fileIds?: string[]
+  format?: 'markdown' | undefined
   at: number
   /** The node keeps it until the site's line to the facility is back. */
   isKept?: boolean

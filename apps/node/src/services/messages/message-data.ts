@@ -1,4 +1,5 @@
 /** Completes the `data` of a message or an edit before it is proposed. */
+import { ownText } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import { channelMention, findMentions, type Mentions } from '@holdfast/api/contract/mentions'
 import { carriesMessageData, messageDataSince } from '@holdfast/api/contract/operations'
@@ -24,7 +25,7 @@ function resolveMentions(
   if (!body.includes('@') || directory.peopleByNo.get(personNo)?.can?.includes('device')) return undefined
   const members = directory.channelsByNo.get(channelNo)?.members
   let groupIds: Map<string, string> | undefined
-  const found = findMentions(body, (name) => {
+  const found = findMentions(ownText(body), (name) => {
     if (name === channelMention) return channelMention
     const person = directory.personNamed(name)
     if (person !== undefined && members?.has(person.no)) return person.id

@@ -1,0 +1,23 @@
+'use client'
+import { useEffect } from 'react'
+import { showMessage } from '../ui/panel-address.ts'
+import { useMessaging } from '../use-messaging.tsx'
+import { linkedMessage } from './message-links.ts'
+
+/** Opens links to messages in place. A click with a modifier key still opens a new tab. */
+export function useMessageLinks(): void {
+  const messaging = useMessaging()
+  useEffect(() => {
+    const onClick = (event: MouseEvent) => {
+      if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return
+      const link = event.target instanceof Element ? event.target.closest('a') : null
+      const found =
+        link && linkedMessage(link.href, location.origin, (id) => messaging.state.channels.has(id))
+      if (!found) return
+      event.preventDefault()
+      showMessage(found.channel, found.seq)
+    }
+    document.addEventListener('click', onClick)
+    return () => document.removeEventListener('click', onClick)
+  }, [messaging])
+}

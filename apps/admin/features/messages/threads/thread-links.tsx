@@ -1,0 +1,104 @@
+'use client'
+/** The ways into a thread from a message. */
+import { isSameMessage, type MessageRef, refOf } from '@holdfast/api/client/queued'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
+import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
+import { createContext, useContext } from 'react'
+import { nodeNow } from '../../../lib/clock.ts'
+import { formatDate, formatTime } from '../../../lib/format.ts'
+import { reachesHead } from '../conversation.ts'
+import { type LiveState, noneWaiting } from '../live-state.ts'
+import type { AnyMessage } from '../queued.tsx'
+import { dayKey } from '../timeline.ts'
+import { IconButton } from '../ui/icon-button.tsx'
+import { openPanel } from '../ui/panel-address.ts'
+import { useLive, useMessaging } from '../use-messaging.tsx'
+import { queuedReplyCount, storedSummary } from './reply-counts.ts'
+import css from './thread-links.module.css'
+
+/** Inside the thread panel: its root. Null in the channel. */
+export const ThreadRoot = createContext<MessageRef | null>(null)
+
+/** Whether a quote would only repeat the root of the thread that it is shown in. */
+export function useIsThreadRoot(message: MessageRef): boolean {
+  const root = useContext(ThreadRoot)
+  if (root === null || typeof root === 'number' || typeof message === 'number') return root === message
+  return isSameMessage(root, message)
+}
+
+/** The node finds the root of a stored message; a queued reply is followed through the queue first. */
+function openThread({ waiting }: LiveState, entry: AnyMessage): void {
+  let message = refOf(entry)
+  for (const queued of (waiting.get(entry.channel) ?? noneWaiting).toReversed())
+    if (typeof message !== 'number' && isSameMessage(queued, message))
+      message = queued.queued ?? queued.target ?? message
+  openPanel(
+    'thread',
+    typeof message === 'number' ? { thread: String(message) } : { sender: message.from, queued: message.id },
+  )
+}
+
+export function ThreadTool({
+  entry,
+  mayReply,
+  tabIndex,
+}: {
+  entry: AnyMessage
+  mayReply: boolean
+  tabIndex: number
+}) {
+  const messaging = useMessaging()
+  const isInThread = useContext(ThreadRoot) !== null
+  if (isInThread || !mayReply) return null
+  return (
+    <IconButton
+      label={t`Reply in thread`}
+      icon={<CommentsIcon />}
+      tabIndex={tabIndex}
+      onClick={() => openThread(messaging.state, entry)}
+    />
+  )
+}
+
+export const repliesText = (replies: number): string =>
+  plural(replies, { one: '# reply', other: '# replies' })
+
+function summaryIn({ conversations }: LiveState, root: Entry) {
+  const conversation = conversations.get(root.channel)
+  return conversation && storedSummary(conversation.entries, root, reachesHead(conversation))
+}
+
+function countIn(state: LiveState, root: Entry): number {
+  const entries = state.conversations.get(root.channel)?.entries
+  if (entries === undefined || root.target !== undefined) return 0
+  const queue = state.waiting.get(root.channel) ?? noneWaiting
+  return (summaryIn(state, root)?.replies ?? 0) + queuedReplyCount(entries, root, queue)
+}
+
+/** "3 replies" below a root message. */
+export function ThreadLink({ entry, tabIndex }: { entry: Entry; tabIndex: number }) {
+  const messaging = useMessaging()
+  const isInThread = useContext(ThreadRoot) !== null
+  const replies = useLive((state) => (isInThread ? 0 : countIn(state, entry)))
+  if (replies === 0) return null
+  const lastAt = summaryIn(messaging.state, entry)?.lastAt
+  return (
+    <button
+      type="button"
+      className={css.link}
+      tabIndex={tabIndex}
+      onClick={() => openThread(messaging.state, entry)}
+    >
+      <CommentsIcon />
+      <strong>{repliesText(replies)}</strong>{' '}
+      {lastAt !== undefined && (
+        <span>
+          {dayKey(lastAt) === dayKey(nodeNow())
+            ? t`Last reply at ${{ time: formatTime(lastAt) }}`
+            : t`Last reply on ${{ date: formatDate(lastAt) }}`}
+        </span>
+      )}
+    </button>
+  )
+}
