@@ -2,9 +2,9 @@
 
 import { QueryClientProvider } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { useIsDark } from '../components/theme-toggle.tsx'
 import { ToastProvider } from '../components/toasts.tsx'
 import { TranslationProvider } from '../components/trans.tsx'
+import { useIsDark } from '../components/use-is-dark.ts'
 import { queryClient } from '../lib/api.ts'
 
 /** What every page stands in, signed in or not. */

@@ -2,11 +2,12 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content } from '@patternfly/react-core'
-import { useEffect, useState } from 'react'
-import { ActionDialog } from './action-dialog.tsx'
+import { lazy, useEffect, useState } from 'react'
+import { OnDemand } from './on-demand.tsx'
 import { askBeforeLeavingBy, confirmLeave, hasUnsavedChanges } from './unsaved-changes.ts'
 import { useOnTop } from './use-on-top.ts'
+
+const ActionDialog = lazy(async () => ({ default: (await import('./action-dialog.tsx')).ActionDialog }))
 
 /** Holds back clicks on links to other pages, and repeats a click once it is confirmed. */
 function interceptLinks(signal: AbortSignal): void {
@@ -64,31 +65,33 @@ export function LeaveDialog() {
   }, [asked])
   if (asked === null) return null
   return (
-    <ActionDialog
-      isQuestion
-      isDanger
-      title={t`Discard unsaved changes?`}
-      confirm={t`Discard and leave`}
-      isPending={false}
-      error={null}
-      onSubmit={(event) => {
-        event.preventDefault()
-        setAsked(null)
-        asked.leave()
-      }}
-      onClose={() => setAsked(null)}
-    >
-      <Warning />
-    </ActionDialog>
+    <OnDemand onFailure={() => setAsked(null)}>
+      <ActionDialog
+        isQuestion
+        isDanger
+        title={t`Discard unsaved changes?`}
+        confirm={t`Discard and leave`}
+        isPending={false}
+        error={null}
+        onSubmit={(event) => {
+          event.preventDefault()
+          setAsked(null)
+          asked.leave()
+        }}
+        onClose={() => setAsked(null)}
+      >
+        <Warning />
+      </ActionDialog>
+    </OnDemand>
   )
 }
 
 function Warning() {
   return (
     <div ref={useOnTop()}>
-      <Content component="p">
+      <p>
         <Trans>Your unsaved changes on this page will be lost.</Trans>
-      </Content>
+      </p>
     </div>
   )
 }

@@ -6,7 +6,7 @@ import { DesktopIcon } from '@patternfly/react-icons/dist/esm/icons/desktop-icon
 import { MoonIcon } from '@patternfly/react-icons/dist/esm/icons/moon-icon'
 import { SunIcon } from '@patternfly/react-icons/dist/esm/icons/sun-icon'
 import { useSyncExternalStore } from 'react'
-import { currentTheme, isDark, setTheme, subscribeTheme, type Theme } from '../lib/theme.ts'
+import { currentTheme, setTheme, subscribeTheme, type Theme } from '../lib/theme.ts'
 
 const choices: { theme: Theme; label: string; icon: typeof SunIcon }[] = [
   { theme: 'light', label: t`Light theme`, icon: SunIcon },
@@ -29,9 +29,4 @@ export function ThemeToggle() {
       ))}
     </ToggleGroup>
   )
-}
-
-/** Whether the page is painted dark right now; for what is drawn on a canvas, which no style sheet reaches. */
-export function useIsDark(): boolean {
-  return useSyncExternalStore(subscribeTheme, isDark, () => false)
 }

@@ -6,14 +6,16 @@ import { Banner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import Link from 'next/link'
 import { usePathname } from 'next/navigation'
-import { useSyncExternalStore } from 'react'
+import { lazy, useSyncExternalStore } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { OtherNodesLinks } from '../../components/other-nodes-links.tsx'
 import { trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { reachability, subscribeReachability } from '../../lib/reachability.ts'
 import { readOnlyReason, subscribeReadOnly } from '../../lib/read-only.ts'
 import { useAllowed } from '../session/use-session.ts'
-import { CopyDecision } from './copy-decision.tsx'
+
+const CopyDecision = lazy(async () => ({ default: (await import('./copy-decision.tsx')).CopyDecision }))
 
 /** How soon a page without news of its own says that the quorum is lost, or is back. */
 const clusterMs = 5_000
@@ -52,9 +54,13 @@ export function QuorumBanner() {
                 <strong>Read-only:</strong> {reason}
               </Trans>
             </span>
-            <CopyDecision />
+            {may('copies.keep') && (
+              <OnDemand>
+                <CopyDecision />
+              </OnDemand>
+            )}
             {mayAsk && !isThere && (
-              <Link href={paths.cluster()}>
+              <Link prefetch={false} href={paths.cluster()}>
                 <Trans>View cluster</Trans>
               </Link>
             )}

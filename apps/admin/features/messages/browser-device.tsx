@@ -15,9 +15,7 @@ import {
   ModalHeader,
   Spinner,
 } from '@patternfly/react-core'
-import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { useMutation } from '@tanstack/react-query'
-import { useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
 import { CopyableText } from '../../components/copyable-text.tsx'
 import { Dialog } from '../../components/dialog.tsx'
@@ -35,31 +33,7 @@ import { browserKeyOptions } from '../../lib/call-proof.ts'
 import { paths } from '../../lib/paths.ts'
 import { ApprovalCode } from '../devices/approval-code.tsx'
 import { browserName, platformName } from './browser-name.ts'
-import css from './messages.module.css'
 import { useBrowserDevice } from './use-browser-device.ts'
-import { useLive } from './use-messaging.tsx'
-
-/** Whether this browser is one of the person's devices, with the way to make it one. */
-export function BrowserDeviceButton() {
-  const [isOpen, setIsOpen] = useState(false)
-  const { device, isLoaded } = useBrowserDevice()
-  // Members cannot read the device policy, but the node rejects the connection when it requires enrolment.
-  const isRequired = useLive((state) => state.link.reason?.code === 'device-required')
-  return (
-    <div className={css.device}>
-      <Button variant="link" isInline icon={<LaptopIcon />} onClick={() => setIsOpen(true)}>
-        <Trans>This browser</Trans>
-      </Button>
-      {isLoaded && device && <StatusLabel status={device.status} />}
-      {isLoaded && !device && isRequired && (
-        <span className={css.subtle}>
-          <Trans>not enrolled</Trans>
-        </span>
-      )}
-      {isOpen && <BrowserDeviceDialog onClose={() => setIsOpen(false)} />}
-    </div>
-  )
-}
 
 export function BrowserDeviceDialog({ onClose }: { onClose: () => void }) {
   const { key, mine, device, isLoaded } = useBrowserDevice()

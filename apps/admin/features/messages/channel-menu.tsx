@@ -12,8 +12,5 @@ interface ChannelMenuProps {
 
 /** The items of the channel menu in the conversation header, in their order. Each renders a `MenuItem` or nothing. */
 export function ChannelMenuItems(props: ChannelMenuProps) {
-  return (
-    // biome-ignore lint/complexity/noUselessFragments: a list
-    <>{props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}</>
-  )
+  return <>{props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}</>
 }

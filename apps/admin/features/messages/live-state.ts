@@ -8,7 +8,8 @@ import type { ChannelState, Entry, HomeLine, PresenceState, ServerFrame } from '
 import { limits } from '@holdfast/api/contract/limits'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
 import { isChange } from '@holdfast/api/contract/protocol'
-import { type Conversation, receive } from './conversation.ts'
+import { type Conversation, reachesHead, receive } from './conversation.ts'
+import { mergeLast, withLast } from './last-message.ts'
 import { discard, keep, type Sends, settle } from './sends.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
@@ -101,7 +102,12 @@ function newest(known: ChannelState | undefined, told: ChannelState): ChannelSta
   const read = Math.max(known.read, told.read)
   const isAhead = known.head > told.head || (known.head === told.head && known.read > told.read)
   const left = head - Math.max(read, told.floor - 1)
-  return { ...told, head, read, unread: Math.max(0, Math.min(isAhead ? known.unread : told.unread, left)) }
+  return {
+    ...mergeLast(known, told),
+    head,
+    read,
+    unread: Math.max(0, Math.min(isAhead ? known.unread : told.unread, left)),
+  }
 }
 
 /** The last entry that needs no reading: read, or no longer there to be read. */
@@ -158,7 +164,7 @@ function withEntry(channel: ChannelState, entry: Entry, me: string | undefined):
   const read = readsItself(channel, entry, me) ? Math.max(channel.read, entry.seq) : channel.read
   // What the node has named as its newest it has counted.
   const isUnread = entry.seq > Math.max(channel.head, read) && isMessageOfOthers(entry, me)
-  return { ...channel, head, read, unread: isUnread ? channel.unread + 1 : channel.unread }
+  return { ...withLast(channel, [entry]), head, read, unread: isUnread ? channel.unread + 1 : channel.unread }
 }
 
 export const onHome = (state: LiveState, home: HomeLine | null): LiveState => ({ ...state, home })
@@ -287,7 +293,13 @@ export function expireTyping(state: LiveState, now: number): LiveState {
 }
 
 export function setConversation(state: LiveState, channel: string, conversation: Conversation): LiveState {
-  return { ...state, conversations: withKey(state.conversations, channel, conversation) }
+  const known = state.channels.get(channel)
+  // A channel that the user joined after `ready` has no last message yet.
+  const channels =
+    known === undefined || known.last !== undefined || !reachesHead(conversation)
+      ? state.channels
+      : withKey(state.channels, channel, withLast(known, conversation.entries))
+  return { ...state, channels, conversations: withKey(state.conversations, channel, conversation) }
 }
 
 export function dropConversation(state: LiveState, channel: string): LiveState {

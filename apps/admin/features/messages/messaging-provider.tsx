@@ -62,6 +62,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const client = new Client({
       urls: [window.location.origin],
       begin: 'now',
+      previews: true,
       program: `holdfast-browser/${packageJson.version}`,
       backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),

@@ -1,6 +1,8 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
-import { type ComponentType, Suspense } from 'react'
+import type { ComponentType } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
+import { closePanel } from './ui/panel-address.ts'
 
 /** The side panels by their name in `?panel=NAME`. Each is `lazy`, renders a `SidePanel`, and gets the open channel. */
 const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }>> = {
@@ -11,5 +13,9 @@ export const isPanel = (name: string | null): name is string => name !== null &&
 
 export function Panel({ name, channel }: { name: string; channel: ChannelState | undefined }) {
   const Content = panels[name]
-  return <Suspense key={name}>{Content && <Content channel={channel} />}</Suspense>
+  return (
+    <OnDemand key={name} onFailure={closePanel}>
+      {Content && <Content channel={channel} />}
+    </OnDemand>
+  )
 }

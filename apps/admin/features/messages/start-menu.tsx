@@ -1,194 +1,57 @@
 'use client'
-import type { ChannelView } from '@holdfast/api/contract/channels'
-import { limits } from '@holdfast/api/contract/limits'
-import { plural, t } from '@lingui/core/macro'
+import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Button,
-  Content,
-  Dropdown,
-  DropdownItem,
-  DropdownList,
-  MenuToggle,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-} from '@patternfly/react-core'
+import { Button } from '@patternfly/react-core'
+import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { PlusIcon } from '@patternfly/react-icons/dist/esm/icons/plus-icon'
-import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
-import * as z from 'zod'
-import { BusyButton } from '../../components/busy-button.tsx'
-import { type Column, DataTable } from '../../components/data-table.tsx'
-import { Dialog } from '../../components/dialog.tsx'
-import { FailureAlert } from '../../components/failure-alert.tsx'
-import { FormDialog } from '../../components/forms/form-dialog.tsx'
-import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
-import { api, queryClient, trpc } from '../../lib/api.ts'
-import { nobody, PeopleField, pickedPeople } from '../people/people-field.tsx'
-import { useSession } from '../session/use-session.ts'
+import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
+import { lazy } from 'react'
+import { showDialog } from './ui/dialogs.tsx'
+import { IconButton } from './ui/icon-button.tsx'
+import { Menu, MenuItem } from './ui/menu.tsx'
+
+const DirectDialog = lazy(async () => ({ default: (await import('./start-dialogs.tsx')).DirectDialog }))
+const JoinDialog = lazy(async () => ({ default: (await import('./start-dialogs.tsx')).JoinDialog }))
 
 interface StartProps {
   onOpen: (channel: string) => void
 }
 
-/** Ways to begin: write to somebody, or join what is open. */
-function useStart(onOpen: (channel: string) => void) {
-  const [shown, setShown] = useState<'direct' | 'join' | null>(null)
-  const close = () => setShown(null)
-  const done = (channel: string) => {
-    close()
-    onOpen(channel)
-  }
-  const dialog =
-    shown === 'direct' ? (
-      <DirectDialog onOpen={done} onClose={close} />
-    ) : shown === 'join' ? (
-      <JoinDialog onOpen={done} onClose={close} />
-    ) : null
-  return { dialog, write: () => setShown('direct'), join: () => setShown('join') }
-}
+const show = (Dialog: typeof JoinDialog, onOpen: StartProps['onOpen']) => () =>
+  showDialog((close) => (
+    <Dialog
+      onClose={close}
+      onOpen={(channel) => {
+        close()
+        onOpen(channel)
+      }}
+    />
+  ))
 
 /** For somebody who has no channel yet. */
 export function StartButtons({ onOpen }: StartProps) {
-  const { dialog, write, join } = useStart(onOpen)
   return (
     <>
-      <Button onClick={join}>
+      <Button onClick={show(JoinDialog, onOpen)}>
         <Trans>Join an open channel</Trans>
       </Button>
-      <Button variant="secondary" onClick={write}>
+      <Button variant="secondary" onClick={show(DirectDialog, onOpen)}>
         <Trans>Send a direct message</Trans>
       </Button>
-      {dialog}
     </>
   )
 }
 
 export function StartMenu({ onOpen }: StartProps) {
-  const [isOpen, setIsOpen] = useState(false)
-  const { dialog, write, join } = useStart(onOpen)
+  const label = t`New conversation`
   return (
-    <>
-      <Dropdown
-        isOpen={isOpen}
-        onOpenChange={setIsOpen}
-        onSelect={() => setIsOpen(false)}
-        popperProps={{ position: 'right' }}
-        toggle={(ref) => (
-          <MenuToggle
-            ref={ref}
-            variant="plain"
-            isExpanded={isOpen}
-            aria-label={t`New conversation`}
-            icon={<PlusIcon />}
-            onClick={() => setIsOpen(!isOpen)}
-          />
-        )}
-      >
-        <DropdownList>
-          <DropdownItem onClick={write}>
-            <Trans>Send a direct message…</Trans>
-          </DropdownItem>
-          <DropdownItem onClick={join}>
-            <Trans>Join an open channel…</Trans>
-          </DropdownItem>
-        </DropdownList>
-      </Dropdown>
-      {dialog}
-    </>
-  )
-}
-
-const directSchema = z.object({ person: pickedPeople.pipe(z.array(z.string()).min(1)) })
-
-function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
-  const { personId } = useSession()
-  const form = useSchemaForm({
-    schema: directSchema,
-    values: { person: nobody },
-    send: async ({ person: [person = ''] }) => {
-      const channel = await api.channels.direct.mutate({ person })
-      onOpen(channel.id)
-    },
-  })
-  return (
-    <FormDialog form={form} title={t`Send a direct message`} confirm={t`Open`} onClose={onClose}>
-      <PeopleField field={form.field('person')} label={t`Person`} isSingle without={[{ id: personId }]} />
-    </FormDialog>
-  )
-}
-
-const openColumns: Column<ChannelView>[] = [
-  { key: 'title', title: t`Channel`, cell: (row) => <span dir="auto">{row.title}</span>, width: 40 },
-  { key: 'topic', title: t`Topic`, cell: (row) => <span dir="auto">{row.topic}</span>, modifier: 'truncate' },
-  {
-    key: 'members',
-    title: t`Members`,
-    cell: (row) => plural(row.memberCount, { one: '# member', other: '# members' }),
-    modifier: 'nowrap',
-  },
-]
-
-function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
-  const list = useQuery(
-    trpc.channels.list.queryOptions({ limit: limits.listRows }, { placeholderData: keepPreviousData }),
-  )
-  const join = useMutation(
-    trpc.channels.join.mutationOptions({
-      onSuccess: async (channel) => {
-        onOpen(channel.id)
-        await queryClient.invalidateQueries(trpc.channels.pathFilter())
-      },
-    }),
-  )
-  const rows = list.data?.rows.filter((row) => row.kind === 'open' && !row.joined && !row.archived)
-  return (
-    <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="join-title">
-      <ModalHeader title={t`Join an open channel`} labelId="join-title" />
-      <ModalBody>
-        <Content component="p">
-          <Trans>Anyone can join these channels and read their earlier messages.</Trans>
-        </Content>
-        <FailureAlert error={join.error} />
-        <DataTable
-          label={t`Open channels`}
-          columns={[
-            ...openColumns,
-            {
-              key: 'join',
-              title: t`Join`,
-              isTitleHidden: true,
-              modifier: 'fitContent',
-              cell: (row) => (
-                <BusyButton
-                  size="sm"
-                  variant="secondary"
-                  aria-label={t`Join ${{ channel: row.title }}`}
-                  isDisabled={join.isPending}
-                  isBusy={join.isPending && join.variables.id === row.id}
-                  onClick={() => join.mutate({ id: row.id })}
-                >
-                  <Trans>Join</Trans>
-                </BusyButton>
-              ),
-            },
-          ]}
-          rows={rows}
-          rowKey={(row) => row.id}
-          error={list.error}
-          onRetry={() => void list.refetch()}
-          empty={{
-            title: t`No open channels to join`,
-            body: t`You have joined every open channel. Owners, security officers and operators can create more under Channels.`,
-          }}
-        />
-      </ModalBody>
-      <ModalFooter>
-        <Button variant="link" onClick={onClose}>
-          <Trans>Close</Trans>
-        </Button>
-      </ModalFooter>
-    </Dialog>
+    <Menu label={label} trigger={(button) => <IconButton label={label} icon={<PlusIcon />} {...button} />}>
+      <MenuItem icon={<UserIcon />} onSelect={show(DirectDialog, onOpen)}>
+        <Trans>Send a direct message…</Trans>
+      </MenuItem>
+      <MenuItem icon={<HashtagIcon />} onSelect={show(JoinDialog, onOpen)}>
+        <Trans>Join an open channel…</Trans>
+      </MenuItem>
+    </Menu>
   )
 }

@@ -27,7 +27,7 @@ export function NewCaBanner() {
                 certificate warning.
               </Trans>
             </span>
-            <Link href={paths.trust(data.code)}>
+            <Link prefetch={false} href={paths.trust(data.code)}>
               <Trans>Show instructions</Trans>
             </Link>
           </span>

@@ -86,7 +86,9 @@ export class SessionFrames {
         },
         session: caller.sessionId,
         device: caller.deviceId,
-        channels: takesPart(person.role) ? this.o.channelViews.all(person, frame.branch) : [],
+        channels: takesPart(person.role)
+          ? this.o.channelViews[frame.previews ? 'allWithLast' : 'all'](person, frame.branch)
+          : [],
         at: clock.now(),
         quorum: gateway.readOnly === null,
         branch: connection.branch,

@@ -28,6 +28,8 @@ export interface Credentials {
   deviceKey?: DeviceKey
   /** Name and version of the program, for the node's log. */
   program?: string
+  /** Asks for each channel's last message (`ChannelState.last`). */
+  previews?: boolean
   openSocket?: OpenSocket
 }
 
@@ -166,6 +168,7 @@ export class Attempt {
     const token = typeof source === 'function' ? await source(this.#o.url) : source
     if (token !== undefined) frame.token = token
     if (program !== undefined) frame.client = program
+    if (this.#o.credentials.previews) frame.previews = true
     const branch = this.#o.branch()
     if (branch !== null) frame.branch = branch
     if (deviceKey) {

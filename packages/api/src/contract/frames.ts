@@ -32,6 +32,8 @@ export const clientFrames = {
     client: lineSchema(limits.displayNameLength).optional(),
     /** Branch of the places that the client has. */
     branch: z.string().max(limits.branchLength).optional(),
+    /** Asks for `last` in the channels of `ready`. */
+    previews: z.boolean().optional(),
     /** No write is to be stored before an earlier one that was refused for now. */
     ordered: z.boolean().optional(),
     kinds: kindsSchema.optional(),
@@ -130,6 +132,15 @@ export interface Entry extends Summaries {
   data?: MessageData
 }
 
+export interface LastMessage {
+  seq: number
+  /** Person id of the sender. */
+  from: string
+  at: number
+  /** Its beginning, on one line; empty if it was deleted. */
+  text: string
+}
+
 export interface ChannelState extends ChannelFacts {
   /** The person's own marks. */
   delivered: number
@@ -146,6 +157,8 @@ export interface ChannelState extends ChannelFacts {
   preferences?: ChannelPreferences
   /** Only in a `ready` on another branch than the client's: newest sequence that both have with the same entry. */
   shared?: number
+  /** Only in `ready`, if `auth` asked for `previews`: the newest message that this person may read. */
+  last?: LastMessage
   /** direct: the other person. */
   peer?: { id: string; name: string; displayName: string }
   /** direct: opened at this edge node during an outage, and not yet created at the core. */

@@ -23,6 +23,9 @@ export const limits = {
   syncChannels: 1000,
   /** Unread messages counted in one channel; so many stands for so many or more. */
   unreadMessages: 100,
+  /** Characters of a channel's last message in `ready`, and the channels that get one. */
+  previewCharacters: 100,
+  previewChannels: 100,
   /** Newest entries of a channel that are searched for unread urgent messages. */
   urgentScanEntries: 50_000,
   /** A tRPC request body. */

@@ -1,6 +1,7 @@
 'use client'
 /** The chat's one open dialog. It outlives the menu item that opened it. */
-import { Fragment, type ReactNode, Suspense, useEffect, useSyncExternalStore } from 'react'
+import { type ReactNode, useEffect, useSyncExternalStore } from 'react'
+import { OnDemand } from '../../../components/on-demand.tsx'
 
 let shown: ReactNode = null
 let count = 0
@@ -22,7 +23,7 @@ export function showDialog(render: (close: () => void) => ReactNode): void {
   const close = () => {
     if (key === count) set(null)
   }
-  set(<Fragment key={key}>{render(close)}</Fragment>)
+  set(<OnDemand key={key}>{render(close)}</OnDemand>)
 }
 
 export function DialogHost() {
@@ -32,5 +33,5 @@ export function DialogHost() {
     () => null,
   )
   useEffect(() => () => set(null), [])
-  return <Suspense>{dialog}</Suspense>
+  return dialog
 }

@@ -10,6 +10,7 @@ import { peerIdOf } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
+import { LastMessages } from './last-messages.ts'
 
 interface MarkRow {
   channelNo: number
@@ -40,12 +41,14 @@ export class ChannelViews {
   private readonly ofChannel: Database.Statement
   private readonly groups: Database.Statement
   private readonly newer: Database.Statement
+  private readonly lastMessages: LastMessages
   private readonly pins: Database.Statement
   private readonly preferences: Database.Statement<[string, string], { value: string }>
 
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
     this.db = db
+    this.lastMessages = new LastMessages(db)
     this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')
     this.ofChannel = db.prepare(
       'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
@@ -78,6 +81,15 @@ export class ChannelViews {
       ...this.state(channel, person, { mark: marks.get(channel.no), scan }),
       ...(shared !== null && { shared: shared(channel.no) }),
     }))
+  }
+
+  /** As `all`, with each channel's last message. */
+  allWithLast(person: PersonRecord, branch?: string): ChannelState[] {
+    const found = this.lastMessages.of([...this.directory.channelsOf(person.no)], person.no)
+    return this.all(person, branch).map((state) => {
+      const last = found.get(state.id)
+      return last === undefined ? state : { ...state, last }
+    })
   }
 
   one(channelId: string, personNo: number): ChannelState | null {

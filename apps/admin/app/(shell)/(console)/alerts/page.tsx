@@ -1,0 +1,9 @@
+import { t } from '@lingui/core/macro'
+import type { Metadata } from 'next'
+import { AlertsPage } from '../../../../features/alerts/alerts-page.tsx'
+
+export const metadata: Metadata = { title: t`Alerts` }
+
+export default function Page() {
+  return <AlertsPage />
+}

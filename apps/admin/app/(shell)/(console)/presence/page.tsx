@@ -1,0 +1,9 @@
+import { t } from '@lingui/core/macro'
+import type { Metadata } from 'next'
+import { PresencePage } from '../../../../features/presence/presence-page.tsx'
+
+export const metadata: Metadata = { title: t`Presence` }
+
+export default function Page() {
+  return <PresencePage />
+}

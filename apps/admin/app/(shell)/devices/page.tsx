@@ -1,9 +1,0 @@
-import { t } from '@lingui/core/macro'
-import type { Metadata } from 'next'
-import { DevicesPage } from '../../../features/devices/devices-page.tsx'
-
-export const metadata: Metadata = { title: t`Devices` }
-
-export default function Page() {
-  return <DevicesPage />
-}

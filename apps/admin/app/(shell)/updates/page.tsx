@@ -1,9 +1,0 @@
-import { t } from '@lingui/core/macro'
-import type { Metadata } from 'next'
-import { UpdatesPage } from '../../../features/settings/updates-page.tsx'
-
-export const metadata: Metadata = { title: t`Updates` }
-
-export default function Page() {
-  return <UpdatesPage />
-}

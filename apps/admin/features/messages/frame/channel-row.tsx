@@ -1,0 +1,84 @@
+'use client'
+import type { ChannelState, LastMessage } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
+import { memo, useId } from 'react'
+import { nodeNow } from '../../../lib/clock.ts'
+import { AuthorDisc } from '../author.tsx'
+import { ChannelMark, channelTitle } from '../channel-looks.tsx'
+import { unreadText } from '../live-state.ts'
+import { UrgentMark } from '../urgent/urgent-mark.tsx'
+import { useUrgentCount } from '../urgent/use-urgent.ts'
+import { useAuthorOf } from '../use-authors.tsx'
+import { useLive } from '../use-messaging.tsx'
+import { rowTime } from './row-time.ts'
+import css from './sidebar.module.css'
+
+interface ChannelRowProps {
+  channel: ChannelState
+  isUnread: boolean
+  isOpen: boolean
+  onOpen: (id: string) => void
+}
+
+export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, onOpen }: ChannelRowProps) {
+  const { id, peer, last } = channel
+  const presence = useLive((state) => state.presence.get(peer?.id ?? '')?.state ?? 'offline')
+  const hasUrgent = useUrgentCount((other) => other === id) > 0
+  const previewId = useId()
+  const unread = unreadText(channel.unread)
+  const title = channelTitle(channel)
+  return (
+    <li>
+      <button
+        type="button"
+        className={css.row}
+        aria-current={isOpen}
+        aria-describedby={last && previewId}
+        data-unread={isUnread}
+        data-channel={id}
+        onClick={() => onOpen(id)}
+      >
+        <span className={css.mark} data-person={peer !== undefined}>
+          {peer && <AuthorDisc author={peer} />}
+          <ChannelMark channel={channel} presence={presence} />
+        </span>
+        <span className={css.name} title={title}>
+          <bdi>{title}</bdi>
+        </span>
+        {last && (
+          <>
+            <span className={css.time} aria-hidden="true">
+              {rowTime(last.at, nodeNow())}
+            </span>
+            <Preview id={previewId} last={last} peerId={peer?.id} />
+          </>
+        )}
+        <span className={css.badges}>
+          {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
+          {unread !== null && (
+            <span className={css.count}>
+              {unread}
+              <span className="pf-v6-screen-reader">
+                {' '}
+                {plural(channel.unread, { one: 'unread message', other: 'unread messages' })}
+              </span>
+            </span>
+          )}
+        </span>
+      </button>
+    </li>
+  )
+})
+
+/** The text is generated content, so that the browser's search finds a message once: in the conversation. */
+function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
+  const me = useLive((state) => state.me?.id)
+  const author = useAuthorOf()(last.from)
+  const sender = last.from === me ? t`You` : last.from === peerId ? undefined : author.displayName
+  return (
+    <span id={id} className={css.preview} aria-hidden="true">
+      {sender !== undefined && <span className={css.sender} data-text={sender} />}
+      <span data-text={last.text === '' ? t`Message deleted` : last.text} />
+    </span>
+  )
+}

@@ -1,0 +1,61 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
+import { useRouter } from 'next/navigation'
+import { paths } from '../../../lib/paths.ts'
+import { useFacilityName } from '../../session/use-facility-name.ts'
+import { useAllowed } from '../../session/use-session.ts'
+import { ChannelList } from '../channel-list.tsx'
+import { SidebarLinks } from '../sidebar-links.tsx'
+import { StartMenu } from '../start-menu.tsx'
+import { SidebarLink } from '../ui/sidebar-link.tsx'
+import { NoticesButton } from '../unread-signs.tsx'
+import { useLive } from '../use-messaging.tsx'
+import css from './sidebar.module.css'
+import { SidebarFooter } from './sidebar-footer.tsx'
+import { SidebarSearch } from './sidebar-search.tsx'
+
+interface SidebarProps {
+  className: string | undefined
+  selectedId: string | null
+  onOpen: (channel: string) => void
+  /** Opens a channel with the focus in its composer. */
+  onEnter: (channel: string) => void
+}
+
+export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps) {
+  const router = useRouter()
+  const may = useAllowed()
+  const facility = useFacilityName() ?? 'Holdfast'
+  const hasNoChannel = useLive((state) => state.me !== null && state.channels.size === 0)
+  return (
+    <div className={`${css.sidebar} ${className}`}>
+      <header className={css.top}>
+        <strong title={facility}>
+          <bdi>{facility}</bdi>
+        </strong>
+        <NoticesButton />
+        <StartMenu onOpen={onOpen} />
+      </header>
+      <div className={css.search}>
+        <SidebarSearch onEnter={onEnter} />
+      </div>
+      <nav className={css.list} aria-label={t`Channels`}>
+        <SidebarLinks />
+        {may('presence.list') && (
+          <SidebarLink icon={<UserCheckIcon />} onClick={() => router.push(paths.presence())}>
+            {t`Presence`}
+          </SidebarLink>
+        )}
+        <ChannelList selectedId={selectedId} onOpen={onOpen} />
+        {hasNoChannel && (
+          <p className={css.hint}>
+            <Trans>Select + above to send a direct message or join an open channel.</Trans>
+          </p>
+        )}
+      </nav>
+      <SidebarFooter />
+    </div>
+  )
+}

@@ -1,0 +1,121 @@
+'use client'
+import type { SetAsideView } from '@holdfast/api/contract/messages'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  Button,
+  DataList,
+  DataListCell,
+  DataListCheck,
+  DataListItem,
+  DataListItemCells,
+  DataListItemRow,
+  Modal,
+  ModalBody,
+  ModalFooter,
+  ModalHeader,
+} from '@patternfly/react-core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { BusyButton } from '../../components/busy-button.tsx'
+import { useOverlay } from '../../components/overlays.ts'
+import { useToasts } from '../../components/toasts.tsx'
+import { trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
+import { formatDateTime } from '../../lib/format.ts'
+import css from './messages.module.css'
+
+const lostReason = t`A node accepted this message, but the facility continued without that node.`
+
+export function SetAsideDialog({
+  messages,
+  onClose,
+}: {
+  messages: readonly SetAsideView[]
+  onClose: () => void
+}) {
+  const toasts = useToasts()
+  const queries = useQueryClient()
+  const [left, setLeft] = useState<ReadonlySet<string>>(new Set())
+  const chosen = messages.filter(({ id }) => !left.has(id)).map(({ id }) => id)
+  const settle = useMutation(
+    trpc.messages.settle.mutationOptions({
+      onSuccess: async ({ refused }, { post }) => {
+        for (const { reason } of refused)
+          toasts.failure({ code: 'conflict', title: t`Not posted again`, text: reason, retryAfterMs: null })
+        const done = chosen.length - refused.length
+        if (done > 0)
+          toasts.success(
+            post
+              ? plural(done, { one: '# message posted again', other: '# messages posted again' })
+              : plural(done, { one: '# message discarded', other: '# messages discarded' }),
+          )
+        await queries.invalidateQueries({ queryKey: trpc.messages.setAside.queryKey() })
+        if (done === messages.length) onClose()
+      },
+      onError: (error) => toasts.failure(failureOf(error)),
+    }),
+  )
+  const toggle = (id: string) =>
+    setLeft((before) => {
+      const next = new Set(before)
+      if (!next.delete(id)) next.add(id)
+      return next
+    })
+  const decide = (post: boolean) => settle.mutate({ ids: chosen, post })
+  useOverlay(true, onClose)
+  return (
+    <Modal isOpen variant="medium" onClose={onClose} aria-labelledby="set-aside-title">
+      <ModalHeader
+        title={t`Undelivered messages`}
+        labelId="set-aside-title"
+        description={t`No one else can see these messages until you post them again.`}
+      />
+      <ModalBody>
+        <DataList aria-label={t`Undelivered messages`} isCompact>
+          {messages.map((message) => (
+            <DataListItem key={message.id} aria-labelledby={`aside-${message.id}`}>
+              <DataListItemRow>
+                <DataListCheck
+                  aria-labelledby={`aside-${message.id}`}
+                  isChecked={!left.has(message.id)}
+                  onChange={() => toggle(message.id)}
+                />
+                <DataListItemCells
+                  dataListCells={[
+                    <DataListCell key="text">
+                      <div id={`aside-${message.id}`} className={css.asideText}>
+                        {message.body}
+                      </div>
+                      <small>
+                        {message.channelTitle ?? t`A channel that you are not in`} ·{' '}
+                        {formatDateTime(message.at)} · {message.node}
+                      </small>
+                      <div>{message.reason ?? lostReason}</div>
+                    </DataListCell>,
+                  ]}
+                />
+              </DataListItemRow>
+            </DataListItem>
+          ))}
+        </DataList>
+      </ModalBody>
+      <ModalFooter>
+        <BusyButton isDisabled={chosen.length === 0} isBusy={settle.isPending} onClick={() => decide(true)}>
+          <Trans>Post again</Trans>
+        </BusyButton>
+        <Button
+          variant="secondary"
+          isDanger
+          isDisabled={chosen.length === 0 || settle.isPending}
+          onClick={() => decide(false)}
+        >
+          <Trans>Discard</Trans>
+        </Button>
+        <Button variant="link" onClick={onClose}>
+          <Trans>Decide later</Trans>
+        </Button>
+      </ModalFooter>
+    </Modal>
+  )
+}

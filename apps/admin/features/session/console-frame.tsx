@@ -1,0 +1,165 @@
+'use client'
+
+import { allowed, type Role, roleTitles } from '@holdfast/api/contract/policy'
+import { ph, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import {
+  Bullseye,
+  EmptyState,
+  EmptyStateBody,
+  NotificationBadge,
+  PageSection,
+  Spinner,
+  Tooltip,
+} from '@patternfly/react-core'
+import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
+import { usePathname, useRouter } from 'next/navigation'
+import { lazy, type ReactNode, Suspense, useEffect } from 'react'
+import { AppShell } from '../../components/app-shell.tsx'
+import { MemberShell } from '../../components/member-shell.tsx'
+import { confirmLeave } from '../../components/unsaved-changes.ts'
+import { UserMenu } from '../../components/user-menu.tsx'
+import { paths } from '../../lib/paths.ts'
+import { UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
+import { InboxDrawer } from '../notices/inbox-drawer.tsx'
+import { useInbox } from '../notices/use-inbox.ts'
+import { Banners } from './banners.tsx'
+import { actionOfPage, homeOf, navigationFor } from './navigation.ts'
+import { useFacilityName } from './use-facility-name.ts'
+import { useNodeName } from './use-node-name.ts'
+import { useAllowed, useSession } from './use-session.ts'
+import { useSignOut } from './use-sign-out.ts'
+
+const DeviceGate = lazy(async () => ({ default: (await import('./device-gate.tsx')).DeviceGate }))
+const FactorGate = lazy(async () => ({
+  default: (await import('../factors/factor-gate.tsx')).FactorGate,
+}))
+
+/** The frame of every page but the chat: with the navigation for staff, and without it for members. */
+export function ConsoleFrame({ children }: { children?: ReactNode }) {
+  const router = useRouter()
+  const pathname = usePathname()
+  const signOut = useSignOut()
+  const inbox = useInbox()
+  const { role, accountRole, displayName, name, deviceMissing, factorDue } = useSession()
+  const page = pathname === '/' ? '/' : pathname.replace(/\/$/, '')
+  const parts = {
+    place: <Place />,
+    banner: <Banners />,
+    notices: {
+      badge: (
+        <NotificationBadge
+          variant={inbox.isSevere ? 'attention' : inbox.count > 0 ? 'unread' : 'read'}
+          count={inbox.count}
+          isExpanded={inbox.isOpen}
+          aria-label={inbox.label}
+          onClick={inbox.toggle}
+        />
+      ),
+      drawer: inbox.isOpen ? <InboxDrawer inbox={inbox} /> : null,
+    },
+    userMenu: (
+      <UserMenu
+        name={displayName}
+        detail={`${name} · ${roleTitles[role]}`}
+        onAccount={() => confirmLeave(() => router.push(paths.settings('account')))}
+        onSignOut={signOut}
+      />
+    ),
+  }
+  const content = (
+    <Suspense fallback={<PageLoading />}>
+      {deviceMissing ? (
+        <DeviceGate />
+      ) : factorDue?.isOver ? (
+        <FactorGate due={factorDue} />
+      ) : (
+        <PageGate page={page} role={role}>
+          {children}
+        </PageGate>
+      )}
+    </Suspense>
+  )
+  if ((accountRole ?? role) === 'member')
+    return (
+      <MemberShell {...parts} badge={<UnreadBadge />}>
+        {content}
+      </MemberShell>
+    )
+  return (
+    <AppShell
+      {...parts}
+      groups={navigationFor(role, accountRole).map((group) => ({
+        ...group,
+        entries: group.entries.map((entry) => ({
+          ...entry,
+          isActive: entry.path === page,
+          badge: entry.path === paths.messages() && <UnreadBadge />,
+        })),
+      }))}
+      homePath={homeOf(role)}
+      onNavigate={(path) => router.push(path)}
+      news={<UnreadButton />}
+    >
+      {content}
+    </AppShell>
+  )
+}
+
+/** Facility and node in the masthead. */
+function Place() {
+  const facility = useFacilityName()
+  const nodeName = useNodeName()
+  if (facility === undefined || nodeName === undefined) return null
+  const text = [facility, nodeName].filter(Boolean).join(' · ')
+  return (
+    <Tooltip content={text}>
+      <span className="hf-place-name">
+        <strong>{facility}</strong>
+        <span className="hf-subtle"> · {nodeName}</span>
+      </span>
+    </Tooltip>
+  )
+}
+
+function PageLoading() {
+  return (
+    <PageSection>
+      <Bullseye>
+        <Spinner aria-label={t`Loading`} />
+      </Bullseye>
+    </PageSection>
+  )
+}
+
+/** Shows a page only to roles that have it; the start page leads others to their own. The node decides anyway. */
+function PageGate({ page, role, children }: { page: string; role: Role; children: ReactNode }) {
+  const router = useRouter()
+  const may = useAllowed()
+  const { accountRole = role } = useSession()
+  const action = actionOfPage(page)
+  const isRefused = action !== null && !may(action)
+  const leadsHome = isRefused && page === paths.overview()
+  useEffect(() => {
+    if (leadsHome) router.replace(homeOf(role))
+  }, [leadsHome, role, router])
+  if (leadsHome) return <PageLoading />
+  if (isRefused)
+    return (
+      <PageSection>
+        <EmptyState headingLevel="h1" icon={LockIcon} titleText={t`You do not have access to this page`}>
+          <EmptyStateBody>
+            {allowed(action, accountRole) ? (
+              <Trans>This page is not available in a session that was opened during an outage.</Trans>
+            ) : (
+              <Trans>
+                Your role is {ph({ role: roleTitles[accountRole] })}. An owner or security officer can change
+                it.
+              </Trans>
+            )}
+          </EmptyStateBody>
+        </EmptyState>
+      </PageSection>
+    )
+  return children
+}
