@@ -164,6 +164,14 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'channel.archived': { title: t`Channel archived`, meaning: t`The channel is read-only.` },
   'channel.unarchived': { title: t`Channel unarchived`, meaning: t`Members can post in the channel again.` },
+  'channel.default-changed': {
+    title: t`Default channel changed`,
+    meaning: t`New people now join the channel, or no longer do. The details show how many current people were added.`,
+  },
+  'person.profile-cleared': {
+    title: t`Picture or status removed`,
+    meaning: t`An administrator removed the profile picture or the status of a person.`,
+  },
   'channel.joined': { title: t`Channel joined`, meaning: t`A user joined an open channel.` },
   'channel.left': { title: t`Channel left`, meaning: t`A user left a channel.` },
   'channel.members-added': {

@@ -39,6 +39,7 @@ export function SetupOwnerStep({ draft, onDraft, onKit, onCodeRefused }: OwnerSt
           owner,
           displayName,
           password,
+          everyoneChannel: true,
         })
         onKit({
           facility: made.facility,

@@ -48,13 +48,26 @@ export async function findGroup(api: Api, reference: string): Promise<GroupView>
   return found(group, `There is no group called ${reference}.`)
 }
 
-/** A channel the caller is in or may join; with `all`, any that their role sees. `@name` is the direct one. */
+/** The names in `@ann` or `@ann,@bo`. */
+export const directNames = (reference: string): string[] =>
+  reference
+    .split(',')
+    .map((name) => name.trim().replace(/^@/, ''))
+    .filter((name) => name !== '')
+
+/** The direct channel with `@ann` or `@ann,@bo`, which is created if there is none. */
+export const openDirect = (api: Api, reference: string): Promise<ChannelView> =>
+  reference.includes(',')
+    ? api.channels.directGroup.mutate({ people: directNames(reference) })
+    : api.channels.direct.mutate({ person: reference.slice(1) })
+
+/** A channel the caller is in or may join; with `all`, any that their role sees. `@name` and `@name,@name` are direct ones. */
 export async function findChannel(
   api: Api,
   reference: string,
   options: { all?: boolean } = {},
 ): Promise<ChannelView> {
-  if (reference.startsWith('@')) return api.channels.direct.mutate({ person: reference.slice(1) })
+  if (reference.startsWith('@')) return openDirect(api, reference)
   if (isId(reference)) return api.channels.get.query({ id: reference })
   const name = reference.replace(/^#/, '')
   const { list, listAll } = api.channels

@@ -6,6 +6,7 @@ import { besideStanding } from '../data/standing.ts'
 import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
+import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
@@ -49,6 +50,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     accessPart(shared),
     shared.use,
     presencePart(shared),
+    profilesPart(shared),
     has('auth') && signInPart(shared),
     has('auth') && new FactorDuties(shared),
     has('identity') && peoplePart(shared),

@@ -8,6 +8,7 @@ import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { linePart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
+import { profilesPart } from '../gateway/profiles-part.ts'
 import { CoreRequests } from '../http/proxy/core-requests.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
@@ -112,6 +113,7 @@ export async function edge(
     indexPart(core),
     core.disk,
     presencePart(shared),
+    profilesPart(shared),
     shared.marks,
     new NodeRestart(shared, service),
     accessPart(shared),

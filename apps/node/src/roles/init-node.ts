@@ -22,6 +22,8 @@ export interface InitOptions {
   admin: string
   adminPassword: string
   displayName?: string
+  /** Also creates the default channel `everyone`. */
+  everyoneChannel?: boolean | undefined
 }
 
 /**
@@ -65,6 +67,7 @@ export async function initNode(
       owner,
       displayName,
       password: options.adminPassword,
+      everyoneChannel: options.everyoneChannel,
     })
     return {
       nodeId: folder.identity.nodeId,

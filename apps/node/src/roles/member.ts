@@ -13,6 +13,7 @@ import type { Membership } from '../data/membership.ts'
 import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
+import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
@@ -120,6 +121,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new AuditLog(core, shared.standing),
     core.disk,
     presencePart(shared),
+    profilesPart(shared),
     shared.marks,
     accessPart(shared),
     localPart(core, coreCourier(core, edges)),

@@ -6,6 +6,7 @@ import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { holdsPart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
+import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
@@ -112,6 +113,7 @@ export function single({
     new AuditLog(core, shared.standing),
     core.disk,
     presencePart(shared),
+    profilesPart(shared),
     shared.marks,
     accessPart(shared),
     localPart(core, coreCourier(core, edges)),

@@ -24,6 +24,8 @@ const recordOf: Record<string, (row: Row) => string> = {
   node: (row) => `node ${row.id}`,
   edge: (row) => `edge ${row.id}`,
   former_edge: (row) => `former_edge ${row.id}`,
+  profile: (row) => `profile ${row.id}`,
+  picture: (row) => `picture ${row.id}`,
   set_aside: (row) => `set_aside ${row.personId} ${row.clientId}`,
   preference: (row) => `preference ${row.personId} ${row.channelId}`,
 }

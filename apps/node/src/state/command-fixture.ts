@@ -8,6 +8,7 @@ import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
 import type { ControlName } from './handlers.ts'
 import { owner } from './machine-fixture.ts'
+import { profilePayloads } from './profile-command-fixture.ts'
 import { tokenPayloads } from './token-command-fixture.ts'
 import {
   authority,
@@ -139,6 +140,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   }),
   'person.confirm': fc.record({ id: personId, updatedAt: fc.integer({ min: 1000, max: 1030 }) }),
   ...tokenPayloads,
+  ...profilePayloads,
   'group.create': fc.record({ id: groupId, name, description: line, members }),
   'group.update': fc.record({ id: groupId, name }, { requiredKeys: ['id'] }),
   'group.remove': byId(groupId),

@@ -50,6 +50,8 @@ export type RecordKind =
   | 'branch'
   | 'edge'
   | 'former_edge'
+  | 'profile'
+  | 'picture'
   /** A message that waits for its sender's decision; the id is theirs and the message's, with a blank between. */
   | 'set_aside'
   /** A user's preferences for a channel; the id is the user's and the channel's, with a space between. */

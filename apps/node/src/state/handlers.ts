@@ -7,6 +7,7 @@ import { caHandlers } from './apply/ca.ts'
 import { channelHandlers } from './apply/channels.ts'
 import { clusterHandlers } from './apply/cluster.ts'
 import { copyHandlers } from './apply/copies.ts'
+import { defaultChannelHandlers } from './apply/default-channels.ts'
 import { deviceHandlers } from './apply/devices.ts'
 import { edgeHandlers } from './apply/edges.ts'
 import { erasedNameHandlers } from './apply/erased-names.ts'
@@ -19,6 +20,7 @@ import { noticeHandlers } from './apply/notices.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
 import { preferenceHandlers } from './apply/preferences.ts'
+import { profileHandlers } from './apply/profiles.ts'
 import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
@@ -41,6 +43,8 @@ const table = {
   ...noticeHandlers,
   ...alertHandlers,
   ...channelHandlers,
+  ...defaultChannelHandlers,
+  ...profileHandlers,
   ...messageHandlers,
   ...preferenceHandlers,
   ...fileHandlers,

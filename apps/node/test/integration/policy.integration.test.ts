@@ -36,6 +36,7 @@ const subscriptions = procedures.filter(({ kind }) => kind === 'subscription')
 const files = {
   'backups.download': { path: '/backups/some.hfbackup', method: 'GET' },
   'files.download': { path: `/files/f_${'0'.repeat(20)}`, method: 'GET' },
+  'profiles.picture': { path: `/pictures/${'0'.repeat(32)}`, method: 'GET' },
   'files.upload': { path: `/files/uploads/f_${'0'.repeat(20)}`, method: 'HEAD' },
 }
 const frameTypes = Object.keys(clientFrames) as ClientFrameType[]

@@ -79,6 +79,8 @@ export interface ClientEvents {
   presence: PresenceState[]
   /** The preferences of the user's account. Those for a channel come with `channel`. */
   preferences: Extract<ServerFrame, { t: 'preferences' }>
+  /** A picture or status changed; only while presence is watched. */
+  profile: Extract<ServerFrame, { t: 'profile' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
   notice: Extract<ServerFrame, { t: 'notice' }>
   /** Something went wrong that ends neither the connection nor a call of the application. */

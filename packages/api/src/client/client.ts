@@ -417,6 +417,7 @@ export class Client {
         return
       case 'marks':
       case 'preferences':
+      case 'profile':
       case 'typing':
         this.#emit(frame.t, frame)
         return

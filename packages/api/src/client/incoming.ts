@@ -13,6 +13,7 @@ const types: Record<ServerFrame['t'], true> = {
   channel: true,
   presence: true,
   preferences: true,
+  profile: true,
   typing: true,
   resync: true,
   branch: true,

@@ -44,6 +44,17 @@ export type ChannelUpdate = z.infer<typeof channelUpdate>
 
 export const directInput = z.object({ person: reference })
 
+/** The other people; the caller is always included. */
+export const directGroupInput = z.object({ people: references.min(1) })
+
+export const channelDefault = z.object({
+  id: idSchema,
+  isDefault: z.boolean(),
+  /** With `isDefault`: also adds all active people who can chat. */
+  addEveryone: z.boolean().default(false),
+})
+export type ChannelDefault = z.infer<typeof channelDefault>
+
 export const channelMembers = z.object({
   id: idSchema,
   members: references.default([]),
@@ -82,6 +93,8 @@ export interface ChannelView extends ChannelFacts {
   memberCount: number
   /** Whether the caller is a member. */
   joined: boolean
+  /** Set when new people join it. */
+  isDefault?: true
   createdAt: number
 }
 
@@ -107,6 +120,8 @@ export interface ChannelsApi {
   get(value: { id: string }, caller: Caller): Promise<ChannelDetail>
   create(value: ChannelCreate, caller: Caller): Promise<ChannelView>
   direct(value: { person: string }, caller: Caller): Promise<ChannelView>
+  directGroup(value: { people: string[] }, caller: Caller): Promise<ChannelView>
+  setDefault(value: ChannelDefault, caller: Caller): Promise<ChannelView>
   update(value: ChannelUpdate, caller: Caller): Promise<ChannelView>
   archive(value: { id: string }, caller: Caller): Promise<void>
   unarchive(value: { id: string }, caller: Caller): Promise<void>

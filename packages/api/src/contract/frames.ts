@@ -11,6 +11,7 @@ import type { MessageData } from './message-data.ts'
 import { clientIdSchema, type EntryKind, idSchema, lineSchema, type Priority, seqSchema } from './names.ts'
 import { operationSchemas, type QueuedTarget, type Summaries } from './operations.ts'
 import type { ChannelPreferences, QuietHours } from './preferences.ts'
+import type { Profile } from './profiles.ts'
 import type { OperationKind } from './protocol.ts'
 
 export { bodySchema, messageFilesSchema } from './operations.ts'
@@ -160,7 +161,13 @@ export interface ChannelState extends ChannelFacts {
   /** Only in `ready`, if `auth` asked for `previews`: the newest message that this person may read. */
   last?: LastMessage
   /** direct: the other person. */
+  /**
+   * direct: the other person. With `peers`, a stand-in for clients before 0.3.0: the channel's id, and the joined names of the others.
+   * In both cases, `@` followed by `name` refers to the channel.
+   */
   peer?: { id: string; name: string; displayName: string }
+  /** direct, with 3 or more people: the others, by login name. */
+  peers?: { id: string; name: string; displayName: string }[]
   /** direct: opened at this edge node during an outage, and not yet created at the core. */
   provisional?: true
 }
@@ -259,6 +266,7 @@ export type ServerFrame =
   /** The preferences of the user's account: after `ready`, and when they change. */
   | { t: 'preferences'; quietHours?: QuietHours }
   | { t: 'presence'; people: PresenceState[] }
+  | ({ t: 'profile' } & Profile)
   | { t: 'typing'; channel: string; person: string }
   | { t: 'resync'; reason: string }
   /** The past goes on under another name; all that the client has is there. */

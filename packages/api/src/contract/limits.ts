@@ -70,6 +70,13 @@ export const limits = {
   prefetchFileBytes: 5 * 1024 ** 2,
   /** Age of a message whose files an edge node prefetches. */
   prefetchAgeMs: 7 * 86_400_000,
+  /** People in a direct conversation, including its creator. */
+  directPeople: 8,
+  /** Channels that new people join. */
+  defaultChannels: 20,
+  /** A profile picture. */
+  profilePictureBytes: 16 * 1024,
+  statusLength: 100,
   nameLength: 64,
   displayNameLength: 120,
   topicLength: 500,

@@ -27,7 +27,7 @@ export const bodySchema = z
 const queuedSchema = z.object({ from: idSchema, id: clientIdSchema })
 export type QueuedTarget = z.infer<typeof queuedSchema>
 
-const emojiSchema = z
+export const emojiSchema = z
   .string()
   .max(32)
   // biome-ignore lint/complexity/useRegexLiterals: browsers before 2023 could not parse a literal with this flag

@@ -104,6 +104,11 @@ export const policy = {
       when: ({ csv }) => typeof csv === 'string' && mayNameStaff(csv),
     },
   },
+  'profiles.list': { who: talkers, result: 'shows' },
+  'profiles.update': { who: talkers, result: 'own' },
+  'profiles.clear': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
+  // A request at /pictures/, not a procedure.
+  'profiles.picture': { who: talkers, result: 'shows' },
   'tokens.list': { who: staff, result: 'shows' },
   'tokens.create': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.rotate': { who: ['owner', 'security'], result: 'appoints' },
@@ -121,6 +126,8 @@ export const policy = {
   'channels.get': { who: talkers, result: 'shows' },
   'channels.create': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'runs' },
   'channels.direct': { who: talkers, result: 'talks' },
+  'channels.directGroup': { who: talkers, result: 'talks' },
+  'channels.setDefault': { who: ['owner', 'security', 'operator'], result: 'runs' },
   'channels.update': {
     who: ['owner', 'security', 'operator'],
     result: {
@@ -335,6 +342,8 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'channels.list',
   'channels.get',
   'channels.direct',
+  'channels.directGroup',
+  'profiles.list',
   'messages.page',
   'messages.thread',
   'messages.search',

@@ -28,6 +28,7 @@ import type { OfflineSignInApi } from './offline-sign-in.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PeopleApi } from './people.ts'
 import type { PresenceApi } from './presence.ts'
+import type { ProfilesApi } from './profiles.ts'
 import type { RestoreApi } from './restore.ts'
 import type { SettingsApi } from './settings.ts'
 import type { SetupApi } from './setup.ts'
@@ -65,6 +66,7 @@ export interface Services {
   nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
+  profiles: ProfilesApi
   tokens: TokensApi
   groups: GroupsApi
   channels: ChannelsApi

@@ -20,6 +20,8 @@ export const setupInput = z.object({
   owner: nameSchema,
   displayName: displayNameSchema.optional(),
   password: passwordSchema,
+  /** Also creates the default channel `everyone`. */
+  everyoneChannel: z.boolean().optional(),
 })
 export type SetupInput = z.infer<typeof setupInput>
 

@@ -1,10 +1,12 @@
 import { idInput, listQuery } from '../contract/calls.ts'
 import {
   channelCreate,
+  channelDefault,
   channelMemberRole,
   channelMembers,
   channelsQuery,
   channelUpdate,
+  directGroupInput,
   directInput,
 } from '../contract/channels.ts'
 import { procedure, router } from './trpc.ts'
@@ -22,6 +24,13 @@ export const channels = router({
   direct: procedure
     .input(directInput)
     .mutation(({ ctx, input }) => ctx.services.channels.direct(input, ctx.caller)),
+  /** The direct channel with up to 7 other people, created if there is none. */
+  directGroup: procedure
+    .input(directGroupInput)
+    .mutation(({ ctx, input }) => ctx.services.channels.directGroup(input, ctx.caller)),
+  setDefault: procedure
+    .input(channelDefault)
+    .mutation(({ ctx, input }) => ctx.services.channels.setDefault(input, ctx.caller)),
   update: procedure
     .input(channelUpdate)
     .mutation(({ ctx, input }) => ctx.services.channels.update(input, ctx.caller)),

@@ -26,6 +26,7 @@ import { offlineSignIn } from './offline-sign-in.ts'
 import { overview } from './overview.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
+import { profiles } from './profiles.ts'
 import { restore } from './restore.ts'
 import { settings } from './settings.ts'
 import { setup } from './setup.ts'
@@ -51,6 +52,7 @@ export const appRouter = router({
   factors,
   terminals,
   people,
+  profiles,
   tokens,
   groups,
   channels,

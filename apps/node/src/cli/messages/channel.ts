@@ -77,6 +77,12 @@ export function channelCommand(): Command {
         .option('--undo', 'unarchive the channel')
         .action(archive),
     )
+    .addCommand(
+      named('default', 'Make an open or announcement channel a default channel, which new people join.')
+        .option('--add-everyone', 'also add all current people who can chat')
+        .option('--undo', 'stop adding new people; members stay')
+        .action(setDefault),
+    )
     .addCommand(named('join', 'Join an open channel.').action(join))
     .addCommand(named('leave', 'Leave a channel.').action(leave))
     .addCommand(notifyCommand())
@@ -175,7 +181,7 @@ function showDetail(view: ChannelDetail, flags: RemoteFlags): void {
   }
   const lines = facts([
     ['Channel', `${view.title} (${view.id})`],
-    ['Kind', `${view.kind}${view.archived ? ', archived' : ''}`],
+    ['Kind', `${view.kind}${view.isDefault ? ', default' : ''}${view.archived ? ', archived' : ''}`],
     ['Topic', view.topic],
     ['Messages', `${view.head}${view.lastAt === null ? '' : `, the latest ${age(view.lastAt)} ago`}`],
     ['Retention', view.retentionDays === null ? 'kept indefinitely' : count(view.retentionDays, 'day')],
@@ -243,6 +249,20 @@ async function archive(channel: string, flags: RemoteFlags & { undo?: boolean })
   await (flags.undo ? channels.unarchive : channels.archive).mutate({ id })
   if (flags.json) printJson({ id, archived: !flags.undo })
   else print(flags.undo ? `${title} accepts messages again.` : `${title} is archived.`)
+}
+
+async function setDefault(
+  channel: string,
+  flags: RemoteFlags & { addEveryone?: boolean; undo?: boolean },
+): Promise<void> {
+  const { addEveryone = false, undo = false } = flags
+  if (addEveryone && undo) throw new UsageError('--add-everyone cannot be combined with --undo.')
+  await using remote = await openRemote(flags)
+  const { id } = await findChannel(remote.api, channel, { all: true })
+  const view = await remote.api.channels.setDefault.mutate({ id, isDefault: !undo, addEveryone })
+  if (flags.json) printJson(view)
+  else if (undo) print(`New people no longer join ${view.title}.`)
+  else print(`New people join ${view.title}. It has ${count(view.memberCount, 'member')}.`)
 }
 
 async function join(channel: string, flags: RemoteFlags): Promise<void> {

@@ -15,11 +15,11 @@ import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { CommandError } from '../errors.ts'
 import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
-import { allRows } from '../resolve.ts'
+import { allRows, directNames, openDirect } from '../resolve.ts'
 import { findMessage, type TypedMessage } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
-/** As the command line names a channel: `name`, or `@person` for a direct one. */
+/** As the command line names a channel: `name`, or `@person` or `@ann,@bo` for a direct one. */
 const nameOf = ({ name, peer }: ChannelState): string | null => name ?? (peer ? `@${peer.name}` : null)
 
 /**
@@ -27,6 +27,12 @@ const nameOf = ({ name, peer }: ChannelState): string | null => name ?? (peer ? 
  * `channelId` chooses among them.
  */
 export function isChannel(channel: ChannelState, reference: string): boolean {
+  if (reference.startsWith('@') && reference.includes(',')) {
+    // The typed names may be in any order, and may include the user's own.
+    const typed = new Set(directNames(reference).map(plainName))
+    const others = channel.peers ?? (channel.peer ? [channel.peer] : [])
+    return others.length > 0 && others.every(({ name }) => typed.has(plainName(name)))
+  }
   const name = nameOf(channel)
   return (
     channel.id === reference || (name !== null && plainName(name) === plainName(reference.replace(/^#/, '')))
@@ -44,7 +50,7 @@ export async function channelId(client: Client, api: Api, reference: string): Pr
     const person = reference.slice(1)
     // With the link up, the call creates a provisional channel at the core.
     if (known !== undefined && !known.provisional && (await isPeer(api, known, person))) return known.id
-    return (await api.channels.direct.mutate({ person })).id
+    return (await openDirect(api, reference)).id
   }
   if (known !== undefined) return known.id
   const atSite =

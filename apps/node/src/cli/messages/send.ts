@@ -11,7 +11,7 @@ import { integer, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { findPerson } from '../resolve.ts'
+import { directNames, findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
 import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { uploadFile } from './files.ts'
@@ -32,7 +32,7 @@ const timeoutSeconds = { text: 30, files: 300 }
 
 export function sendCommand(): Command {
   return remoteCommand('send')
-    .argument('<channel>', 'channel name or id, or @name for a direct message')
+    .argument('<channel>', 'channel name or id, or @name or @ann,@bo for a direct message')
     .argument('[text]', 'message text; - reads standard input; default with --file: the file names')
     .option('--file <path...>', 'files to attach')
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
@@ -76,7 +76,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   const { priority } = flags
   const to = await channelId(client, remote.api, channel)
   const reply = flags.reply === undefined ? undefined : await findMessage(client, waiting, to, flags.reply)
-  if (channel.startsWith('@')) await tellOfSuspension(remote.api, channel)
+  if (channel.startsWith('@'))
+    for (const name of directNames(channel)) await tellOfSuspension(remote.api, name)
   if (paths.length > 0 && flags.id !== undefined) {
     const { id } = flags
     // A node before 0.3.0 lacks this call, and detects the duplicate after the upload.

@@ -13,6 +13,7 @@ interface InitFlags {
   admin: string
   displayName?: string
   adminPasswordFile?: string
+  everyoneChannel?: boolean
   json?: boolean
 }
 
@@ -35,6 +36,7 @@ export function initCommand(): Command {
       '--admin-password-file <file>',
       "file with the owner's password; - reads standard input; prompts if omitted",
     )
+    .option('--everyone-channel', 'create the open channel "everyone", which new people join')
     .option('--json', 'print one JSON value')
     .addHelpText(
       'after',
@@ -56,6 +58,7 @@ async function init(flags: InitFlags): Promise<void> {
     nodeName: flags.node,
     admin: flags.admin,
     adminPassword,
+    everyoneChannel: flags.everyoneChannel,
     ...(flags.domain === undefined ? {} : { domain: flags.domain }),
     ...(flags.permit === undefined ? {} : { permit: flags.permit }),
     ...(flags.displayName === undefined ? {} : { displayName: flags.displayName }),

@@ -15,6 +15,7 @@
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import type { MarkRow } from '../../state/mark-row.ts'
+import type { ProfilesPlace } from '../../state/profiles.ts'
 import type { WireEntry } from './entry-codec.ts'
 
 export const edgePath = '/edge/v1'
@@ -92,6 +93,8 @@ export const columns = {
     'createdAt',
   ],
   former_edge: ['id', 'no', 'name', 'removedAt', 'trustedAt', 'lostAt'],
+  profile: ['id', 'picture', 'status'],
+  picture: ['id', 'digest', 'data'],
   set_aside: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
   preference: ['personId', 'channelId', 'value'],
 } as const
@@ -166,6 +169,8 @@ export interface Place {
   anyKind?: boolean | undefined
   /** Whether it has any `preference` record. Absent before 0.3.0: such an edge node cannot store them. */
   hasPreferences?: boolean | undefined
+  /** Absent before 0.3.0: such an edge node gets no profiles. */
+  profiles?: ProfilesPlace | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */

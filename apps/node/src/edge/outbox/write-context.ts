@@ -2,7 +2,7 @@
 
 import { operations } from '@holdfast/api/contract/operations'
 import type { RowReader } from '../../state/authors.ts'
-import { directKeyOf, peerIdOf } from '../../state/direct-pairs.ts'
+import { directKeyOf, isPairKey, peerIdOf } from '../../state/direct-pairs.ts'
 import { messageKey } from '../../state/keys.ts'
 import { operationText, parseOperation } from '../../state/operations/codec.ts'
 import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
@@ -38,7 +38,7 @@ export function writerOf(
   const found = namedBy(state, entry)
   if (found === undefined || session === undefined) return null
   const { directKey, ...ids } = found
-  const named = directKey === null ? ids : { ...ids, peer: peerIdOf(directKey, ids.person) }
+  const named = isPairKey(directKey) ? { ...ids, peer: peerIdOf(directKey, ids.person) } : ids
   const operation = entry.command === undefined ? null : parseOperation(entry.command)
   if (operation?.target == null || operation.queued) return JSON.stringify({ ...named, session })
   const { name, channelNo, target } = operation

@@ -8,6 +8,7 @@ import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import { followedSetting } from '../../state/present-rules.ts'
+import { profilesPlace } from '../../state/profiles.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
@@ -26,7 +27,16 @@ import { channelLists } from './channel-lists.ts'
 import { StaleEntries } from './stale-entries.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
-const transient = ['session', 'device', 'node', 'setting', 'former_edge', 'set_aside', 'preference'] as const
+const transient = [
+  'session',
+  'device',
+  'node',
+  'setting',
+  'former_edge',
+  'set_aside',
+  'preference',
+  'profile',
+] as const
 /** What no two records of a kind have at the same time. */
 const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   node: 'name',
@@ -96,6 +106,7 @@ export class Replica implements RowReader {
       ...newestOf(this),
       anyKind: true,
       hasPreferences: this.all('SELECT 1 FROM preference LIMIT 1').length > 0,
+      profiles: profilesPlace(this),
       at: this.at,
       index: this.#index,
       version: this.#ownSetting(followedSetting) ?? '',

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Secret } from '../../config/secrets.ts'
-import { findCaller } from '../api/trpc-context.ts'
+import { admitCaller, findCaller } from '../api/trpc-context.ts'
 import type { HttpDependencies, TlsMaterial } from '../dependencies.ts'
 import { headerToken } from '../request.ts'
 import type { CaFile } from '../static/ca-files.ts'
@@ -36,6 +36,22 @@ export async function embeddedCa(tls: TlsMaterial, response: ServerResponse): Pr
       'This node does not have the CA key. Download the file from a core node.',
     )
   caCertificate({ type: 'application/x-pem-file', name: 'holdfast-ca-embedded.pem', body }, response)
+}
+
+export const picturesPrefix = '/pictures/'
+
+/** A profile picture by its digest. Each node serves its own copy, so this works during an outage. */
+export async function picture(
+  dependencies: HttpDependencies,
+  request: IncomingMessage,
+  response: ServerResponse,
+  path: string,
+): Promise<void> {
+  await admitCaller(dependencies, request, 'profiles.picture')
+  const found = dependencies.services.profiles.picture(path.slice(picturesPrefix.length))
+  if (found === null) throw new HoldfastError('not-found', 'There is no such picture.')
+  response.setHeader('Cache-Control', 'private, max-age=31536000, immutable')
+  answer(response, { type: found.type, body: Buffer.from(found.data) })
 }
 
 /**

@@ -313,6 +313,8 @@ export class HttpServer implements AsyncDisposable {
     if (path.startsWith(sdkPrefix)) return (_, response) => serveSdk(response, path)
     if (path.startsWith(downloadPrefix))
       return (request, response) => this.#downloads.handle(request, response, path)
+    if (path.startsWith(endpoints.picturesPrefix))
+      return (request, response) => endpoints.picture(dependencies, request, response, path)
     switch (path) {
       case '/healthz':
         return (_, response) => endpoints.health(response)

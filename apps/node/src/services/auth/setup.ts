@@ -8,7 +8,7 @@ import { readRestoredNote } from '../../data/install-restored.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { newId } from '../../platform/random.ts'
-import { systemActor } from '../../state/commands.ts'
+import { type Actor, systemActor } from '../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../state/directory.ts'
 import { defaultPolicy, facilityDomain, facilitySettings } from '../../state/facility-settings.ts'
 import { fingerprint } from '../../trust/certificates.ts'
@@ -39,6 +39,8 @@ export interface NewFacility {
   owner: string
   displayName: string
   password: string
+  /** Also creates the default channel `everyone`. */
+  everyoneChannel?: boolean | undefined
 }
 
 /** First set-up: from a node that knows nobody to a facility with its owner. */
@@ -150,11 +152,27 @@ export class SetupService {
     })
     folder.saveIdentity({ ...folder.identity, nodeName: value.nodeName, facility: value.facility })
     this.o.setupCode.finish()
+    if (value.everyoneChannel) await this.createEveryone({ id: ownerId, name: value.owner, remote: '' })
     await this.o.onSetUp?.()
     const owner = directory.people.get(ownerId)
     if (owner === undefined)
       throw new HoldfastError('internal', "The owner was created but cannot be read. Check the node's log.")
     return { owner, recoveryCodes: codes.map((code) => code.code) }
+  }
+
+  private async createEveryone(owner: Actor): Promise<void> {
+    const id = newId('c')
+    await this.o.proposer.propose('channel.create', owner, {
+      id,
+      kind: 'open',
+      name: 'everyone',
+      topic: '',
+      directKey: null,
+      retentionDays: defaultPolicy.defaultRetentionDays,
+      members: [],
+      groups: [],
+    })
+    await this.o.proposer.propose('channel.setDefault', owner, { id, isDefault: true, addEveryone: false })
   }
 }
 

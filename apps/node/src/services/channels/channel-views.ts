@@ -6,7 +6,8 @@ import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, isWhole, sharedWith } from '../../state/branches.ts'
 import { firstReadable, may, mayRead } from '../../state/conversation.ts'
-import { peerIdOf } from '../../state/direct-pairs.ts'
+import { defaultChannelIds } from '../../state/default-channels.ts'
+import { isDirectGroup, peerIdOf, peopleIn } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
@@ -111,13 +112,18 @@ export class ChannelViews {
       fileRetentionDays,
       memberCount: members.size,
       joined: members.has(person.no),
+      ...(defaultChannelIds(this.directory).includes(channel.id) && { isDefault: true }),
       createdAt,
     }
   }
 
-  /** The name; of a direct channel the other person's, and both for anybody else. */
+  /** The name; of a direct channel the other people's, and everybody's for a non-member. */
   title(channel: ChannelRecord, forPersonId: string): string {
     if (channel.kind !== 'direct') return channel.name ?? channel.id
+    if (isDirectGroup(channel))
+      return this.othersIn(channel, forPersonId)
+        .map(({ displayName }) => displayName)
+        .join(', ')
     const ids = (channel.directKey ?? '').split(':')
     const others = ids.filter((id) => id !== forPersonId)
     const shown = ids.includes(forPersonId) ? [others[0] ?? forPersonId] : ids
@@ -163,6 +169,7 @@ export class ChannelViews {
     if (preferences !== '{}') state.preferences = JSON.parse(preferences)
     const peer = channel.kind === 'direct' ? this.peerOf(channel, person) : undefined
     if (peer) state.peer = peer
+    if (isDirectGroup(channel)) state.peers = this.othersIn(channel, person.id)
     if (isProvisional(channel.no)) state.provisional = true
     return state
   }
@@ -190,15 +197,28 @@ export class ChannelViews {
     return Math.min(limits.unreadMessages, messages + beyond)
   }
 
+  private othersIn(channel: ChannelRecord, personId: string): NonNullable<ChannelState['peers']> {
+    return peopleIn(this.directory, channel)
+      .filter(({ id }) => id !== personId)
+      .map(({ id, name, displayName }) => ({ id, name, displayName }))
+  }
+
   /** The other person of a direct channel; oneself in the channel with oneself. */
   private peerOf(channel: ChannelRecord, self: PersonRecord): ChannelState['peer'] {
+    // Never one of the members: an older client would send that person's private messages to the whole group.
+    if (isDirectGroup(channel)) {
+      const names = this.othersIn(channel, self.id).map(({ name }) => name)
+      return { id: channel.id, name: names.join(',@'), displayName: this.title(channel, self.id) }
+    }
     const person = this.directory.people.get(peerIdOf(channel.directKey ?? '', self.id))
     return person && { id: person.id, name: person.name, displayName: person.displayName }
   }
 }
 
 const channelFacts = (channel: ChannelRecord, person: PersonRecord): ChannelFacts => {
-  const { id, name, kind, topic, head, archivedAt } = channel
+  const { id, kind, topic, head, archivedAt } = channel
+  // An edge node that ran 0.2.0 may have stored a name for a group conversation.
+  const name = kind === 'direct' ? null : channel.name
   const floor = firstReadable(channel, person.no)
   return { id, name, kind, topic, head, floor, archived: archivedAt !== null }
 }

@@ -1,6 +1,7 @@
 import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
 import type {
   ChannelCreate,
+  ChannelDefault,
   ChannelDetail,
   ChannelMemberRole,
   ChannelMembers,
@@ -15,13 +16,14 @@ import type { Part } from '../../data/part.ts'
 import type { Home } from '../../data/standing.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
+import { demandDirectSize } from '../../state/apply/channels.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { refuseLookAlike } from '../../trust/look-alikes.ts'
 import { groupIds, personIds } from '../people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
-import { demandProvisional, openDirect } from './direct-channels.ts'
+import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
 export class ChannelsService implements Part {
@@ -116,6 +118,31 @@ export class ChannelsService implements Part {
     if (this.isEdge) demandProvisional(directory, caller.personId, other)
     const id = await openDirect({ directory, proposer }, callerActor(caller), other)
     return this.view(this.find(id), caller)
+  }
+
+  async directGroup({ people }: { people: string[] }, caller: Caller): Promise<ChannelView> {
+    const { directory, proposer } = this
+    const others = [...new Set(personIds(directory, people))].filter((id) => id !== caller.personId)
+    if (others.length < 2) return this.direct({ person: others[0] ?? caller.personId }, caller)
+    demandDirectSize(others.length + 1)
+    const known = findDirectGroup(directory, this.person(caller), others)
+    if (known !== undefined) return this.view(known, caller)
+    if (this.isEdge)
+      throw new HoldfastError(
+        'conflict',
+        'The link to the core is down. A conversation of 3 or more people can be started when the link is restored.',
+      )
+    const id = await proposer.propose('channel.directGroup', callerActor(caller), {
+      id: newId('c'),
+      people: others,
+      retentionDays: facilitySettings(directory).defaultRetentionDays,
+    })
+    return this.view(this.find(id as string), caller)
+  }
+
+  async setDefault(value: ChannelDefault, caller: Caller): Promise<ChannelView> {
+    await this.proposer.propose('channel.setDefault', callerActor(caller), value)
+    return this.view(this.find(value.id), caller)
   }
 
   async update(value: ChannelUpdate, caller: Caller): Promise<ChannelView> {

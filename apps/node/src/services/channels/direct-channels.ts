@@ -5,8 +5,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Proposer } from '../../log/proposer.ts'
 import { demandDirectMember } from '../../state/apply/channels.ts'
 import type { Actor } from '../../state/commands.ts'
-import { directChannelId, findDirect } from '../../state/direct-pairs.ts'
-import type { Directory, PersonRecord } from '../../state/directory.ts'
+import { directChannelId, findDirect, isDirectGroup } from '../../state/direct-pairs.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
 import { isProvisional } from '../../state/keys.ts'
 import { allNodesKnow } from '../../state/present-rules.ts'
@@ -45,6 +45,20 @@ export async function openDirect(
     people: [actor.id, peerId],
     retentionDays: facilitySettings(directory).defaultRetentionDays,
   })) as string
+}
+
+/** The direct channel of a person with exactly these others. */
+export function findDirectGroup(
+  directory: Directory,
+  self: PersonRecord,
+  others: readonly string[],
+): ChannelRecord | undefined {
+  return [...directory.channelsOf(self.no)].find(
+    (channel) =>
+      isDirectGroup(channel) &&
+      channel.members.size === others.length + 1 &&
+      others.every((id) => channel.members.has(directory.people.get(id)?.no ?? 0)),
+  )
 }
 
 /**

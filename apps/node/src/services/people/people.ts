@@ -74,7 +74,7 @@ export class PeopleService {
     const groups = [...directory.groups.values()]
       .filter((g) => g.members.has(id))
       .map((g) => ({ id: g.id, name: g.name }))
-    // Direct channels are private to the two people.
+    // Direct channels are private to their members.
     const channels = [...directory.channelsOf(person.no)]
       .filter((c) => c.kind !== 'direct')
       .map((c) => ({ id: c.id, name: c.name, kind: c.kind }))

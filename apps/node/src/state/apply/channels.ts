@@ -1,10 +1,12 @@
 /** Channels and their membership as the state machine changes them. */
 
+import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Actor } from '../commands.ts'
 import { admit } from '../conversation.ts'
-import { directKeyOf } from '../direct-pairs.ts'
+import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
 import { allNodesKnow } from '../present-rules.ts'
@@ -18,8 +20,7 @@ const channelOf = (applying: Applying, id: string): ChannelRecord =>
 /** Membership of a direct channel never changes. */
 export function groupLike(applying: Applying, id: string): ChannelRecord {
   const channel = channelOf(applying, id)
-  if (channel.kind === 'direct')
-    refuse('conflict', 'A direct conversation between 2 people cannot be changed.')
+  if (channel.kind === 'direct') refuse('conflict', 'A direct conversation cannot be changed.')
   return channel
 }
 
@@ -134,21 +135,47 @@ export function demandDirectMember({ name, role }: Pick<PersonRecord, 'name' | '
 /** Returns the id of the one direct channel between two people. */
 const direct: Handler<DirectPayload> = (applying, p, actor) => {
   const [a, b] = [...p.people].sort() as [string, string]
-  const directKey = directKeyOf(a, b)
+  return findOrCreateDirect(applying, { ...p, people: [a, b], directKey: directKeyOf(a, b) }, actor)
+}
+
+type GroupPayload = Omit<DirectPayload, 'people'> & { people: string[] }
+
+export function demandDirectSize(people: number): void {
+  if (people > limits.directPeople)
+    refuse(
+      'too-many',
+      `A direct conversation can have at most ${limits.directPeople} people, including you. Use a private channel for more.`,
+    )
+}
+
+/** Returns the id of the one direct channel of the actor and 2 or more other people. */
+const directGroup: Handler<GroupPayload> = (applying, p, actor) => {
+  const people = [...new Set([actor.id, ...p.people])].sort()
+  if (people.length < 3) refuse('bad-request', 'A group conversation needs at least 3 people.')
+  demandDirectSize(people.length)
+  return findOrCreateDirect(applying, { ...p, people, directKey: groupKeyOf(people) }, actor)
+}
+
+function findOrCreateDirect(
+  applying: Applying,
+  p: GroupPayload & { directKey: string },
+  actor: Actor,
+): string {
+  const { directKey, people } = p
   const existing = applying.get<{ id: string }>('SELECT id FROM channel WHERE directKey = ?', directKey)
   if (existing !== undefined) return existing.id
-  for (const id of [a, b]) demandDirectMember(personOf(applying, id))
+  for (const id of people) demandDirectMember(personOf(applying, id))
   insertChannel(
     applying,
     { id: p.id, kind: 'direct', name: null, topic: '', directKey, retentionDays: p.retentionDays },
     actor.id,
   )
-  for (const person of new Set([a, b])) insertMember(applying, p.id, person, 'member')
+  for (const person of new Set(people)) insertMember(applying, p.id, person, 'member')
   applying.changed('channel', p.id)
   applying.audit(actor, {
     action: 'channel.created',
     target: p.id,
-    detail: { kind: 'direct', members: [a, b] },
+    detail: { kind: 'direct', members: people },
   })
   return p.id
 }
@@ -277,6 +304,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
 export const channelHandlers = {
   'channel.create': { apply: create, by: 'person' },
   'channel.direct': { apply: direct, by: 'person' },
+  'channel.directGroup': { apply: directGroup, by: 'person', since: '0.3.0' },
   'channel.update': { apply: update, by: 'person' },
   'channel.archive': { apply: archive, by: 'person' },
   'channel.addMembers': { apply: addMembers, by: 'person' },

@@ -82,7 +82,7 @@ function opened(channel: ChannelRecord, by: PersonRecord | undefined): number {
   return own?.role === 'manager' ? own.from : channel.head + 1
 }
 
-function readFrom(applying: Applying, at: { channelId: string; personId: string; seq: number }): void {
+export function readFrom(applying: Applying, at: { channelId: string; personId: string; seq: number }): void {
   if (at.seq > 1)
     applying.run(
       'INSERT INTO reads_from (channelId, personId, seq) VALUES (?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET seq = excluded.seq',

@@ -13,7 +13,9 @@ import type { PersonRecord } from '../directory.ts'
 import { scrubSince } from '../erased.ts'
 import { tell } from '../notices.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
+import { dropProfile } from '../profiles.ts'
 import { dropSnmpUser } from '../snmp-user.ts'
+import { joinDefaultChannels } from './default-channels.ts'
 import { dropConnectionRecords } from './device-connections.ts'
 import { scrubNames } from './erased-names.ts'
 import { eraseFilesOf } from './files.ts'
@@ -103,10 +105,17 @@ export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
     !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined)
   const mustChange = p.mustChange || (!isKept && p.kind === 'person' && p.passwordHash !== null)
   insertPerson(applying, { ...p, mustChange })
+  const channels = joinDefaultChannels(applying, p.id)
   applying.audit(actor, {
     action: 'person.added',
     target: p.id,
-    detail: { name: p.name, displayName: p.displayName, role: p.role, kind: p.kind },
+    detail: {
+      name: p.name,
+      displayName: p.displayName,
+      role: p.role,
+      kind: p.kind,
+      ...(channels.length > 0 && { channels }),
+    },
   })
 }
 
@@ -232,6 +241,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropSetAside(applying, id)
   dropPreferences(applying, id)
   dropSnmpUser(applying, id)
+  dropProfile(applying, id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)
   applying.run('DELETE FROM browser WHERE personId = ?', id)
   applying.run('DELETE FROM notice WHERE personId = ?', id)

@@ -28,6 +28,8 @@ const kinds = [
   'node',
   'former_edge',
   'person',
+  'profile',
+  'picture',
   'device',
   'session',
   'channel',
@@ -100,6 +102,8 @@ export class Feed {
       setting: row('setting'),
       node: row('node'),
       person: row('person'),
+      profile: row('profile'),
+      picture: row('picture'),
       device: row('device'),
       session: row('session'),
       channel: row('channel'),
@@ -154,6 +158,11 @@ export class Feed {
       ...of('channel', channels.keys()),
       ...this.changes(-1, Number.MAX_SAFE_INTEGER).filter(({ kind }) => kind === 'messages'),
     ]
+  }
+
+  /** Every record of a kind that memory does not hold. */
+  allOf(kind: 'profile' | 'picture'): Change[] {
+    return this.#db.prepare(`SELECT '${kind}' AS kind, id FROM ${kind}`).all() as Change[]
   }
 
   /** A user's undelivered messages or preferences. */

@@ -11,6 +11,7 @@ import {
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { wasShownOn } from '../../../state/apply/places.ts'
+import { isDirectGroup, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../state/directory.ts'
 import type { MovedMark } from '../../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../../state/keys.ts'
@@ -21,6 +22,7 @@ import { SitePrograms, type SiteProgramsOptions } from '../../tokens/site-progra
 import { isInScope } from '../registry/scope.ts'
 import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
+import { ProfileFeed } from './profile-feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
 const mostRecords = 200
@@ -63,6 +65,7 @@ export class Replicator {
   readonly #met = new Set<string>()
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
+  readonly #profiles: ProfileFeed
   #takesAnyKind = false
   #takesPreferences = false
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
@@ -92,6 +95,7 @@ export class Replicator {
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
     this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors(options)
+    this.#profiles = new ProfileFeed(options.feed)
   }
 
   /** Undefined once it was removed. */
@@ -124,7 +128,7 @@ export class Replicator {
     if (!isKnown || place.hasPreferences === false)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
-    this.#due.push(...this.#rescoped())
+    this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
     // An edit that is still to come brings the text.
     this.firstHeads = new Map(place.heads)
     for (const key of place.stale ?? [])
@@ -181,7 +185,8 @@ export class Replicator {
   next(kind: LineClass, room: number): StateFrame | null {
     if (kind === 'marks') return this.#moreMarks(room)
     const { feed, log, clock } = this.#o
-    if (kind === 'files' || (kind === 'urgent' && !this.#entries.hasUrgent)) return null
+    if (kind === 'files') return this.#morePictures()
+    if (kind === 'urgent' && !this.#entries.hasUrgent) return null
     const at = clock.now()
     if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
       this.#due = [...feed.changes(this.#until, log.index), ...feed.sessionsChangedAgain(log.index)]
@@ -233,6 +238,11 @@ export class Replicator {
     return this.#since
   }
 
+  #morePictures(): StateFrame | null {
+    const record = this.#isLive && this.#due.length === 0 ? this.#profiles.nextPicture() : null
+    return record && { t: 'state', at: this.#o.clock.now(), records: [record], index: this.#wholeIndex() }
+  }
+
   #moreMarks(room: number): StateFrame | null {
     const marks = this.#marksOfBefore(Math.min(mostMarks, Math.ceil(room / markBytes)))
     if (marks.length === 0) marks.push(...this.#movedMarks())
@@ -276,6 +286,7 @@ export class Replicator {
 
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
     const { feed, directory, edgeId } = this.#o
+    if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
     if (kind === 'channel') {
       const channel = directory.channels.get(id)
       if (channel === undefined) return []
@@ -299,7 +310,19 @@ export class Replicator {
     if (record === null) return []
     const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null
     const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
+    if (record[0] === 'channel' && !this.#takesAnyKind) this.#nameGroup(id, record[1])
     return isOthers && record[0] !== 'gone' ? [] : [record]
+  }
+
+  /** An edge node before 0.3.0 knows only pairs. It shows a group conversation by this name, and lists it by this key. */
+  #nameGroup(id: string, values: unknown[]): void {
+    const { directory } = this.#o
+    const channel = directory.channels.get(id)
+    if (channel === undefined || !isDirectGroup(channel)) return
+    const name = peopleIn(directory, channel)
+      .map((person) => person.name)
+      .join(',')
+    for (const column of ['name', 'directKey'] as const) values[columns.channel.indexOf(column)] = name
   }
 
   /**

@@ -11,6 +11,7 @@ import { randomToken } from '../../../platform/random.ts'
 import { allowPings } from '../../../platform/socket-guard.ts'
 import { takeUpTo } from '../../../platform/socket-payload.ts'
 import type { Directory, EdgeRecord } from '../../../state/directory.ts'
+import { mostMissingPictures } from '../../../state/profiles.ts'
 import type { DpopVerifier } from '../../../trust/dpop.ts'
 import { addressKey, RateLimiter } from '../../../trust/rate-limit.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
@@ -41,6 +42,9 @@ export const placeSchema = z.object({
     at: z.number().optional(),
     anyKind: z.boolean().optional(),
     hasPreferences: z.boolean().optional(),
+    profiles: z
+      .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })
+      .optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),

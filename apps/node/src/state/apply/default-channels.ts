@@ -1,0 +1,74 @@
+/** Default channels: new people join them. */
+import { limits } from '@holdfast/api/contract/limits'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { defaultChannelIds, defaultChannelsSetting, joinsDefaultChannels } from '../default-channels.ts'
+import { storeSetting } from '../store-setting.ts'
+import { changeMembers, readFrom } from './members.ts'
+
+function insertMember(applying: Applying, channelId: string, personId: string): void {
+  applying.run(
+    "INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES (?, ?, 'member', ?)",
+    channelId,
+    personId,
+    applying.at,
+  )
+}
+
+/**
+ * Adds a new person to the default channels, without a notice: an import would post one per person. Only an open channel shows its
+ * history, because whoever creates an account can sign in to it.
+ * @returns the ids of the channels
+ */
+export function joinDefaultChannels(applying: Applying, personId: string): string[] {
+  const { directory } = applying
+  const person = directory.people.get(personId)
+  if (person === undefined || !joinsDefaultChannels(person)) return []
+  return defaultChannelIds(directory).flatMap((channelId) => {
+    const channel = directory.channels.get(channelId)
+    if (channel === undefined || channel.archivedAt !== null) return []
+    insertMember(applying, channelId, personId)
+    if (channel.kind !== 'open') readFrom(applying, { channelId, personId, seq: channel.head + 1 })
+    applying.changed('channel', channelId)
+    return [channelId]
+  })
+}
+
+const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean }> = (
+  applying,
+  p,
+  actor,
+) => {
+  const { directory } = applying
+  const channel = directory.channels.get(p.id)
+  if (channel === undefined || channel.kind === 'direct')
+    return refuse('not-found', 'There is no such channel.')
+  const others = defaultChannelIds(directory).filter((id) => id !== p.id)
+  if (p.isDefault) {
+    if (channel.kind === 'group')
+      refuse(
+        'conflict',
+        'A private channel cannot be a default channel. Use an open or announcement channel.',
+      )
+    if (channel.archivedAt !== null) refuse('channel-archived', 'This channel is archived.')
+    if (others.length >= limits.defaultChannels)
+      refuse('too-many', `A facility can have at most ${limits.defaultChannels} default channels.`)
+  }
+  storeSetting(applying, defaultChannelsSetting, p.isDefault ? [...others, p.id] : others)
+  // The order of the directory differs between nodes.
+  const added = (p.isDefault && p.addEveryone ? [...directory.people.values()] : [])
+    .filter((each) => each.status === 'active' && joinsDefaultChannels(each) && !channel.members.has(each.no))
+    .sort((a, b) => a.no - b.no)
+  if (added.length > 0)
+    changeMembers(applying, { channels: [p.id], actor }, () => {
+      for (const { id } of added) insertMember(applying, p.id, id)
+    })
+  applying.audit(actor, {
+    action: 'channel.default-changed',
+    target: p.id,
+    detail: { name: channel.name, isDefault: p.isDefault, added: added.length },
+  })
+}
+
+export const defaultChannelHandlers = {
+  'channel.setDefault': { apply: setDefault, by: 'person', since: '0.3.0' },
+} satisfies Handlers
