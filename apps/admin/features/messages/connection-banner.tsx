@@ -7,6 +7,8 @@ import { useNow } from '../../components/use-now.ts'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { errorTitles } from '../../lib/errors.ts'
 import { formatDateTime, formatDuration, formatTime } from '../../lib/format.ts'
+import { OfflineNotices } from './offline/offline-notices.tsx'
+import { useStoreStatus } from './offline/use-offline-store.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** A connection that comes back within this is not worth a banner. */
@@ -57,8 +59,18 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
   )
 }
 
-/** Says when messages do not come live, since when, and what becomes of what is written meanwhile. */
 export function ConnectionBanner() {
+  return (
+    <>
+      <LinkNotice />
+      <OfflineNotices />
+    </>
+  )
+}
+
+/** Says when messages do not come live, since when, and what becomes of what is written meanwhile. */
+function LinkNotice() {
+  const isStored = useStoreStatus() === 'on'
   const messaging = useMessaging()
   const link = useLive((state) => state.link)
   const home = useLive((state) => state.home)
@@ -83,10 +95,9 @@ export function ConnectionBanner() {
       title={t`Not connected for ${{ duration: formatDuration(now - link.since) }}; retrying`}
       actionLinks={<AlertActionLink onClick={() => messaging.retryNow()}>{t`Retry now`}</AlertActionLink>}
     >
-      <Trans>
-        Your messages are queued in this tab and sent when the connection is restored. Keep the tab open until
-        then.
-      </Trans>
+      {isStored
+        ? t`You are offline. New messages are saved on this device and sent when Holdfast is open and connected.`
+        : t`Your messages are queued in this tab and sent when the connection is restored. Keep the tab open until then.`}
     </Alert>
   )
 }

@@ -18,6 +18,8 @@ export interface Conversation {
   floor: number
   /** Newest sequence known to exist. */
   head: number
+  /** It comes from the browser's store and is replaced when the connection is restored. */
+  isOffline?: true
 }
 
 export const emptyConversation: Conversation = { entries: [], floor: 1, head: 0 }

@@ -95,6 +95,16 @@ export function onChannels(
   return { ...state, me, channels: new Map(merged.map((channel) => [channel.id, channel])) }
 }
 
+/** Drops what was shown from the browser's store, which must not count as newer than the node's data. */
+export function withoutStored(state: LiveState, hasStoredChannels: boolean): LiveState {
+  const current = [...state.conversations].filter(([, { isOffline }]) => !isOffline)
+  return {
+    ...state,
+    channels: hasStoredChannels ? new Map() : state.channels,
+    conversations: current.length < state.conversations.size ? new Map(current) : state.conversations,
+  }
+}
+
 /** The node's word, except for what has come or been read here since. */
 function newest(known: ChannelState | undefined, told: ChannelState): ChannelState {
   if (known === undefined) return { ...told }

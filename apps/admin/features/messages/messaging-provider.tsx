@@ -10,9 +10,13 @@ import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
+import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
+import { releaseEvicted } from './offline/retention.ts'
 import { useServiceWorker } from './offline/service-worker.ts'
-import { hasUnsent } from './sends.ts'
+import { SignOutQuestion } from './offline/sign-out-question.tsx'
+import { connectStore, useStoredOutbox, useStoreStatus } from './offline/use-offline-store.ts'
+import { hasUnsent, idsWithFiles } from './sends.ts'
 import { Unsent } from './unsent.ts'
 import { UrgentInbox } from './urgent/urgent-inbox.ts'
 import { UrgentContext } from './urgent/use-urgent.ts'
@@ -38,6 +42,7 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
     <MessagingContext value={stores?.messaging ?? null}>
       {may('frame.sync') && !isRefused && <Connection onChange={setStores} />}
       <UrgentContext value={stores?.urgent ?? null}>{children}</UrgentContext>
+      <SignOutQuestion />
     </MessagingContext>
   )
 }
@@ -57,8 +62,9 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       uploads.stop()
     }
   }, [uploads])
+  const outbox = useStoredOutbox(personId, key)
   useEffect(() => {
-    if (key === undefined) return
+    if (key === undefined || outbox === null) return
     const client = new Client({
       urls: [window.location.origin],
       begin: 'now',
@@ -67,7 +73,8 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       backoff: { baseMs: backoffBaseMs, maxMs: backoffMaxMs },
       ...(key === null ? {} : { deviceKey: key }),
     })
-    const made = new Messaging(client, { unsent: new Unsent(personId, sessionStorage), uploads })
+    const made = new Messaging(client, { unsent: new Unsent(personId, sessionStorage, outbox), uploads })
+    releaseEvicted()
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
@@ -80,6 +87,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const endings = [
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
+      connectStore({ person: personId, client, messaging: made, outbox }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
       client.on('state', ({ state, error }) => {
         if (error !== undefined) void queryClient.invalidateQueries(trpc.auth.me.pathFilter())
@@ -107,9 +115,13 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       made.stop()
       onChange(null)
     }
-  }, [key, personId, uploads, onChange])
+  }, [key, personId, outbox, uploads, onChange])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
   useServiceWorker(useLiveOr(false, (state) => state.link.state === 'live'))
-  useUnloadWarning(useLiveOr(false, (state) => hasUnsent(state.sends)))
+  const isStored = useStoreStatus() === 'on'
+  // Without a connection, waiting would not help a stored message. Attachments are kept in the tab only.
+  const isSafe = ({ link, sends }: LiveState) =>
+    isStored && link.state !== 'live' && idsWithFiles(sends).length === 0
+  useUnloadWarning(useLiveOr(false, (state) => hasUnsent(state.sends) && !isSafe(state)))
   return null
 }

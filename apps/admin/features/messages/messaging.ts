@@ -2,14 +2,14 @@
  * The one place where the message pages touch the connection: it feeds the live state from the client's events, and
  * turns what the person does into calls of the client.
  */
-import type { Acknowledgement, Client } from '@holdfast/api/client'
+import { type Acknowledgement, type Client, ConnectionStoppedError } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { Entry } from '@holdfast/api/contract/frames'
+import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 import { noteReadOnly } from '../../lib/read-only.ts'
 import type { Uploads } from '../files/uploads.ts'
@@ -41,8 +41,9 @@ import {
   onPresence,
   onTyping,
   setConversation,
+  withoutStored,
 } from './live-state.ts'
-import { begin, delay, discard, fail, idsWithFiles, type PendingSend, settle } from './sends.ts'
+import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend, settle } from './sends.ts'
 import type { Unsent } from './unsent.ts'
 
 /** Entries fetched at once: about two screens. */
@@ -74,6 +75,8 @@ interface ChangeTold {
 
 export class Messaging {
   readonly uploads: Uploads
+  /** The browser's stored copy of a conversation, which is shown while there is no connection. */
+  storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
   readonly #unsent: Unsent
   readonly #listeners = new Set<() => void>()
@@ -87,6 +90,8 @@ export class Messaging {
   #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
+  /** Whether the channel list comes from the browser's store. */
+  #showsStored = false
 
   constructor(client: Client, { unsent, uploads }: { unsent: Unsent; uploads: Uploads }) {
     this.uploads = uploads
@@ -130,9 +135,13 @@ export class Messaging {
           error === undefined
             ? null
             : { code: error instanceof HoldfastError ? error.code : '', message: error.message }
-        if (state === 'syncing' || state === 'live' || state === 'read-only') {
+        if (isAuthenticated(state)) {
           const { person, channels } = client
-          if (person !== null) this.#update((now) => onChannels(now, person, channels.values()))
+          if (person !== null)
+            this.#update((now) =>
+              onChannels(withoutStored(now, this.#showsStored), person, channels.values()),
+            )
+          this.#showsStored = false
           this.#update((now) => onHome(now, client.home))
         }
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
@@ -159,6 +168,27 @@ export class Messaging {
   /** Cuts the wait for the next attempt short. */
   retryNow(): void {
     this.#client.start()
+  }
+
+  /** Shows the stored channel list until the node sends its own. */
+  showStored(me: NonNullable<LiveState['me']>, channels: readonly ChannelState[]): void {
+    if (this.#state.me !== null) return
+    this.#showsStored = true
+    this.#update((state) => onChannels(state, me, channels))
+  }
+
+  /** Applies the changes that other tabs have made to the stored outbox. */
+  adopt({ added, removed }: { added: { channel: string; send: PendingSend }[]; removed: string[] }): void {
+    for (const [channel, sends] of this.#state.sends)
+      for (const { id, failure } of sends)
+        if (failure !== null && removed.includes(id)) this.#discard(channel, id)
+    this.#update((state) => (added.length === 0 ? state : { ...state, sends: merge(state.sends, added) }))
+    for (const { channel, send } of added) if (send.failure === null) void this.#submit(channel, send)
+  }
+
+  /** Channel ids, most recently opened first. */
+  get recentlyOpened(): string[] {
+    return [...this.#opened].reverse()
   }
 
   forgetLost(): void {
@@ -188,6 +218,12 @@ export class Messaging {
     }
     if (this.#state.conversations.has(channel)) return
     const { read, head } = this.#state.channels.get(channel) ?? { read: 0, head: 0 }
+    if (this.storedConversation !== null && !isAuthenticated(this.#client.state)) {
+      // Even an empty window shows the messages that are written meanwhile.
+      const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
+      this.#update((state) => setConversation(state, channel, { ...stored, isOffline: true }))
+      return
+    }
     // Who has read nothing here yet begins with the newest, not with the channel's first day.
     if (read > 0 && head - read > pageEntries / 2) await this.showAround(channel, read + 1)
     else await this.showNewest(channel)
@@ -217,7 +253,7 @@ export class Messaging {
   async showOlder(channel: string): Promise<void> {
     const known = this.#state.conversations.get(channel)
     const oldest = known?.entries[0]?.seq
-    if (known === undefined || oldest === undefined || !hasOlder(known)) return
+    if (known === undefined || oldest === undefined || !hasOlder(known) || known.isOffline) return
     await this.#load(channel, { before: oldest, limit: pageEntries }, (now, page) =>
       extend(now, page, 'older'),
     )
@@ -348,9 +384,11 @@ export class Messaging {
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
       })
       // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a
-      // message which the node had already was there before.
-      if (duplicate) this.#discard(channel, id)
+      // message which the node had already was there before, and a channel that is not open shows neither.
+      if (duplicate || !this.#state.conversations.has(channel)) this.#discard(channel, id)
     } catch (error) {
+      // The session ended, not the message: it stays queued for the next sign-in.
+      if (error instanceof ConnectionStoppedError) return
       const failure = error instanceof Error ? error.message : String(error)
       this.#update((state) => ({ ...state, sends: fail(state.sends, channel, { id, failure }) }))
     } finally {
@@ -401,6 +439,9 @@ export class Messaging {
     for (const listener of this.#listeners) listener()
   }
 }
+
+const isAuthenticated = (state: Client['state']) =>
+  state === 'syncing' || state === 'live' || state === 'read-only'
 
 /** The connection's states as the banner tells them apart. */
 function linkOf(state: Client['state']): Link['state'] {

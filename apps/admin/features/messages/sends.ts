@@ -67,11 +67,22 @@ export const keep = (sends: Sends, channel: string, id: string): Sends =>
 export const discard = (sends: Sends, channel: string, id: string): Sends =>
   change(sends, channel, (pending) => pending.filter((send) => send.id !== id))
 
-/** Whether closing the tab would lose a message. One that an edge node has queued is safe. */
-export const hasUnsent = (sends: Sends): boolean =>
-  [...sends.values()].some((pending) =>
-    pending.some(({ isKept, failure }) => isKept !== true || failure !== null),
+/** The messages that only this browser has. One that an edge node has queued is safe. */
+export const countUnsent = (sends: Sends): number =>
+  [...sends.values()].flat().filter(({ isKept, failure }) => isKept !== true || failure !== null).length
+
+export const hasUnsent = (sends: Sends): boolean => countUnsent(sends) > 0
+
+/** Adds messages of other tabs, or replaces those with the same id. Each channel stays in the order of writing. */
+export function merge(sends: Sends, added: readonly { channel: string; send: PendingSend }[]): Sends {
+  return added.reduce(
+    (all, { channel, send }) =>
+      change(all, channel, (pending) =>
+        [...pending.filter(({ id }) => id !== send.id), send].sort((a, b) => (a.id < b.id ? -1 : 1)),
+      ),
+    sends,
   )
+}
 
 /** Ids of the messages with files. */
 export const idsWithFiles = (sends: Sends): string[] =>

@@ -165,7 +165,10 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
       )}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the focusable messages inside */}
       <div ref={scroller} className={css.scroller} onScroll={onScroll} onKeyDown={onKeyDown}>
-        {hasOlder(conversation) ? (
+        {conversation.isOffline &&
+        (conversation.entries[0]?.seq ?? conversation.head + 1) > conversation.floor ? (
+          <p className={css.notice}>{t`Earlier messages load when the connection is restored.`}</p>
+        ) : hasOlder(conversation) ? (
           <div className={css.notice}>
             <Spinner size="md" aria-label={t`Loading older messages`} />
           </div>

@@ -1,9 +1,10 @@
 /**
- * What somebody has written and nobody has received: drafts, and messages that the node has not acknowledged. It is kept
- * in the tab, so that no reload, other page or ended session loses it. Signing out removes it, and so does another person
- * who signs in there.
+ * Drafts, and messages that the node has not acknowledged. They are kept in the tab's sessionStorage, so that they survive
+ * a reload or an ended session, and in the stored outbox if policy allows it, so that they survive closing the tab.
+ * Signing out removes them, and so does another person's sign-in.
  */
-import type { PendingSend, Sends } from './sends.ts'
+import type { StoredOutbox } from './offline/stored-outbox.ts'
+import { merge, type PendingSend, type Sends } from './sends.ts'
 
 const storageKey = 'holdfast-unsent'
 
@@ -13,6 +14,8 @@ interface Kept {
   sends: Record<string, readonly PendingSend[]>
 }
 
+type Outbox = Pick<StoredOutbox, 'initial' | 'setDraft' | 'setSends'>
+
 /** Counts how often somebody signed out here. */
 let signIn = 0
 
@@ -20,12 +23,17 @@ export class Unsent {
   readonly #signIn = signIn
   readonly #storage: Storage
   readonly #kept: Kept
+  readonly #outbox: Outbox | undefined
 
-  constructor(person: string, storage: Storage) {
+  constructor(person: string, storage: Storage, outbox?: Outbox) {
+    this.#outbox = outbox
     this.#storage = storage
     const kept = read(storage)
     this.#kept = kept?.person === person ? kept : { person, drafts: {}, sends: {} }
     if (kept !== null && kept.person !== person) storage.removeItem(storageKey)
+    if (outbox === undefined) return
+    for (const { key, text } of outbox.initial.drafts) this.#kept.drafts[key] ??= text
+    this.setSends(merge(this.sends, outbox.initial.sends))
   }
 
   draft(channel: string): string {
@@ -35,6 +43,7 @@ export class Unsent {
   setDraft(channel: string, text: string): void {
     if (text === '') delete this.#kept.drafts[channel]
     else this.#kept.drafts[channel] = text
+    this.#outbox?.setDraft(channel, text)
     this.#write()
   }
 
@@ -44,6 +53,7 @@ export class Unsent {
 
   setSends(sends: Sends): void {
     this.#kept.sends = Object.fromEntries(sends)
+    void this.#outbox?.setSends(sends)
     this.#write()
   }
 

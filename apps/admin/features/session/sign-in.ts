@@ -2,6 +2,7 @@ import type { LoginResult } from '@holdfast/api/contract/auth'
 import type { FactorProof } from '@holdfast/api/contract/factors'
 import type { PasskeyResponse } from '@holdfast/api/contract/passkeys'
 import { api } from '../../lib/api.ts'
+import { onSignIn } from '../messages/offline/retention.ts'
 
 /** Name and password, as they were typed. */
 export interface Typed {
@@ -12,13 +13,18 @@ export interface Typed {
 /** Signs this browser in. */
 export async function signIn(typed: Typed, factor?: FactorProof): Promise<LoginResult> {
   const shown = { cookie: true, ...(await shownBrowser('auth.login')) }
-  return api.auth.login.mutate({ ...typed, ...shown, ...(factor && { factor }) })
+  return entered(await api.auth.login.mutate({ ...typed, ...shown, ...(factor && { factor }) }))
 }
 
 /** The passkey says who it is. */
 export async function signInWithPasskey(passkey: PasskeyResponse): Promise<LoginResult> {
   const shown = { cookie: true, ...(await shownBrowser('auth.loginWithPasskey')) }
-  return api.auth.loginWithPasskey.mutate({ ...shown, factor: { kind: 'passkey', passkey } })
+  return entered(await api.auth.loginWithPasskey.mutate({ ...shown, factor: { kind: 'passkey', passkey } }))
+}
+
+function entered(result: LoginResult): LoginResult {
+  onSignIn(result.person.id)
+  return result
 }
 
 async function shownBrowser(procedure: string): Promise<{ proof?: string }> {

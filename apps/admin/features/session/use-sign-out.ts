@@ -1,27 +1,39 @@
 'use client'
 
 import { useRouter } from 'next/navigation'
+import { useContext } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
-import { api, queryClient } from '../../lib/api.ts'
+import { queryClient } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { paths } from '../../lib/paths.ts'
-import { forgetUploads } from '../files/upload-shelf.ts'
-import { forgetUnsent } from '../messages/unsent.ts'
+import { signOut } from '../messages/offline/offline-session.ts'
+import { confirmSignOut } from '../messages/offline/sign-out-question.tsx'
+import { countUnsent } from '../messages/sends.ts'
+import { MessagingContext } from '../messages/use-messaging.tsx'
+import { useSession } from './use-session.ts'
 
+/** Signs out, after a confirmation if that discards input or unsent messages. */
 export function useSignOut(): () => void {
   const router = useRouter()
   const toasts = useToasts()
-  const signOut = async () => {
+  const { sessionId } = useSession()
+  const messaging = useContext(MessagingContext)
+  const run = async () => {
     try {
-      await api.auth.logout.mutate()
-      forgetUnsent()
-      await forgetUploads()
+      // Nothing more is sent, even if the node returns during the sign-out.
+      messaging?.stop()
+      await signOut(sessionId)
       queryClient.clear()
       router.replace(paths.login())
     } catch (error) {
       toasts.failure(failureOf(error))
     }
   }
-  return () => confirmLeave(() => void signOut())
+  return () =>
+    confirmLeave(() => {
+      const unsent = messaging === null ? 0 : countUnsent(messaging.state.sends)
+      if (unsent > 0) confirmSignOut({ unsent, run })
+      else void run()
+    })
 }

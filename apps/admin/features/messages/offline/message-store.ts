@@ -1,0 +1,104 @@
+/** The IndexedDB database of recent messages, drafts and unsent messages. Keys are `[person, kind, id]`. */
+import { inStore, openStore } from '@holdfast/api/client/browser-store'
+import { mayStore } from './stored-session.ts'
+
+export type Kind = 'history' | 'send' | 'draft'
+/** `off`: policy forbids storage, or nobody is signed in. `failed`: the browser's storage is full or unavailable. */
+export type StoreStatus = 'on' | 'off' | 'failed'
+
+/** Some browsers never answer while their storage is locked. */
+const openTimeoutMs = 3_000
+
+let connection: Promise<IDBDatabase> | null = null
+const failures = new Set<Kind | 'session'>()
+let isEnabled = false
+const listeners = new Set<() => void>()
+
+export const storeStatus = (): StoreStatus => (failures.size > 0 ? 'failed' : isEnabled ? 'on' : 'off')
+
+export function subscribeStoreStatus(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => listeners.delete(listener)
+}
+
+function changeStatus(change: () => void): void {
+  const before = storeStatus()
+  change()
+  if (storeStatus() !== before) for (const listener of listeners) listener()
+}
+
+export function setStoreEnabled(enabled: boolean): void {
+  changeStatus(() => {
+    isEnabled = enabled
+    if (!enabled) failures.clear()
+  })
+}
+
+export function noteWrite(kind: Kind | 'session', isStored: boolean): void {
+  changeStatus(() => (isStored ? failures.delete(kind) : failures.add(kind)))
+}
+
+const rangeOf = (person: string, kind: Kind) => IDBKeyRange.bound([person, kind], [person, kind, []])
+
+/** Transactions run in the order of the calls. */
+async function transact<T>(
+  mode: IDBTransactionMode,
+  use: (rows: IDBObjectStore) => IDBRequest<T>,
+): Promise<T> {
+  connection ??= new Promise((resolve, reject) => {
+    setTimeout(() => reject(new Error('IndexedDB did not open.')), openTimeoutMs)
+    openStore({ database: 'holdfast-messages', store: 'rows' }).then(resolve, reject)
+  })
+  try {
+    return await inStore(await connection, mode, use)
+  } catch (error) {
+    // Clearing the site's data closes the connection.
+    connection = null
+    throw error
+  }
+}
+
+/** The rows of one kind in the order of their ids; null if the store cannot be read. */
+export function readRows<Row>(person: string, kind: Kind): Promise<Row[] | null> {
+  return transact<Row[]>('readonly', (rows) => rows.getAll(rangeOf(person, kind))).catch(() => null)
+}
+
+/**
+ * Writes rows by id in one transaction; null deletes a row. The history is given up if that makes room for unsent text.
+ * @returns whether the rows are stored
+ */
+export async function writeRows(
+  person: string,
+  kind: Kind,
+  changes: readonly (readonly [id: string, row: object | null])[],
+): Promise<boolean> {
+  if (!mayStore(person)) return false
+  const write = () =>
+    transact('readwrite', (rows) => {
+      // A sign-out in another tab may have come while the database was opening.
+      for (const [id, row] of mayStore(person) ? changes : []) {
+        if (row === null) rows.delete([person, kind, id])
+        else rows.put(row, [person, kind, id])
+      }
+      return rows.count()
+    }).then(
+      () => true,
+      () => false,
+    )
+  let isStored = await write()
+  if (!isStored) {
+    // An outdated history would also keep messages that were deleted since.
+    await removeHistory(person)
+    if (kind !== 'history') isStored = await write()
+  }
+  noteWrite(kind, isStored)
+  return isStored
+}
+
+export async function removeHistory(person: string): Promise<void> {
+  await transact('readwrite', (rows) => rows.delete(rangeOf(person, 'history'))).catch(() => {})
+}
+
+export async function removeAllRows(): Promise<void> {
+  await transact('readwrite', (rows) => rows.clear()).catch(() => {})
+}

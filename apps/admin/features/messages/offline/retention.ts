@@ -1,0 +1,86 @@
+/**
+ * When stored messages are kept and when they are deleted.
+ *
+ * | Event | History | Drafts and unsent messages |
+ * |---|---|---|
+ * | sign-out, revocation, another person's sign-in | deleted | deleted |
+ * | the session expires | deleted | kept for the same person's next sign-in |
+ * | policy forbids storage | deleted | moved into the tab |
+ */
+import type { Caller } from '@holdfast/api/contract/calls'
+import { clockOffsetMs } from '../../../lib/clock.ts'
+import { noteWrite, removeAllRows, removeHistory, setStoreEnabled } from './message-store.ts'
+import { type OutboxContents, readOutbox } from './stored-outbox.ts'
+import { mayStore, type StoredSession, sessionKey, storedSession, writeItem } from './stored-session.ts'
+
+/** `storeUntil` is absent in the response of a node before version 0.3.0. */
+type Me = Caller & { storeUntil?: number | null }
+
+/** The outbox as it was when policy forbade storage, until the tab has taken it over. */
+let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
+
+const save = (session: StoredSession) => writeItem(sessionKey, JSON.stringify(session))
+
+export function removeStoredMessages(): Promise<void> {
+  writeItem(sessionKey, null)
+  evicted = null
+  setStoreEnabled(false)
+  return removeAllRows()
+}
+
+function expire(stored: StoredSession): void {
+  save({ ...stored, me: null })
+  setStoreEnabled(false)
+  void removeHistory(stored.person)
+}
+
+export function onSignIn(person: string): void {
+  if (storedSession()?.person !== person) void removeStoredMessages()
+}
+
+/** The node has confirmed the session. */
+export function onSessionConfirmed(me: Me): void {
+  const { personId: person, storeUntil = null } = me
+  onSignIn(person)
+  const stored = storedSession()
+  if (me.deviceMissing) void removeStoredMessages()
+  else if (storeUntil === null) {
+    if (stored === null) return
+    const contents = readOutbox(person)
+    void removeStoredMessages()
+    evicted = { person, contents }
+  } else if (me.mustChange || me.factorDue?.isOver) {
+    if (stored !== null) expire(stored)
+  } else {
+    const isSaved = save({ person, me, until: storeUntil - clockOffsetMs() })
+    setStoreEnabled(mayStore(person))
+    noteWrite('session', isSaved)
+  }
+}
+
+/** The node reports expiry and revocation alike. A session that ends before its time was revoked. */
+export function onSessionRefused(): void {
+  const stored = storedSession()
+  if (stored === null || stored.me === null) return
+  // A session opened at an edge node during an outage ends by design when the link is restored.
+  if (Date.now() >= stored.until || stored.me.accountRole !== undefined) expire(stored)
+  else void removeStoredMessages()
+}
+
+/** Deletes the history if the session's lifetime has passed. @returns whether it has just done so */
+export function expireIfDue(): boolean {
+  const stored = storedSession()
+  if (stored === null || stored.me === null || Date.now() < stored.until) return false
+  expire(stored)
+  return true
+}
+
+export async function loadOutbox(person: string): Promise<OutboxContents> {
+  if (evicted?.person === person) return evicted.contents
+  return mayStore(person) ? readOutbox(person) : { sends: [], drafts: [] }
+}
+
+/** The tab has taken over the result of `loadOutbox`. */
+export function releaseEvicted(): void {
+  evicted = null
+}
