@@ -33,10 +33,17 @@ export interface ThreadAnswer extends Pick<PageAnswer, 'text' | 'more'> {
   rootText: string | null
   summary: ThreadSummary | null
 }
-export interface SearchQuestion {
+export interface SearchFilters {
+  /** Words to search for; empty: every message that passes the other filters. */
   text: string
+  senderNos?: number[] | undefined
+  hasFile?: boolean
+  /** Milliseconds since 1970; `since` is inclusive and `until` exclusive. */
+  since?: number
+  until?: number
+}
+export interface SearchQuestion extends SearchFilters {
   channels: { no: number; id: string; from: number }[]
-  senderNo?: number | undefined
   offset: number
   limit: number
 }

@@ -9,6 +9,7 @@ export type ChangeCursor = [index: number, kind: string, id: string]
 
 export interface ScrubbedMessage {
   key: number
+  sender: number
   body: string
   files: string | null
 }
@@ -39,7 +40,7 @@ export class ScrubbedMessages {
     if (next === undefined) return null
     // The other changes of messages, such as file expiry and corrected times, leave the indexed text as it is.
     const read = this.#cluster.prepare<unknown[], ScrubbedMessage>(
-      'SELECT key, body, files FROM message WHERE key BETWEEN ? AND ? AND kind = 0 AND (instr(body, ?) > 0 OR instr(files, ?) > 0)',
+      'SELECT key, sender, body, files FROM message WHERE key BETWEEN ? AND ? AND kind = 0 AND (instr(body, ?) > 0 OR instr(files, ?) > 0)',
     )
     const messages = changes.flatMap(([, kind, range]) =>
       kind === 'messages' ? read.all(...range.split('-').map(Number), erasedPersonName, erasedFileName) : [],

@@ -1,26 +1,23 @@
-import { fileNames } from '@holdfast/api/contract/file-name'
 import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { currentBranch, sharedWith } from '../state/branches.ts'
-import { erasedFileName, erasedPersonName } from '../state/erased.ts'
 import { channelNoOf, messageKey, seqOf } from '../state/keys.ts'
 import { IndexPurge } from './index-purge.ts'
-import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
+import { type EntryRow, entryColumns } from './pages.ts'
 import type { SearchAnswer, SearchQuestion } from './protocol.ts'
 import { type ChangeCursor, ScrubbedMessages } from './scrubbed-messages.ts'
-import { hasAll, pairsOf, snippetOf, termsOf, type Wanted, wantedIn } from './search-words.ts'
+import { searchHits } from './search-hits.ts'
+import { type IndexedMessage, messageTerms } from './search-terms.ts'
 
 /**
  * Entries indexed in one transaction, of however many channels; the reader answers questions in between. A transaction writes
  * some 80 KB even for one entry.
  */
 const chunkEntries = 500
-/** Changes whenever the same text gives other terms. */
-const format = 3
+/** Changes whenever the same message gives other terms. */
+const format = 4
 /** Longer words are looked through for shorter ones inside, as `pumpe` in `kühlwasserpumpe`. */
 const compound = /^\p{L}{6,60}$/u
-/** So many words that have a searched one inside are looked for, the oldest of the facility first. */
-const maxCompounds = 200
 
 interface Position {
   no: number
@@ -112,9 +109,9 @@ export class SearchIndex {
           .prepare<[number], number>('SELECT seq FROM position WHERE channelNo = ?')
           .pluck()
         index.transaction(() => {
-          for (const { key, body, files } of messages) {
+          for (const { key, ...message } of messages) {
             if (seqOf(key) > (indexedSeq.get(channelNoOf(key)) ?? 0)) continue
-            const terms = termsOf(searchedText(body, files))
+            const terms = messageTerms(message)
             index.prepare('DELETE FROM entry WHERE rowid = ?').run(key)
             index.prepare('INSERT INTO entry (rowid, terms) VALUES (?, ?)').run(key, terms.join(' '))
             this.keepCompounds(new Set(terms))
@@ -179,8 +176,10 @@ export class SearchIndex {
   private advance(positions: readonly Position[]): Set<string> {
     const { cluster, index } = this
     const read = cluster.prepare(
-      `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT ?`,
+      `SELECT ${entryColumns}, m.sender FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT ?`,
     )
+    // A moderator who deletes a file edits somebody else's message.
+    const senderOf = cluster.prepare<[number], number>('SELECT sender FROM message WHERE key = ?').pluck()
     const insert = index.prepare('INSERT INTO entry (rowid, terms) VALUES (?, ?)')
     const remove = index.prepare('DELETE FROM entry WHERE rowid = ?')
     const expire = index.prepare('DELETE FROM entry WHERE rowid >= ? AND rowid < ?')
@@ -188,8 +187,8 @@ export class SearchIndex {
       'INSERT INTO position (channelNo, seq, floor) VALUES (?, ?, ?) ON CONFLICT (channelNo) DO UPDATE SET seq = excluded.seq, floor = excluded.floor',
     )
     const words = new Set<string>()
-    const keep = (key: number, body: string, files: string | null) => {
-      const terms = termsOf(searchedText(body, files))
+    const keep = (key: number, message: IndexedMessage) => {
+      const terms = messageTerms(message)
       if (terms.length > 0) insert.run(key, terms.join(' '))
       for (const term of terms) words.add(term)
     }
@@ -201,17 +200,19 @@ export class SearchIndex {
       if (hasExpired) expire.run(messageKey(no, indexedFloor ?? 1), messageKey(no, floor))
       hasRemoved ||= hasExpired
       let last = Math.max(seq ?? 0, floor - 1)
-      const rows = read.all(messageKey(no, last), messageKey(no + 1, 0), room) as EntryRow[]
+      const rows = read.all(messageKey(no, last), messageKey(no + 1, 0), room) as (EntryRow &
+        IndexedMessage)[]
       for (const row of rows) {
         last = row.key - messageKey(no, 0)
         if (row.kind === 0) {
           // Behind the position nothing of it is in the index: both move in one transaction.
-          keep(row.key, row.body, row.files)
+          keep(row.key, row)
         } else if (indexedKinds.includes(row.kind) && row.target !== null && row.target >= floor) {
           const key = messageKey(no, row.target)
           remove.run(key)
           hasRemoved = true
-          if (row.targetBody !== null) keep(key, row.targetBody, row.targetFiles)
+          if (row.targetBody !== null)
+            keep(key, { sender: senderOf.get(key) ?? 0, body: row.targetBody, files: row.targetFiles })
         }
       }
       move.run(no, last, floor)
@@ -235,76 +236,10 @@ export class SearchIndex {
     }
   }
 
-  /** Newest first, over the given channels only: what the caller may read is decided before. */
-  search({ text, channels, senderNo, offset, limit }: SearchQuestion): SearchAnswer {
-    const words = wantedIn(text)
-    if (words.length === 0) return { hits: [], more: false, lag: this.lag() }
-    const query = words.map((word) => this.expression(word)).join(' AND ')
-    const wanted = offset + limit + 1
-    const find = this.index.prepare(
-      'SELECT rowid FROM entry WHERE entry MATCH ? AND rowid > ? AND rowid < ? ORDER BY rowid DESC LIMIT ?',
-    )
-    // A large offset skips many hits, so only the returned ones are read with their text.
-    const peek = this.cluster.prepare<[number], { key: number; at: number; sender: number }>(
-      'SELECT key, at, sender FROM message WHERE key = ? AND octet_length(body) > 0',
-    )
-    const read = this.cluster.prepare<[number], EntryRow>(
-      `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key = ?`,
-    )
-    const found: { key: number; at: number; channelId: string }[] = []
-    for (const channel of channels) {
-      // Hits are filtered by sender after reading, so more are read than requested, within a bound.
-      const keys = find.all(
-        query,
-        messageKey(channel.no, channel.from - 1),
-        messageKey(channel.no + 1, 0),
-        senderNo === undefined ? wanted : wanted * 20,
-      ) as { rowid: number }[]
-      for (const { rowid } of keys) {
-        const row = peek.get(rowid)
-        if (row === undefined || (senderNo !== undefined && row.sender !== senderNo)) continue
-        found.push({ key: row.key, at: row.at, channelId: channel.id })
-      }
-      if (found.length > 2 * wanted) found.sort(newestFirst).length = wanted
-    }
-    const hits = found
-      .sort(newestFirst)
-      .slice(offset, offset + limit)
-      .flatMap(({ key, channelId }) => {
-        const row = read.get(key)
-        // The writer may have deleted it meanwhile.
-        if (row === undefined || row.body === '') return []
-        const searched = searchedText(row.body, row.files)
-        // Until it is reindexed, the index still has the erased name.
-        const isScrubbed = searched.includes(erasedPersonName) || searched.includes(erasedFileName)
-        if (isScrubbed && !hasAll(searched, words)) return []
-        return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(searched, words) }]
-      })
-    return { hits, more: found.length > offset + limit, lag: this.lag() }
-  }
-
-  /** Everything is quoted, so that no input is FTS5 syntax. */
-  private expression({ terms, isWord, begins, inside }: Wanted): string {
-    const [first = ''] = terms
-    if (!isWord) return terms.length === 1 ? `"${first}"*` : `"${pairsOf(terms).join(' ')}"`
-    const longer = inside
-      ? (this.index
-          .prepare('SELECT word FROM inside WHERE word LIKE ? LIMIT ?')
-          .pluck()
-          .all(`%${first}%`, maxCompounds) as string[])
-      : []
-    return `(${[begins ? `"${first}"*` : `"${first}"`, ...longer.map((word) => `"${word}"`)].join(' OR ')})`
+  search(question: SearchQuestion): SearchAnswer {
+    return { ...searchHits({ cluster: this.cluster, index: this.index }, question), lag: this.lag() }
   }
 }
-
-/** A message's text, followed by the names of its files. */
-function searchedText(body: string, files: string | null): string {
-  const names = files === null ? body : fileNames(JSON.parse(files) as { name: string }[])
-  return names === body ? body : `${body}\n${names}`
-}
-
-type Dated = { key: number; at: number }
-const newestFirst = (a: Dated, b: Dated): number => b.at - a.at || b.key - a.key
 
 /** Another version of this program made the index; it is to be made again. */
 export class OutdatedIndexError extends Error {}

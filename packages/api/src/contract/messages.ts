@@ -44,6 +44,13 @@ export const messagesSearch = z.object({
   /** By id or name. */
   channel: reference.optional(),
   from: idSchema.optional(),
+  /** True: `text` may contain `from:`, `in:`, `has:file`, `before:` and `after:`. Otherwise all of it is searched for. */
+  filters: z.boolean().optional(),
+  /** For the dates of the filters: an IANA name such as `Europe/Berlin`, or an offset such as `+02:00`. Default: UTC. */
+  timeZone: z
+    .string()
+    .regex(/^[\w+:/-]{1,64}$/)
+    .optional(),
   offset: z.int().min(0).max(10_000).default(0),
   limit: z.int().min(1).max(100).default(30),
 })

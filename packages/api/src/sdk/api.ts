@@ -110,6 +110,15 @@ export interface HistoryOptions extends CancelOptions {
   limit?: number
 }
 
+export interface SearchOptions extends CancelOptions {
+  /** Matches to skip, up to 10,000. */
+  offset?: number
+  /** Up to 100. Default: 30. */
+  limit?: number
+  /** For `before:` and `after:`, such as `Europe/Berlin`. Default: the time zone of this computer. */
+  timeZone?: string
+}
+
 export interface ConnectionStatus {
   /** `live`: messages come and go. `read-only`: they come, and none can be stored. `closed`: ended for good. */
   state: 'connecting' | 'live' | 'read-only' | 'closed'
@@ -183,6 +192,8 @@ export interface Holdfast {
   history(channel: string, options?: HistoryOptions): Promise<Message[]>
   /** The thread that contains the message `seq`: its root and all replies, oldest first. */
   thread(channel: string, seq: number, options?: CancelOptions): Promise<Message[]>
+  /** Messages that match words and the filters `from:`, `in:`, `has:file`, `before:` and `after:`, newest first. */
+  search(query: string, options?: SearchOptions): Promise<{ messages: Message[]; more: boolean }>
   /**
    * Calls the handler for each new message of others, or for those that the pattern finds. The next message comes when its promise
    * is done. Returns the function that ends this.

@@ -116,6 +116,14 @@ class Client:
         entries = [page["root"], *replies] if page["root"] else replies
         return [Message(self, entry, channel, self._sender(node, entry)) for entry in entries]
 
+    def search(self, query, limit=30, offset=0, time_zone=None, timeout=None):
+        """Searches with words and the filters from:, in:, has:file, before: and after:. Returns {"hits": […], "more": …}.
+
+        The hits are newest first. Dates are in `time_zone`, such as "Europe/Berlin"; by default at this computer's current UTC offset.
+        """
+        value = {"text": query, "filters": True, "timeZone": time_zone or time.strftime("%z"), "limit": limit, "offset": offset}
+        return self._insist(lambda node: self._call(node, "messages.search", value, "GET"), timeout)
+
     def _perform(self, node, channel, frame):
         """Sends the frame, if there is one. Returns the channel as it was before."""
         with _Socket(node, self.tls) as link:

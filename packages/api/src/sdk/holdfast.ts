@@ -11,7 +11,7 @@ import { wholeThread } from '../client/threads.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
-import type { ThreadView } from '../contract/messages.ts'
+import type { SearchHit, ThreadView } from '../contract/messages.ts'
 import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
 import type {
@@ -25,6 +25,7 @@ import type {
   Message,
   MessageFile,
   NotifyLevel,
+  SearchOptions,
   SendOptions,
   Stored,
   UploadOptions,
@@ -226,6 +227,27 @@ class ProgramClient implements Holdfast {
     const messages: Message[] = []
     for await (const entry of wholeThread(page)) messages.push(await this.#messageOf(entry))
     return messages
+  }
+
+  async search(
+    text: string,
+    { signal, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, ...page }: SearchOptions = {},
+  ): Promise<{ messages: Message[]; more: boolean }> {
+    const token = this.#token()
+    const call = callNode(this.#fetch, `${this.#client.node.url}/trpc/messages.search`, {
+      input: { text, filters: true, timeZone, ...page },
+      ...(token !== undefined && { token }),
+    }).catch((error) => {
+      // A rejected query does not end the connection.
+      throw error instanceof ConnectionStoppedError ? new HoldfastError(error.code, error.message) : error
+    })
+    const { hits, more } = (await unlessAborted(call, signal)) as { hits: SearchHit[]; more: boolean }
+    const messages: Message[] = []
+    for (const hit of hits) {
+      this.#names.set(hit.from, hit.fromName)
+      messages.push(await this.#messageOf(hit))
+    }
+    return { messages, more }
   }
 
   onMessage(handler: (message: Message) => unknown): () => void

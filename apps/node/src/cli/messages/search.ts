@@ -16,7 +16,11 @@ const limitDefault = 30
 
 export function searchCommand(): Command {
   return remoteCommand('search')
-    .argument('<text>', 'words to search for', matching(messagesSearch.shape.text))
+    .argument(
+      '<text>',
+      'words and filters: from:NAME, in:CHANNEL, has:file, before:YYYY-MM-DD, after:YYYY-MM-DD',
+      matching(messagesSearch.shape.text),
+    )
     .option('--channel <channel>', 'only in this channel')
     .option('--from <person>', 'only from this person')
     .option('--limit <n>', 'maximum number of results', integer(1, limitMax), limitDefault)
@@ -28,6 +32,8 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
   const { api } = remote
   const { hits, more, lag } = await api.messages.search.query({
     text,
+    filters: true,
+    timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     limit: flags.limit,
     ...(flags.channel === undefined ? {} : { channel: (await findChannel(api, flags.channel)).id }),
     ...(flags.from === undefined ? {} : { from: (await findPerson(api, flags.from)).id }),

@@ -31,6 +31,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
   const { budgets } = options
   const searches = new Searches(reader, budgets)
   const messages = new MessagesService({
+    clock,
     directory,
     views,
     conversations,

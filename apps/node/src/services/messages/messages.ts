@@ -23,22 +23,26 @@ import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import type { Home } from '../../data/standing.ts'
 import type { Proposer } from '../../log/proposer.ts'
+import type { Clock } from '../../platform/clock.ts'
 import { newId } from '../../platform/random.ts'
+import { searchedText } from '../../reader/search-terms.ts'
 import { hasAll, snippetOf, wantedIn } from '../../reader/search-words.ts'
 import { firstSince } from '../../state/agreed-time.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import { timeAtSql } from '../../state/apply/messages.ts'
 import { callerActor } from '../../state/commands.ts'
 import { firstReadable } from '../../state/conversation.ts'
-import type { ChannelRecord, Directory } from '../../state/directory.ts'
+import type { Directory } from '../../state/directory.ts'
 import { withPlaceholders } from '../../state/operations/placeholders.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
 import type { Conversations, OutgoingMessage } from './conversations.ts'
+import { type SearchScope, searchScope } from './search-scope.ts'
 import type { Searches } from './searches.ts'
 
 interface MessagesOptions {
+  clock: Clock
   directory: Directory
   searches: Searches
   views: ChannelViews
@@ -96,23 +100,27 @@ export class MessagesService {
   ): Promise<{ hits: SearchHit[]; more: boolean; lag: number }> {
     const { directory, searches, views, conversations } = this.options
     const me = this.personNo(caller)
-    const within =
-      value.channel === undefined
-        ? [...directory.channelsOf(me)]
-        : [conversations.joined(this.channelId(value.channel), me)]
-    const senderNo = value.from === undefined ? undefined : (directory.people.get(value.from)?.no ?? -1)
+    const scope = searchScope(value, { directory, meNo: me, now: this.options.clock.now() })
+    if (value.channel !== undefined) {
+      const { id } = conversations.joined(this.channelId(value.channel), me)
+      scope.within = scope.within.filter((each) => each.id === id)
+    }
+    if (value.from !== undefined) {
+      const no = directory.people.get(value.from)?.no
+      scope.senderNos = no === undefined ? [] : (scope.senderNos ?? [no]).filter((each) => each === no)
+    }
+    const { within, ...filters } = scope
     const { hits, more, lag } = await searches.find(
       {
-        text: value.text,
+        ...filters,
         channels: within.map((each) => ({ no: each.no, id: each.id, from: firstReadable(each, me) })),
-        senderNo,
         offset: value.offset,
         limit: value.limit,
       },
       caller.personId,
     )
     const stored = hits.map(({ entry, snippet }) => ({ ...(JSON.parse(entry) as Entry), snippet }))
-    const waiting = value.offset > 0 ? [] : await this.waitingWith(value, within, senderNo)
+    const waiting = value.offset > 0 ? [] : await this.queuedIn(scope, value.limit)
     return {
       more,
       lag,
@@ -125,24 +133,24 @@ export class MessagesService {
     }
   }
 
-  /** Messages that wait here and have the words, the newest first. */
-  private async waitingWith(
-    { text, limit }: MessagesSearch,
-    within: readonly ChannelRecord[],
-    senderNo: number | undefined,
+  /** Matching messages that an edge node has queued, newest first. */
+  private async queuedIn(
+    { text, within, senderNos, hasFile, since = 0, until = Number.POSITIVE_INFINITY }: SearchScope,
+    limit: number,
   ): Promise<Omit<SearchHit, 'channelTitle' | 'fromName'>[]> {
     const wanted = wantedIn(text)
-    const all = wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
+    const all = text !== '' && wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
     return all
       .toReversed()
-      .flatMap(({ channelNo, personNo, clientId: id, at, name, body }) => {
+      .flatMap(({ channelNo, personNo, clientId: id, at, name, body, views: files = [] }) => {
         const channel = within.find(({ no }) => no === channelNo)?.id
         const from = this.options.directory.peopleByNo.get(personNo)?.id ?? ''
-        const isAsked = name === 'send' && (senderNo === undefined || senderNo === personNo)
-        if (channel === undefined || !isAsked || !hasAll(body, wanted)) return []
-        return [
-          { channel, seq: 0, id, from, at, kind: 'text' as const, body, snippet: snippetOf(body, wanted) },
-        ]
+        if (channel === undefined || name !== 'send' || at < since || at >= until) return []
+        if (senderNos?.includes(personNo) === false || (hasFile && files.length === 0)) return []
+        const searched = searchedText(body, files.length === 0 ? null : JSON.stringify(files))
+        if (!hasAll(searched, wanted)) return []
+        const hit = { channel, seq: 0, id, from, at, kind: 'text' as const, body }
+        return [{ ...hit, ...(files.length > 0 && { files }), snippet: snippetOf(searched, wanted) }]
       })
       .slice(0, limit)
   }

@@ -1,0 +1,118 @@
+/** Answers a search from the index and cluster.db. */
+import type Database from 'better-sqlite3'
+import { firstSince } from '../state/agreed-time.ts'
+import { erasedFileName, erasedPersonName } from '../state/erased.ts'
+import { messageKey } from '../state/keys.ts'
+import { type EntryRow, entryColumns, storedEntryText } from './pages.ts'
+import type { SearchAnswer, SearchQuestion } from './protocol.ts'
+import { fileTerm, searchedText, senderTerm } from './search-terms.ts'
+import { hasAll, pairsOf, snippetOf, type Wanted, wantedIn } from './search-words.ts'
+
+/** A word matches inside at most this many longer words, the oldest of the facility first. */
+const maxCompounds = 200
+
+interface Databases {
+  cluster: Database.Database
+  index: Database.Database
+}
+interface Found {
+  key: number
+  at: number
+  channelId: string
+}
+const newestFirst = (a: Found, b: Found): number => b.at - a.at || b.key - a.key
+
+/** Newest first, in the given channels only: the caller has checked access. */
+export function searchHits(databases: Databases, question: SearchQuestion): Omit<SearchAnswer, 'lag'> {
+  const { text, senderNos, hasFile, offset, limit } = question
+  const words = wantedIn(text)
+  if ((text !== '' && words.length === 0) || senderNos?.length === 0) return { hits: [], more: false }
+  const match = [
+    ...words.map((word) => expression(databases.index, word)),
+    ...(senderNos ? [`(${senderNos.map((no) => `"${senderTerm(no)}"`).join(' OR ')})`] : []),
+    ...(hasFile ? [`"${fileTerm}"`] : []),
+  ].join(' AND ')
+  const found = newest(databases, question, match)
+  const read = databases.cluster.prepare<[number], EntryRow>(
+    `SELECT ${entryColumns} FROM message m JOIN person p ON p.no = m.sender WHERE m.key = ?`,
+  )
+  const hits = found.slice(offset, offset + limit).flatMap(({ key, channelId }) => {
+    const row = read.get(key)
+    // The writer may have deleted it meanwhile.
+    if (row === undefined || row.body === '') return []
+    const searched = searchedText(row.body, row.files)
+    // Until it is reindexed, the index still has the erased name.
+    const isScrubbed = searched.includes(erasedPersonName) || searched.includes(erasedFileName)
+    if (isScrubbed && !hasAll(searched, words)) return []
+    return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(searched, words) }]
+  })
+  return { hits, more: found.length > offset + limit }
+}
+
+/** The newest matches up to the end of the page, and 1 more. An empty `match` matches every message. */
+function newest({ cluster, index }: Databases, question: SearchQuestion, match: string): Found[] {
+  const wanted = question.offset + question.limit + 1
+  const rangeOf = keyRanges(cluster, question)
+  const indexed = index
+    .prepare<[string, bigint, bigint], number>(
+      'SELECT rowid FROM entry WHERE entry MATCH ? AND rowid >= ? AND rowid < ? ORDER BY rowid DESC',
+    )
+    .pluck()
+  const stored = cluster
+    .prepare<[bigint, bigint], number>(
+      'SELECT key FROM message WHERE key >= ? AND key < ? AND kind = 0 ORDER BY key DESC',
+    )
+    .pluck()
+  // A large offset skips many hits, so their text is not read here.
+  const timeOf = cluster
+    .prepare<[number], number>(
+      `SELECT at FROM message WHERE key = ? AND octet_length(body) > 0 ${question.hasFile ? 'AND files IS NOT NULL' : ''}`,
+    )
+    .pluck()
+  let found: Found[] = []
+  for (const channel of question.channels) {
+    const [first, end] = rangeOf(channel)
+    if (first >= end) continue
+    // FTS5 seeks only to integer bounds, and better-sqlite3 binds a number as a float.
+    const range = [BigInt(first), BigInt(end)] as const
+    const oldestAt = found[wanted - 1]?.at ?? Number.NEGATIVE_INFINITY
+    const added: Found[] = []
+    for (const key of match === '' ? stored.iterate(...range) : indexed.iterate(match, ...range)) {
+      const at = timeOf.get(key)
+      if (at === undefined) continue
+      if (at < oldestAt || added.push({ key, at, channelId: channel.id }) === wanted) break
+    }
+    if (added.length > 0) found = found.concat(added).sort(newestFirst).slice(0, wanted)
+  }
+  return found
+}
+
+/** Times never decrease within a channel, so a range of dates is a range of keys. Its end is exclusive. */
+function keyRanges(cluster: Database.Database, { since, until }: SearchQuestion) {
+  const bounds = cluster.prepare<[number], { no: number; floor: number; head: number }>(
+    'SELECT no, floor, head FROM channel WHERE no = ?',
+  )
+  const timeAt = cluster.prepare<[number], number>('SELECT at FROM message WHERE key = ?').pluck()
+  return ({ no, from }: SearchQuestion['channels'][number]): [first: number, end: number] => {
+    const channel = bounds.get(no)
+    if (channel === undefined) return [0, 0]
+    const seqAt = (at: number) => firstSince(channel, at, (key) => timeAt.get(key))
+    return [
+      messageKey(no, since === undefined ? from : Math.max(from, seqAt(since))),
+      messageKey(no, until === undefined ? channel.head + 1 : seqAt(until)),
+    ]
+  }
+}
+
+/** Everything is quoted, so that no input is FTS5 syntax. */
+function expression(index: Database.Database, { terms, isWord, begins, inside }: Wanted): string {
+  const [first = ''] = terms
+  if (!isWord) return terms.length === 1 ? `"${first}"*` : `"${pairsOf(terms).join(' ')}"`
+  const longer = inside
+    ? (index
+        .prepare('SELECT word FROM inside WHERE word LIKE ? LIMIT ?')
+        .pluck()
+        .all(`%${first}%`, maxCompounds) as string[])
+    : []
+  return `(${[begins ? `"${first}"*` : `"${first}"`, ...longer.map((word) => `"${word}"`)].join(' OR ')})`
+}

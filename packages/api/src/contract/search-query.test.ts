@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest'
+import { filterText, parseSearchQuery, queryTokens, type SearchQuery } from './search-query.ts'
+
+const empty: SearchQuery = {
+  words: '',
+  from: [],
+  in: [],
+  hasFile: false,
+  before: [],
+  after: [],
+  problem: null,
+}
+
+test.for<[string, Partial<SearchQuery>]>([
+  ['pump From:@anna in:#ops valve', { words: 'pump valve', from: ['@anna'], in: ['#ops'] }],
+  ['from:"Anna Berg" from:@“Ben Ito” in:@ben', { from: ['Anna Berg', '@Ben Ito'], in: ['@ben'] }],
+  ['from:"Anna Be', { from: ['Anna Be'] }],
+  [
+    'has:FILE before:2028-02-29 after:Yesterday',
+    { hasFile: true, before: ['2028-02-29'], after: ['yesterday'] },
+  ],
+  ['delivery from: Hamburg', { words: 'delivery from: Hamburg' }],
+  ['"seen in:ops" login:anna 12:30', { words: '"seen in:ops" login:anna 12:30' }],
+  ['2" pipe has:file', { words: '2" pipe', hasFile: true }],
+  ['before:2026-02-29', { problem: { filter: 'before', value: '2026-02-29' } }],
+  ['after:3.4.2026 has:link', { problem: { filter: 'after', value: '3.4.2026' } }],
+  ['has:link', { problem: { filter: 'has', value: 'link' } }],
+])('%s', ([text, parsed]) => {
+  expect(parseSearchQuery(text)).toEqual({ ...empty, ...parsed })
+})
+
+function seeded(seed: number) {
+  let state = seed
+  return <T>(choices: readonly T[]): T => {
+    state = (state * 48_271) % 2_147_483_647
+    return choices[state % choices.length] as T
+  }
+}
+
+test('property: a query built from words and filters parses into the same words and filters', () => {
+  const pick = seeded(32)
+  const names = ['me', '@anna', '#night-watch', 'Zoë van Dijk', 'مها علي', 'has:file', 'a in:b']
+  for (let run = 0; run < 1000; run++) {
+    const expected = structuredClone(empty)
+    const words: string[] = []
+    const parts = Array.from({ length: pick([0, 1, 3, 8]) }, () => {
+      const kind = pick(['word', 'from', 'in', 'has', 'before', 'after'] as const)
+      if (kind === 'word') {
+        words.push(pick(['pump', '发电机', 'in:', 'min:3', '"from:me too"', '*']))
+        return words.at(-1)
+      }
+      if (kind === 'has') {
+        expected.hasFile = true
+        return 'has:file'
+      }
+      const value = pick(kind === 'from' || kind === 'in' ? names : ['today', '2026-12-31'])
+      expected[kind].push(value)
+      return filterText(kind, value)
+    })
+    const text = parts.join(pick([' ', '  ', '\t', '\u3000']))
+    expect(parseSearchQuery(text), text).toEqual({ ...expected, words: words.join(' ') })
+  }
+})
+
+test('property: the tokens of any text cover all of it except white space, in order', () => {
+  const pick = seeded(5)
+  const pieces = [
+    'from:',
+    'IN:',
+    'has:',
+    'before:',
+    '"',
+    '“',
+    ' ',
+    '\n',
+    '@',
+    '#',
+    ':',
+    'a',
+    '2026-13-01',
+    '\ud83d',
+  ]
+  for (let run = 0; run < 2000; run++) {
+    const text = Array.from({ length: pick([1, 4, 12, 40]) }, () => pick(pieces)).join('')
+    const tokens = queryTokens(text)
+    const covered = tokens.map(({ start, end }) => text.slice(start, end)).join('')
+    expect(covered.replace(/\s/g, ''), text).toBe(text.replace(/\s/g, ''))
+    const query = parseSearchQuery(text)
+    expect([...query.from, ...query.in], text).not.toContain('')
+  }
+})
