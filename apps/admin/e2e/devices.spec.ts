@@ -142,7 +142,9 @@ test('where only approved devices may talk, an enrolled browser proves its key t
     const asked = ana.page.waitForRequest(
       (request) => request.url().includes('/trpc/messages.search') && request.url().includes(word),
     )
-    await ana.page.getByRole('textbox', { name: 'Search channels and messages' }).fill(word)
+    await ana.page.getByRole('button', { name: 'Search', exact: true }).click()
+    await ana.page.keyboard.type(word)
+    await ana.page.keyboard.press('Enter')
     return (await asked).headers().dpop
   }
   expect(await search('barometer')).toBeUndefined()

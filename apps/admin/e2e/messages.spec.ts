@@ -146,8 +146,9 @@ test('search finds words in all channels and leads to the message', async ({ bro
   await ana.page.goto(`${node.url}/messages`)
   await expect(ana.page.getByRole('button', { name: new RegExp(channel.name) })).toBeVisible()
   await ana.page.keyboard.press('/')
-  await expect(ana.page.getByRole('textbox', { name: 'Search channels and messages' })).toBeFocused()
+  await expect(ana.page.getByRole('combobox', { name: 'Find a channel, person or message' })).toBeFocused()
   await ana.page.keyboard.type('quicksilver')
+  await ana.page.keyboard.press('Enter')
   await expect(async () => {
     await expect(ana.page.locator('mark', { hasText: 'quicksilver' })).toBeVisible({ timeout: 1000 })
   }).toPass()
@@ -156,7 +157,7 @@ test('search finds words in all channels and leads to the message', async ({ bro
     .getByRole('button')
     .click()
   await expect(message(ana.page, 'The quicksilver barometer fell.')).toBeFocused()
-  await ana.page.getByRole('textbox', { name: 'Search channels and messages' }).press('Escape')
+  await ana.page.getByRole('combobox', { name: 'Search messages, files and people' }).press('Escape')
   await expect(ana.page.locator('mark')).toHaveCount(0)
 })
 

@@ -142,5 +142,5 @@ test('a channel is opened by typing a part of its name and Enter', async ({ page
   await page.keyboard.type(channel.name.slice(2))
   await page.keyboard.press('Enter')
   await expect(box(page, channel.name)).toBeFocused()
-  await expect(page.getByRole('textbox', { name: 'Search channels and messages' })).toHaveValue('')
+  await expect(page.getByRole('dialog', { name: 'Quick switcher' })).toHaveCount(0)
 })

@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { AttachButtons } from '../files/attach-buttons.tsx'
+import { EmojiButton } from './emoji/emoji-button.tsx'
 
 interface ComposerToolsProps {
   channel: ChannelState
@@ -12,8 +13,8 @@ interface ComposerToolsProps {
 /** The buttons in the composer's line, in their order. Each renders an `IconButton` or nothing. */
 export function ComposerTools(props: ComposerToolsProps) {
   return (
-    // biome-ignore lint/complexity/noUselessFragments: a list
     <>
+      <EmojiButton insert={props.insert} />
       <AttachButtons onFiles={props.attach} />
     </>
   )

@@ -1,12 +1,13 @@
 'use client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
-import type { ComponentType } from 'react'
+import { type ComponentType, lazy } from 'react'
 import { OnDemand } from '../../components/on-demand.tsx'
 import { closePanel } from './ui/panel-address.ts'
 
 /** The side panels by their name in `?panel=NAME`. Each is `lazy`, renders a `SidePanel`, and gets the open channel. */
 const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }>> = {
   // name: lazy(async () => ({ default: (await import('./folder/name-panel.tsx')).NamePanel })),
+  search: lazy(async () => ({ default: (await import('./find/search-panel.tsx')).SearchPanel })),
 }
 
 export const isPanel = (name: string | null): name is string => name !== null && Object.hasOwn(panels, name)

@@ -1,18 +1,22 @@
 'use client'
 import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
-import { commonEmoji, type Reaction, withReaction } from '@holdfast/api/contract/reactions'
+import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
-import { Button, Popover, Tooltip } from '@patternfly/react-core'
+import { Tooltip } from '@patternfly/react-core'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
+import { EmojiPicker } from './emoji/emoji-picker.tsx'
 import type { AnyMessage } from './queued.tsx'
 import css from './reactions.module.css'
+import { IconButton } from './ui/icon-button.tsx'
+import { Popup } from './ui/popup.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 /** People named in a reaction's tooltip. */
 const namedPeople = 20
+const commonReactions = ['👍', '👎', '✅', '👀', '❤️', '😂', '🙏', '⚠️']
 
 interface ReactionsProps {
   entry: AnyMessage & { reactions?: Reaction[] | undefined }
@@ -53,41 +57,23 @@ export function ReactTool({ entry, tabIndex }: ReactionsProps) {
   const { isMine, toggle } = useReactions(entry)
   if (toggle === null) return null
   return (
-    <Popover
-      aria-label={t`Choose a reaction`}
-      position="top-end"
-      flipBehavior={['top-end', 'bottom-end', 'top', 'bottom']}
-      hasAutoWidth
-      hasNoPadding
-      showClose={false}
-      bodyContent={(hide) => (
-        <div className={css.picker}>
-          {Object.entries(commonEmoji).map(([name, emoji]) => (
-            <button
-              key={name}
-              type="button"
-              title={`:${name}:`}
-              aria-pressed={isMine(emoji)}
-              onClick={() => {
-                toggle(emoji)
-                hide()
-              }}
-            >
-              {emoji}
-            </button>
-          ))}
-        </div>
+    <Popup
+      label={t`Choose a reaction`}
+      trigger={(button) => (
+        <IconButton label={t`Add a reaction`} icon={<OutlinedSmileIcon />} tabIndex={tabIndex} {...button} />
       )}
     >
-      <Button
-        variant="plain"
-        size="sm"
-        icon={<OutlinedSmileIcon />}
-        aria-label={t`Add a reaction`}
-        title={t`Add a reaction`}
-        tabIndex={tabIndex}
-      />
-    </Popover>
+      {(close) => (
+        <EmojiPicker
+          common={commonReactions}
+          isChosen={isMine}
+          onPick={(emoji) => {
+            toggle(emoji)
+            close()
+          }}
+        />
+      )}
+    </Popup>
   )
 }
 

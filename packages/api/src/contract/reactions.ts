@@ -22,7 +22,7 @@ export function withReaction(
   return reactions.map((each) => (each === known ? { emoji, people } : each))
 }
 
-/** The emoji of the browser's picker, by the short names that other chat products use. */
+/** Common emoji by the short names that other chat products use. */
 export const commonEmoji: Readonly<Record<string, string>> = {
   thumbsup: '👍',
   thumbsdown: '👎',

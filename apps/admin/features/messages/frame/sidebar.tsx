@@ -7,6 +7,7 @@ import { paths } from '../../../lib/paths.ts'
 import { useFacilityName } from '../../session/use-facility-name.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { ChannelList } from '../channel-list.tsx'
+import { SwitcherButton } from '../find/switcher-button.tsx'
 import { SidebarLinks } from '../sidebar-links.tsx'
 import { StartMenu } from '../start-menu.tsx'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
@@ -14,7 +15,6 @@ import { NoticesButton } from '../unread-signs.tsx'
 import { useLive } from '../use-messaging.tsx'
 import css from './sidebar.module.css'
 import { SidebarFooter } from './sidebar-footer.tsx'
-import { SidebarSearch } from './sidebar-search.tsx'
 
 interface SidebarProps {
   className: string | undefined
@@ -39,7 +39,7 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
         <StartMenu onOpen={onOpen} />
       </header>
       <div className={css.search}>
-        <SidebarSearch onEnter={onEnter} />
+        <SwitcherButton openChannel={selectedId} onOpen={onEnter} />
       </div>
       <nav className={css.list} aria-label={t`Channels`}>
         <SidebarLinks />

@@ -1,0 +1,25 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
+import { IconButton } from '../ui/icon-button.tsx'
+import { Popup } from '../ui/popup.tsx'
+import { EmojiPicker } from './emoji-picker.tsx'
+
+/** The composer's emoji picker. */
+export function EmojiButton({ insert }: { insert: (text: string) => void }) {
+  return (
+    <Popup
+      label={t`Choose an emoji`}
+      trigger={(button) => <IconButton label={t`Insert an emoji`} icon={<OutlinedSmileIcon />} {...button} />}
+    >
+      {(close) => (
+        <EmojiPicker
+          onPick={(emoji) => {
+            close()
+            insert(emoji)
+          }}
+        />
+      )}
+    </Popup>
+  )
+}
