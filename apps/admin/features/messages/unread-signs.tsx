@@ -1,30 +1,21 @@
 'use client'
-import type { ChannelState } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Badge, Button } from '@patternfly/react-core'
-import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
-import { BellSlashIcon } from '@patternfly/react-icons/dist/esm/icons/bell-slash-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { usePathname, useRouter } from 'next/navigation'
-import { useContext, useEffect, useSyncExternalStore } from 'react'
+import { useContext, useEffect, useEffectEvent } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
-import {
-  desktopNotices,
-  setDesktopNotices,
-  showDesktopNotice,
-  subscribeDesktopNotices,
-} from '../../lib/desktop-notices.ts'
 import { paths } from '../../lib/paths.ts'
 import { markTitle } from '../../lib/title-mark.ts'
 import { channelTitle } from './channel-looks.tsx'
-import { allUnread, unreadText } from './live-state.ts'
-import { ToolButton } from './tool-button.tsx'
+import { unreadText } from './live-state.ts'
+import { type NewMessage, watchNewMessages } from './notifications/new-messages.ts'
+import { announceMessage } from './notifications/system-notifications.ts'
+import { announceFocus } from './notifications/tabs.ts'
+import { allUnread, flagsOf } from './preferences/preferences.ts'
 import { useUrgentCount } from './urgent/use-urgent.ts'
-import { MessagingContext, useLiveOr } from './use-messaging.tsx'
-
-/** A message that is read within this, here, in another tab or on the phone, is no news. */
-const settleMs = 1_000
+import { MessagingContext, useIsWatched, useLiveOr } from './use-messaging.tsx'
 
 const useUnread = () => {
   const unread = useLiveOr(0, allUnread)
@@ -61,66 +52,47 @@ export function UnreadButton() {
   )
 }
 
-/** Tells people who look elsewhere of new messages: in the title, in the page, or by a notice of the desktop. */
+/** Signals new messages on every page: in the title, on the app's icon, and by a sound, a toast or a system notification. */
 export function NewsSignal() {
   const router = useRouter()
   const toasts = useToasts()
   const isAtMessages = usePathname().startsWith(paths.messages())
   const messaging = useContext(MessagingContext)
-  const { text } = useUnread()
-  const news = useLiveOr(null, (state) => state.news)
-  const mark = useUrgentCount() > 0 ? t`Urgent` : text
+  const isWatched = useIsWatched()
+  const unread = useLiveOr(0, allUnread)
+  const mark = useUrgentCount() > 0 ? t`Urgent` : unreadText(unread)
+  const mutedUrgent = useUrgentCount((id) => messaging !== null && flagsOf(messaging.state, id).isMuted)
+  const badge = unread + mutedUrgent
   useEffect(() => markTitle(mark), [mark])
-  // biome-ignore lint/correctness/useExhaustiveDependencies: told once, when it comes
-  useEffect(() => {
-    // UrgentAlert announces urgent messages.
-    if (news === null || news.priority === 'urgent') return
-    setTimeout(() => {
-      const channel = messaging?.state.channels.get(news.channel)
-      if (channel === undefined || channel.read >= news.seq) return
-      const notice = newsText(channel)
-      if (!document.hasFocus())
-        showDesktopNotice({
-          ...notice,
-          about: channel.id,
-          isUrgent: false,
-          onOpen: () => confirmLeave(() => router.push(paths.message(channel.id, news.seq))),
-        })
-      else if (!isAtMessages && (channel.kind === 'direct' || news.priority !== undefined))
-        toasts.info(notice.title, notice.text)
-    }, settleMs)
-  }, [news])
+  useEffect(() => setAppBadge(badge), [badge])
+  useEffect(() => () => setAppBadge(0), [])
+  useEffect(() => (isWatched ? announceFocus() : undefined), [isWatched])
+  const announce = useEffectEvent((message: NewMessage) => {
+    const { channel, seq, isMention, isHighPriority } = message
+    // A queued message has no read receipt that would tell that it is on the screen.
+    const isOpen = isAtMessages && new URLSearchParams(window.location.search).get('id') === channel.id
+    if (seq === null && isOpen && isWatched) return
+    const { title, text } = newsText(message)
+    const url = seq === null ? paths.messages(channel.id) : paths.message(channel.id, seq)
+    const onOpen = () => confirmLeave(() => router.push(url))
+    void announceMessage({ title, text, tag: channel.id, url, onOpen })
+    const isImportant = channel.kind === 'direct' || isMention || isHighPriority
+    if (document.hasFocus() && !isAtMessages && isImportant) toasts.info(title, text)
+  })
+  useEffect(() => (messaging ? watchNewMessages(messaging, (message) => announce(message)) : undefined), [messaging])
   return null
 }
 
-/** Without what was said: others may see the screen. */
-function newsText(channel: ChannelState) {
-  const name = channelTitle(channel)
-  return {
-    title: t`New message`,
-    text: channel.kind === 'direct' ? t`From ${name}` : t`In ${name}`,
-  }
+/** The count on the icon of the installed app; 0 removes it. */
+function setAppBadge(count: number): void {
+  navigator.setAppBadge?.(count).catch(() => {})
 }
 
-/** Turns the notices of the desktop on and off; nothing where the browser has none. */
-export function NoticesButton() {
-  const toasts = useToasts()
-  const state = useSyncExternalStore(subscribeDesktopNotices, desktopNotices, () => 'impossible' as const)
-  if (state === 'impossible') return null
-  const isOn = state === 'on'
-  const turn = async () => {
-    if (await setDesktopNotices(!isOn)) return
-    toasts.info(
-      t`The browser is blocking notifications`,
-      t`Allow notifications for this address in the browser’s settings, then turn them on here.`,
-    )
+/** Without the message's text: others may see the screen. */
+function newsText({ channel, isMention }: NewMessage) {
+  const name = channelTitle(channel)
+  return {
+    title: isMention ? t`New mention` : t`New message`,
+    text: channel.peer === undefined ? t`In ${name}` : t`From ${name}`,
   }
-  return (
-    <ToolButton
-      label={isOn ? t`Turn off desktop notifications` : t`Turn on desktop notifications`}
-      icon={isOn ? <BellIcon /> : <BellSlashIcon />}
-      tabIndex={0}
-      onClick={() => void turn()}
-    />
-  )
 }

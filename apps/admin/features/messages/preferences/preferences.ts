@@ -26,7 +26,14 @@ export function flagsOf(state: Source, channel: string): ChannelFlags {
 }
 
 /** A channel's part of the count in the title and the app badge: 0 if it is muted, at least 1 if it is marked as unread. */
-export function countedUnread(state: Source, { id, archived, unread }: ChannelState): number {
+function countedUnread(state: Source, { id, archived, unread }: ChannelState): number {
   const { isMuted, isMarkedUnread } = flagsOf(state, id)
   return archived || isMuted ? 0 : Math.max(unread, isMarkedUnread ? 1 : 0)
+}
+
+/** The unread count for the title and the app badge, without the channel `except`. */
+export function allUnread(state: Source, except?: string): number {
+  let sum = 0
+  for (const channel of state.channels.values()) if (channel.id !== except) sum += countedUnread(state, channel)
+  return sum
 }

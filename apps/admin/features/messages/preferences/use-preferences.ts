@@ -1,10 +1,10 @@
 'use client'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
-import { useCallback } from 'react'
+import { useCallback, useEffect, useLayoutEffect, useRef } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
-import { useLive, useMessaging } from '../use-messaging.tsx'
-import { type ChannelFlags, flagsOf } from './preferences.ts'
+import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
+import { type ChannelFlags, flagsOf, preferencesOf } from './preferences.ts'
 
 /** Tells for any channel ID whether it is a favourite, muted or marked as unread. The function changes when the answers may have. */
 export function useChannelFlags(): (channel: string) => ChannelFlags {
@@ -21,4 +21,25 @@ export function useSetPreferences(): (channel: string, change: PreferenceChange)
     const onRefused = (error: Error) => toasts.failure(failureOf(error))
     messaging.perform({ t: 'prefer', channel, ...change }, { onWait: () => {}, onRefused }).catch(onRefused)
   }
+}
+
+/**
+ * For the open conversation: calls `drawLine` with the sequence before the user's unread mark. A mark that was set before the
+ * conversation was opened is cleared once the user looks at the page.
+ */
+export function useUnreadMark(channel: string, drawLine: (after: number) => void): void {
+  const messaging = useMessaging()
+  const isWatched = useIsWatched()
+  const mark = useLive((state) => preferencesOf(state, channel).unreadFrom)
+  const toClear = useRef(mark)
+  useLayoutEffect(() => {
+    if (mark !== undefined) drawLine(mark - 1)
+  }, [mark, drawLine])
+  useEffect(() => {
+    if (!isWatched || mark === undefined || mark !== toClear.current) return
+    toClear.current = undefined
+    // If this fails, the mark stays until the next opening.
+    const ignore = () => {}
+    messaging.perform({ t: 'prefer', channel, unreadFrom: 0 }, { onWait: ignore, onRefused: ignore }).catch(ignore)
+  }, [messaging, channel, mark, isWatched])
 }

@@ -1,7 +1,8 @@
-/** The sound and vibration for urgent messages. The tones are synthesized, so nothing has to be downloaded. */
-const tonesHz = [880, 660, 880, 660]
-const toneSeconds = 0.22
-const volume = 0.3
+/** The alarm for urgent messages and the chime for others. The tones are synthesized, so nothing has to be downloaded. */
+import { claim } from '../notifications/tabs.ts'
+
+const alarm = { tonesHz: [880, 660, 880, 660], toneSeconds: 0.22, volume: 0.3 }
+const chime = { tonesHz: [784, 1047], toneSeconds: 0.1, volume: 0.12 }
 const vibrationMs = [300, 100, 300, 100, 300]
 /** An audio context that has not started within this time is blocked by the browser's autoplay policy. */
 const startMs = 500
@@ -31,27 +32,40 @@ export function onSoundEnabled(listener: () => void): () => void {
 }
 
 let playsUntil = 0
+let chimesUntil = 0
 
-/** Plays the alarm once. Resolves to false if the browser blocks sound. */
-export async function playAlarm(): Promise<boolean> {
+/**
+ * Plays the alarm for a message once, unless a tab has done so within `silentMs`.
+ * @returns false if the browser blocks sound in this tab
+ */
+export async function playAlarm(key: string, silentMs: number): Promise<boolean> {
   if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
   if (!(await enableSound()) || context === null) return false
   // Alarms in quick succession would add up to a louder noise.
-  if (context.currentTime < playsUntil) return true
-  let start = context.currentTime
+  if ((await claim(`alarm ${key}`, silentMs)) && context.currentTime >= playsUntil) playsUntil = play(context, alarm)
+  return true
+}
+
+/** Call `enableSound` first. */
+export function playChime(): void {
+  if (context !== null && context.currentTime >= Math.max(playsUntil, chimesUntil)) chimesUntil = play(context, chime)
+}
+
+/** @returns when it ends, in the context's time */
+function play(output: AudioContext, { tonesHz, toneSeconds, volume }: typeof alarm): number {
+  let start = output.currentTime
   for (const frequency of tonesHz) {
-    const tone = new OscillatorNode(context, { type: 'triangle', frequency })
-    const gain = new GainNode(context, { gain: 0 })
+    const tone = new OscillatorNode(output, { type: 'triangle', frequency })
+    const gain = new GainNode(output, { gain: 0 })
     // The ramps avoid a click at each end of the tone.
     gain.gain.setValueAtTime(0, start)
     gain.gain.linearRampToValueAtTime(volume, start + 0.02)
     gain.gain.setValueAtTime(volume, start + toneSeconds - 0.04)
     gain.gain.linearRampToValueAtTime(0, start + toneSeconds)
-    tone.connect(gain).connect(context.destination)
+    tone.connect(gain).connect(output.destination)
     tone.start(start)
     start += toneSeconds
     tone.stop(start)
   }
-  playsUntil = start
-  return true
+  return start
 }

@@ -9,12 +9,12 @@ import { confirmLeave } from '../../../components/unsaved-changes.ts'
 import { useNow } from '../../../components/use-now.ts'
 import { useOnTop } from '../../../components/use-on-top.ts'
 import { queryClient, trpc } from '../../../lib/api.ts'
-import { showDesktopNotice } from '../../../lib/desktop-notices.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
+import { announceUrgent } from '../notifications/system-notifications.ts'
 import { useLiveOr } from '../use-messaging.tsx'
 import css from './urgent.module.css'
 import type { UrgentMessage } from './urgent-inbox.ts'
@@ -63,23 +63,17 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
     }
   }, [banner])
 
+  const url = message.seq === null ? paths.messages(message.channel) : paths.message(message.channel, message.seq)
   const open = () =>
     confirmLeave(() => {
       closeOverlays()
       inbox?.request(message)
-      const { channel: id, seq } = message
-      router.push(seq === null ? paths.messages(id) : paths.message(id, seq))
+      router.push(url)
     })
   const notify = useEffectEvent(() => {
-    if (document.hasFocus() || !isSounding) return
+    if (!isSounding) return
     const text = isDirect ? t`From ${{ name: title }}` : t`In ${{ name: title }}`
-    showDesktopNotice({
-      title: t`Urgent message`,
-      text,
-      about: message.channel,
-      isUrgent: true,
-      onOpen: open,
-    })
+    void announceUrgent({ title: t`Urgent message`, text, tag: `${message.channel} urgent`, url, onOpen: open })
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: once for each message
   useEffect(() => {

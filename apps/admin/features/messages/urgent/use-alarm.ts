@@ -4,10 +4,12 @@ import { enableSound, onSoundEnabled, playAlarm } from './alarm-sound.ts'
 
 /** Under 30 s: Chrome throttles the timers of a hidden tab that has been silent for that long. */
 const repeatMs = 15_000
+/** Other tabs stay silent for this long after one has sounded. It must end before that tab's next repetition. */
+const claimMs = 13_000
 const gestures = ['click', 'keydown', 'touchend'] as const
 
 /**
- * Sounds the alarm for each new `key`, and repeats it until that is null.
+ * Sounds the alarm for each new `key`, and repeats it until that is null. Of the tabs that can play sound, one does.
  * @returns whether the browser blocks the sound
  */
 export function useAlarm(key: string | null): boolean {
@@ -21,7 +23,7 @@ export function useAlarm(key: string | null): boolean {
   }, [])
   useEffect(() => {
     if (key === null) return
-    const play = () => void playAlarm().then((hasPlayed) => setIsBlocked(!hasPlayed))
+    const play = () => void playAlarm(key, claimMs).then((hasPlayed) => setIsBlocked(!hasPlayed))
     play()
     const timer = setInterval(play, repeatMs)
     const stopListening = onSoundEnabled(play)

@@ -1,0 +1,64 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { type NewMessage, settleMs, watchNewMessages } from './new-messages.ts'
+
+beforeEach(() => void vi.useFakeTimers({ now: Date.parse('2026-01-10T12:00Z') }))
+afterEach(() => void vi.useRealTimers())
+
+function watching(preferences = {}) {
+  const channel = { id: 'ops', kind: 'group', read: 0, preferences }
+  const state = {
+    channels: new Map([['ops', channel]]),
+    waiting: new Map(),
+    me: { id: 'anna', groups: ['crew'] },
+    quietHours: null as object | null,
+    link: { state: 'live' },
+  }
+  let handler = (_entry: object) => {}
+  const onIncoming = (given: typeof handler) => {
+    handler = given
+    return () => {}
+  }
+  const announced: NewMessage[] = []
+  watchNewMessages({ state, onIncoming } as never, (message) => announced.push(message))
+  const receive = (...entries: object[]) => {
+    for (const entry of entries) handler({ channel: 'ops', from: 'ben', id: 'm', kind: 'text', ...entry })
+  }
+  const settled = () => {
+    vi.advanceTimersByTime(settleMs)
+    return announced.splice(0).map(({ seq }) => seq)
+  }
+  return { channel, state, receive, settled }
+}
+const mention = { data: { mentions: { groups: ['crew'] } } }
+
+test('a burst is announced once, by its mention if it has one, unless it is read meanwhile', () => {
+  const { channel, receive, settled } = watching()
+  receive({ seq: 1 }, { seq: 2, ...mention }, { seq: 3 })
+  expect(settled()).toEqual([2])
+  receive({ seq: 4 })
+  channel.read = 4
+  expect(settled()).toEqual([])
+})
+
+test('the level, a queued change of it and quiet hours apply', () => {
+  const { state, receive, settled } = watching({ notify: 'mentions' })
+  receive({ seq: 1 })
+  expect(settled()).toEqual([])
+  state.waiting.set('ops', [{ kind: 'preference', data: { notify: 'all' } }])
+  receive({ seq: 2 })
+  expect(settled()).toEqual([2])
+  state.quietHours = { from: '11:00', to: '13:00', timeZone: 'UTC' }
+  receive({ seq: 3, ...mention })
+  expect(settled()).toEqual([])
+})
+
+test('a queued message is announced when it is written, and not again after a reconnect or when it is stored', () => {
+  const { state, receive, settled } = watching()
+  receive({ id: 'new' })
+  expect(settled()).toEqual([null])
+  state.link.state = 'connecting'
+  receive({ id: 'older' }, { id: 'new' })
+  state.link.state = 'live'
+  receive({ id: 'older', seq: 1 }, { id: 'new', seq: 2 })
+  expect(settled()).toEqual([])
+})

@@ -1,0 +1,62 @@
+/** Decides which incoming messages are announced. Urgent ones are left to `UrgentAlert`. */
+import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
+import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { notifies } from '@holdfast/api/contract/notifications'
+import type { LiveState, WaitingMessage } from '../live-state.ts'
+import { preferencesOf } from '../preferences/preferences.ts'
+
+/** A message that is read within this time, on any device, is not announced. */
+export const settleMs = 1_000
+/** Queued messages that are remembered, so that they are not announced again when they are stored. */
+const queuedMax = 1_000
+
+export interface NewMessage {
+  channel: ChannelState
+  /** Null while it is queued at an edge node. */
+  seq: number | null
+  isMention: boolean
+  isHighPriority: boolean
+}
+
+export interface MessageSource {
+  readonly state: Pick<LiveState, 'channels' | 'waiting' | 'me' | 'quietHours' | 'link'>
+  onIncoming(handler: (entry: Entry | WaitingMessage) => void): () => void
+}
+
+/** Announces a burst in one channel once. Returns the function that stops watching. */
+export function watchNewMessages(source: MessageSource, announce: (message: NewMessage) => void): () => void {
+  const due = new Map<string, Omit<NewMessage, 'channel'>>()
+  const queued = new Set<string>()
+  const settle = (id: string) => {
+    const [message, channel] = [due.get(id), source.state.channels.get(id)]
+    due.delete(id)
+    if (message && channel && (message.seq === null || message.seq > channel.read)) announce({ ...message, channel })
+  }
+  const stop = source.onIncoming((entry) => {
+    const { state } = source
+    const { me, quietHours } = state
+    const channel = state.channels.get(entry.channel)
+    const key = `${entry.from} ${entry.id}`
+    if (queued.has(key) || 'refused' in entry || entry.priority === 'urgent' || !channel || !me) return
+    const isMention = mentionsUser(entry, me)
+    const level = preferencesOf(state, channel.id).notify
+    const isDirect = channel.kind === 'direct'
+    if (!notifies(entry, { personId: me.id, level, isDirect, isMentioned: isMention, quietHours }, Date.now()))
+      return
+    const seq = 'seq' in entry ? entry.seq : null
+    if (seq === null) {
+      queued.add(key)
+      for (const oldest of queued) if (queued.size <= queuedMax || !queued.delete(oldest)) break
+      // An edge node repeats its whole queue to each new connection.
+      if (state.link.state !== 'live') return
+    }
+    const earlier = due.get(channel.id)
+    if (earlier === undefined) setTimeout(settle, settleMs, channel.id)
+    if (isMention || !earlier?.isMention)
+      due.set(channel.id, { seq, isMention, isHighPriority: entry.priority === 'high' })
+  })
+  return () => {
+    stop()
+    due.clear()
+  }
+}
