@@ -65,8 +65,6 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
     Object.assign(window, { Notification: Object.assign(show, allowed), shown })
   })
   await page.goto(`${node.url}/messages`)
-  await page.getByRole('button', { name: 'Turn on desktop notifications' }).click()
-  await expect(page.getByRole('button', { name: 'Turn off desktop notifications' })).toBeVisible()
 
   await page.getByRole('link', { name: 'Settings' }).click()
   await expect(page).toHaveTitle('Settings · Holdfast')

@@ -1,9 +1,11 @@
 'use client'
 import type { ComponentType } from 'react'
+import { NotificationsItem } from './notifications/notifications-item.tsx'
 
 /** The chat's items of the account menu, in their order. Each renders a `MenuItem` or nothing. */
 const items: Record<string, ComponentType> = {
   // name: Component,
+  notifications: NotificationsItem,
 }
 
 export const AccountMenuItems = () => Object.entries(items).map(([name, Item]) => <Item key={name} />)

@@ -5,6 +5,7 @@ import { channelTitle } from './channel-looks.tsx'
 import { ChannelRow } from './frame/channel-row.tsx'
 import { type OpenRow, type SectionName, sections } from './frame/sections.ts'
 import css from './frame/sidebar.module.css'
+import { useChannelFlags } from './preferences/use-preferences.ts'
 import { useLive } from './use-messaging.tsx'
 
 interface ChannelListProps {
@@ -33,14 +34,16 @@ function onKeyDown(event: KeyboardEvent<HTMLElement>) {
 /** The user's channels in sections. The arrow keys move up and down, and Enter opens. */
 export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
   const channels = useLive((state) => state.channels)
-  const rows = [...channels.values()].map((channel) => ({
+  const flagsOf = useChannelFlags()
+  const flagged = [...channels.values()].map((channel) => ({ channel, ...flagsOf(channel.id) }))
+  const rows = flagged.map(({ channel, isFavourite, isMuted, isMarkedUnread }) => ({
     channel,
     id: channel.id,
     title: channelTitle(channel),
     isDirect: channel.kind === 'direct',
     isArchived: channel.archived,
-    isUnread: channel.unread > 0,
-    isFavourite: false,
+    isUnread: isMarkedUnread || (channel.unread > 0 && !isMuted),
+    isFavourite,
     lastAt: channel.last?.at ?? 0,
   }))
   const [open, setOpen] = useState<OpenRow | null>(null)

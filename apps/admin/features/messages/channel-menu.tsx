@@ -2,6 +2,7 @@
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { LeaveItem } from './leave-item.tsx'
+import { ChannelPreferenceItems } from './preferences/menu-items.tsx'
 
 interface ChannelMenuProps {
   channel: ChannelState
@@ -12,5 +13,10 @@ interface ChannelMenuProps {
 
 /** The items of the channel menu in the conversation header, in their order. Each renders a `MenuItem` or nothing. */
 export function ChannelMenuItems(props: ChannelMenuProps) {
-  return <>{props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}</>
+  return (
+    <>
+      <ChannelPreferenceItems channel={props.channel} />
+      {props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}
+    </>
+  )
 }

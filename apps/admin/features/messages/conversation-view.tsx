@@ -26,6 +26,8 @@ import { ConnectionBanner } from './connection-banner.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
+import { unreadLineOf } from './preferences/preferences.ts'
+import { useUnreadMark } from './preferences/use-preferences.ts'
 import type { AnyMessage } from './queued.tsx'
 import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
@@ -75,9 +77,7 @@ export function ConversationView(props: ConversationViewProps) {
   const [opened, setOpened] = useState<FileView | null>(null)
   /** On the way back to the unread line, at which the timeline then begins again. */
   const [isGoingBack, setIsGoingBack] = useState(false)
-  const [unreadAfter, setUnreadAfter] = useState<number | null>(
-    channel.read < channel.head ? lastRead(channel) : null,
-  )
+  const [unreadAfter, setUnreadAfter] = useState(() => unreadLineOf(messaging.state, channel))
   const input = useRef<HTMLTextAreaElement>(null)
   const isWatched = useIsWatched()
   const isAttended = useIsAttended()
@@ -105,6 +105,7 @@ export function ConversationView(props: ConversationViewProps) {
     if (!wasWatched.current && isWatched && channel.read < channel.head) setUnreadAfter(lastRead(channel))
     wasWatched.current = isWatched
   }, [isWatched, channel])
+  useUnreadMark(id, setUnreadAfter)
   // Only what is shown to somebody is read: not what stands above or below, nor what a page shows that nobody looks at.
   const onScreen = useRef<number[]>([])
   const shown = useRef(new Set<number>())

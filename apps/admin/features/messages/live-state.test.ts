@@ -2,7 +2,6 @@ import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { emptyConversation } from './conversation.ts'
 import {
-  allUnread,
   expireTyping,
   initialState,
   type LiveState,
@@ -19,6 +18,7 @@ import {
   typingMs,
   unreadText,
 } from './live-state.ts'
+import { allUnread } from './preferences/preferences.ts'
 
 const id = 'ch_00000000000000000001'
 const channel = (more: Partial<ChannelState> = {}): ChannelState => ({
@@ -155,6 +155,9 @@ test('what is unread is counted over all channels but the archived', () => {
   const old = { ...channel({ unread: 5, archived: true }), id: 'ch_00000000000000000003' }
   const me = { id: 'me', name: 'me', displayName: 'Me', role: 'member' } as const
   expect(allUnread(onChannels(initialState(0), me, [channel({ unread: 1 }), other, old]))).toBe(3)
+  const muted = { ...other, preferences: { notify: 'none' } } as const
+  const marked = channel({ unread: 0, preferences: { unreadFrom: 1 } })
+  expect(allUnread(onChannels(initialState(0), me, [marked, muted]))).toBe(1)
 })
 
 test('a message waits at a site that is cut off until it comes, or is refused', () => {

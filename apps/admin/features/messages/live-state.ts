@@ -316,13 +316,6 @@ export function dropConversation(state: LiveState, channel: string): LiveState {
   return { ...state, conversations: withoutKey(state.conversations, channel) }
 }
 
-/** Unread messages of all channels in which anybody still writes, without the channel `except`. */
-export function allUnread({ channels }: LiveState, except?: string): number {
-  let sum = 0
-  for (const { id, archived, unread } of channels.values()) if (!archived && id !== except) sum += unread
-  return sum
-}
-
 /** How many messages are unread, in words; null for none. */
 export function unreadText(unread: number): string | null {
   if (unread <= 0) return null

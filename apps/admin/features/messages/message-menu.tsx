@@ -5,6 +5,7 @@ import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
 import { ShareItems } from './forward/share-items.tsx'
 import type { MessageMenuProps } from './message-actions.ts'
 import { PinItem } from './pins.tsx'
+import { MessagePreferenceItems } from './preferences/menu-items.tsx'
 import { MenuItem } from './ui/menu.tsx'
 
 /** The items of a message's "More actions" menu, in their order. Each renders a `MenuItem` or nothing. */
@@ -12,6 +13,7 @@ export function MessageMenuItems({ entry, mayChange, actions }: MessageMenuProps
   return (
     <>
       <ShareItems entry={entry} />
+      <MessagePreferenceItems entry={entry} />
       <PinItem entry={entry} />
       {mayChange && (
         <>

@@ -10,6 +10,7 @@ import { MessageFiles } from '../files/message-files.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
+import { SavedMark } from './preferences/saved-mark.tsx'
 import { QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
@@ -72,6 +73,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
       )}
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       <QueuedMarks message={entry} />
+      <SavedMark channel={entry.channel} seq={entry.seq} />
       {entry.writtenAt !== undefined && (
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}

@@ -2,6 +2,7 @@
  * The one place where the message pages touch the connection: it feeds the live state from the client's events, and
  * turns what the person does into calls of the client.
  */
+
 import { type Acknowledgement, type Client, ConnectionStoppedError } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
@@ -41,8 +42,10 @@ import {
   onPresence,
   onTyping,
   setConversation,
+  type WaitingMessage,
   withoutStored,
 } from './live-state.ts'
+import { preferencesOf } from './preferences/preferences.ts'
 import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend, settle } from './sends.ts'
 import type { Unsent } from './unsent.ts'
 
@@ -165,6 +168,14 @@ export class Messaging {
     return this.#client.on('entry', listener)
   }
 
+  /** Calls `handler` for each live entry and each queued operation; returns the function that ends this. */
+  onIncoming(handler: (entry: Entry | WaitingMessage) => void): () => void {
+    const endings = [this.#client.on('entry', handler), this.#client.on('pending', handler)]
+    return () => {
+      for (const end of endings) end()
+    }
+  }
+
   /** Cuts the wait for the next attempt short. */
   retryNow(): void {
     this.#client.start()
@@ -216,6 +227,8 @@ export class Messaging {
       this.#opened.delete(oldest)
       this.#update((state) => dropConversation(state, oldest))
     }
+    const { unreadFrom } = preferencesOf(this.#state, channel)
+    if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
     if (this.#state.conversations.has(channel)) return
     const { read, head } = this.#state.channels.get(channel) ?? { read: 0, head: 0 }
     if (this.storedConversation !== null && !isAuthenticated(this.#client.state)) {

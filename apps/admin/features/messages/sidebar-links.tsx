@@ -1,9 +1,11 @@
 'use client'
 import type { ComponentType } from 'react'
+import { SavedLink } from './preferences/saved-link.tsx'
 
 /** The shortcuts above the channel list, in their order. Each renders a `SidebarLink` or nothing. */
 const links: Record<string, ComponentType> = {
   // name: Component,
+  saved: SavedLink,
 }
 
 export const SidebarLinks = () => Object.entries(links).map(([name, Link]) => <Link key={name} />)

@@ -79,7 +79,10 @@ export function NewsSignal() {
     const isImportant = channel.kind === 'direct' || isMention || isHighPriority
     if (document.hasFocus() && !isAtMessages && isImportant) toasts.info(title, text)
   })
-  useEffect(() => (messaging ? watchNewMessages(messaging, (message) => announce(message)) : undefined), [messaging])
+  useEffect(
+    () => (messaging ? watchNewMessages(messaging, (message) => announce(message)) : undefined),
+    [messaging],
+  )
   return null
 }
 

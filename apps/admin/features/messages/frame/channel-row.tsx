@@ -6,6 +6,7 @@ import { nodeNow } from '../../../lib/clock.ts'
 import { AuthorDisc } from '../author.tsx'
 import { ChannelMark, channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
+import { PreferenceBadges } from '../preferences/preference-badges.tsx'
 import { UrgentMark } from '../urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useAuthorOf } from '../use-authors.tsx'
@@ -54,6 +55,7 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
           </>
         )}
         <span className={css.badges}>
+          <PreferenceBadges channel={channel} />
           {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
           {unread !== null && (
             <span className={css.count}>

@@ -8,10 +8,10 @@ import { useFacilityName } from '../../session/use-facility-name.ts'
 import { useAllowed } from '../../session/use-session.ts'
 import { ChannelList } from '../channel-list.tsx'
 import { SwitcherButton } from '../find/switcher-button.tsx'
+import { BlockedHint } from '../notifications/blocked-hint.tsx'
 import { SidebarLinks } from '../sidebar-links.tsx'
 import { StartMenu } from '../start-menu.tsx'
 import { SidebarLink } from '../ui/sidebar-link.tsx'
-import { NoticesButton } from '../unread-signs.tsx'
 import { useLive } from '../use-messaging.tsx'
 import css from './sidebar.module.css'
 import { SidebarFooter } from './sidebar-footer.tsx'
@@ -35,7 +35,6 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
         <strong title={facility}>
           <bdi>{facility}</bdi>
         </strong>
-        <NoticesButton />
         <StartMenu onOpen={onOpen} />
       </header>
       <div className={css.search}>
@@ -55,6 +54,7 @@ export function Sidebar({ className, selectedId, onOpen, onEnter }: SidebarProps
           </p>
         )}
       </nav>
+      <BlockedHint />
       <SidebarFooter />
     </div>
   )

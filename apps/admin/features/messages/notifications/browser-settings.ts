@@ -29,7 +29,8 @@ export function turn(setting: Setting, value: boolean): void {
 export type Permission = NotificationPermission | 'unsupported'
 
 /** Safari on an iPhone supports notifications only in an installed app. */
-export const permission = (): Permission => ('Notification' in window ? Notification.permission : 'unsupported')
+export const permission = (): Permission =>
+  'Notification' in window ? Notification.permission : 'unsupported'
 
 /** Opens the browser's prompt unless the user has decided before. Call it from a click. */
 export async function requestPermission(): Promise<boolean> {
@@ -56,4 +57,5 @@ export const useIsOn = (setting: Setting): boolean =>
     () => false,
   )
 
-export const usePermission = (): Permission => useSyncExternalStore(subscribe, permission, () => 'unsupported')
+export const usePermission = (): Permission =>
+  useSyncExternalStore(subscribe, permission, () => 'unsupported')

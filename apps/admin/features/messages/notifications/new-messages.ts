@@ -30,7 +30,8 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
   const settle = (id: string) => {
     const [message, channel] = [due.get(id), source.state.channels.get(id)]
     due.delete(id)
-    if (message && channel && (message.seq === null || message.seq > channel.read)) announce({ ...message, channel })
+    if (message && channel && (message.seq === null || message.seq > channel.read))
+      announce({ ...message, channel })
   }
   const stop = source.onIncoming((entry) => {
     const { state } = source
@@ -41,7 +42,9 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
     const isMention = mentionsUser(entry, me)
     const level = preferencesOf(state, channel.id).notify
     const isDirect = channel.kind === 'direct'
-    if (!notifies(entry, { personId: me.id, level, isDirect, isMentioned: isMention, quietHours }, Date.now()))
+    if (
+      !notifies(entry, { personId: me.id, level, isDirect, isMentioned: isMention, quietHours }, Date.now())
+    )
       return
     const seq = 'seq' in entry ? entry.seq : null
     if (seq === null) {

@@ -118,13 +118,20 @@ interface ChoiceProps {
 
 const Choice = ({ label, isChecked, isDisabled, onChange }: ChoiceProps) => (
   <label className={css.choice}>
-    <input type="checkbox" checked={isChecked} disabled={isDisabled} onChange={({ target }) => onChange(target.checked)} />
+    <input
+      type="checkbox"
+      checked={isChecked}
+      disabled={isDisabled}
+      onChange={({ target }) => onChange(target.checked)}
+    />
     {label}
   </label>
 )
 
 function Period({ value, onChange }: { value: QuietHours; onChange: (value: QuietHours) => void }) {
-  const [zones] = useState(() => [...new Set([value.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort())
+  const [zones] = useState(() =>
+    [...new Set([value.timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(),
+  )
   const bind = (field: keyof QuietHours) => ({
     value: value[field],
     onChange: ({ target }: { target: { value: string } }) => onChange({ ...value, [field]: target.value }),

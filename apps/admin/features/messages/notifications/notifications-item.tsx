@@ -9,7 +9,8 @@ const NotificationsDialog = lazy(async () => ({
   default: (await import('./notifications-dialog.tsx')).NotificationsDialog,
 }))
 
-export const openNotificationsDialog = (): void => showDialog((close) => <NotificationsDialog onClose={close} />)
+export const openNotificationsDialog = (): void =>
+  showDialog((close) => <NotificationsDialog onClose={close} />)
 
 export const NotificationsItem = () => (
   <MenuItem icon={<BellIcon />} onSelect={openNotificationsDialog}>

@@ -51,7 +51,8 @@ export async function announceMessage(notification: SystemNotification): Promise
   const chimes = hasSound && hasOwnSound() && (await enableSound())
   if (!(await claim(`notification ${notification.tag}`, claimMs))) return
   if (chimes) playChime()
-  if (isOn('notifications') && !(await isAnyTabFocused())) await showNotification(notification, chimes || !hasSound)
+  if (isOn('notifications') && !(await isAnyTabFocused()))
+    await showNotification(notification, chimes || !hasSound)
 }
 
 /** An urgent message has its own alarm, and ignores the sound setting. */

@@ -19,7 +19,11 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
   const level = useLive((state) => preferencesOf(state, id).notify ?? 'all')
   const isFavourite = useLive((state) => flagsOf(state, id).isFavourite)
   const isMarkedUnread = useLive((state) => flagsOf(state, id).isMarkedUnread)
-  const titles: Record<NotifyLevel, string> = { all: t`All messages`, mentions: t`Mentions only`, none: t`Mute` }
+  const titles: Record<NotifyLevel, string> = {
+    all: t`All messages`,
+    mentions: t`Mentions only`,
+    none: t`Mute`,
+  }
   // Every direct message counts as a mention.
   const isDirect = channel.kind === 'direct'
   const chosen = isDirect && level === 'mentions' ? 'all' : level

@@ -1,7 +1,7 @@
 /** Selectors for the user's preferences in the live state. Operations that are queued at an edge node count at once. */
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { type ChannelPreferences, withQueuedPreferences } from '@holdfast/api/contract/preferences'
-import type { LiveState } from '../live-state.ts'
+import { type LiveState, lastRead } from '../live-state.ts'
 
 type Source = Pick<LiveState, 'channels' | 'waiting'>
 
@@ -34,6 +34,14 @@ function countedUnread(state: Source, { id, archived, unread }: ChannelState): n
 /** The unread count for the title and the app badge, without the channel `except`. */
 export function allUnread(state: Source, except?: string): number {
   let sum = 0
-  for (const channel of state.channels.values()) if (channel.id !== except) sum += countedUnread(state, channel)
+  for (const channel of state.channels.values())
+    if (channel.id !== except) sum += countedUnread(state, channel)
   return sum
+}
+
+/** The sequence below which the unread line stands when a channel is opened; null: there is no line. */
+export function unreadLineOf(state: Source, channel: ChannelState): number | null {
+  const { unreadFrom } = preferencesOf(state, channel.id)
+  if (unreadFrom !== undefined) return unreadFrom - 1
+  return channel.read < channel.head ? lastRead(channel) : null
 }

@@ -27,12 +27,16 @@ export function SavedPanel() {
   const saved = [...channels.values()]
     .sort((a, b) => channelTitle(a).localeCompare(channelTitle(b)))
     .flatMap((channel) =>
-      (preferencesOf({ channels, waiting }, channel.id).saved ?? []).toReversed().map((seq) => ({ channel, seq })),
+      (preferencesOf({ channels, waiting }, channel.id).saved ?? [])
+        .toReversed()
+        .map((seq) => ({ channel, seq })),
     )
   return (
     <SidePanel title={t`Saved messages`}>
       {saved.length === 0 ? (
-        <p className={css.empty}>{t`Select “Save” in a message’s menu to keep it here. Only you see this list.`}</p>
+        <p
+          className={css.empty}
+        >{t`Select “Save” in a message’s menu to keep it here. Only you see this list.`}</p>
       ) : (
         <ul className={css.list}>
           {saved.slice(0, count).map(({ channel, seq }) => (
@@ -81,7 +85,11 @@ function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) 
           {entry && !isGone ? entry.body.slice(0, shownCharacters).toWellFormed() : <i>{absent}</i>}
         </span>
       </button>
-      <IconButton label={t`Remove from saved`} icon={<TimesIcon />} onClick={() => set(id, { seq, saved: false })} />
+      <IconButton
+        label={t`Remove from saved`}
+        icon={<TimesIcon />}
+        onClick={() => set(id, { seq, saved: false })}
+      />
     </li>
   )
 }

@@ -1,6 +1,6 @@
 'use client'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
-import { useCallback, useEffect, useLayoutEffect, useRef } from 'react'
+import { useCallback, useEffect, useRef } from 'react'
 import { useToasts } from '../../../components/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
 import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
@@ -32,7 +32,7 @@ export function useUnreadMark(channel: string, drawLine: (after: number) => void
   const isWatched = useIsWatched()
   const mark = useLive((state) => preferencesOf(state, channel).unreadFrom)
   const toClear = useRef(mark)
-  useLayoutEffect(() => {
+  useEffect(() => {
     if (mark !== undefined) drawLine(mark - 1)
   }, [mark, drawLine])
   useEffect(() => {
@@ -40,6 +40,8 @@ export function useUnreadMark(channel: string, drawLine: (after: number) => void
     toClear.current = undefined
     // If this fails, the mark stays until the next opening.
     const ignore = () => {}
-    messaging.perform({ t: 'prefer', channel, unreadFrom: 0 }, { onWait: ignore, onRefused: ignore }).catch(ignore)
+    messaging
+      .perform({ t: 'prefer', channel, unreadFrom: 0 }, { onWait: ignore, onRefused: ignore })
+      .catch(ignore)
   }, [messaging, channel, mark, isWatched])
 }

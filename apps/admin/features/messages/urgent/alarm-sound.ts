@@ -42,13 +42,15 @@ export async function playAlarm(key: string, silentMs: number): Promise<boolean>
   if (navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(vibrationMs)
   if (!(await enableSound()) || context === null) return false
   // Alarms in quick succession would add up to a louder noise.
-  if ((await claim(`alarm ${key}`, silentMs)) && context.currentTime >= playsUntil) playsUntil = play(context, alarm)
+  if ((await claim(`alarm ${key}`, silentMs)) && context.currentTime >= playsUntil)
+    playsUntil = play(context, alarm)
   return true
 }
 
 /** Call `enableSound` first. */
 export function playChime(): void {
-  if (context !== null && context.currentTime >= Math.max(playsUntil, chimesUntil)) chimesUntil = play(context, chime)
+  if (context !== null && context.currentTime >= Math.max(playsUntil, chimesUntil))
+    chimesUntil = play(context, chime)
 }
 
 /** @returns when it ends, in the context's time */

@@ -63,7 +63,8 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
     }
   }, [banner])
 
-  const url = message.seq === null ? paths.messages(message.channel) : paths.message(message.channel, message.seq)
+  const url =
+    message.seq === null ? paths.messages(message.channel) : paths.message(message.channel, message.seq)
   const open = () =>
     confirmLeave(() => {
       closeOverlays()
@@ -73,7 +74,13 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
   const notify = useEffectEvent(() => {
     if (!isSounding) return
     const text = isDirect ? t`From ${{ name: title }}` : t`In ${{ name: title }}`
-    void announceUrgent({ title: t`Urgent message`, text, tag: `${message.channel} urgent`, url, onOpen: open })
+    void announceUrgent({
+      title: t`Urgent message`,
+      text,
+      tag: `${message.channel} urgent`,
+      url,
+      onOpen: open,
+    })
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: once for each message
   useEffect(() => {
