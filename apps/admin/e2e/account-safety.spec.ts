@@ -3,6 +3,7 @@ import { approveDevice } from './approve-device.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
+import { chooseAccountItem } from './talk.ts'
 
 test('a sign-in from another browser is told, until it was read', async ({
   browser,
@@ -34,7 +35,7 @@ test('where only approved devices are admitted, another browser can enrol itself
   await using node = await startNode()
   await signIn(context, node)
   await page.goto(`${node.url}/messages`)
-  await page.getByRole('button', { name: 'This browser' }).click()
+  await chooseAccountItem(page, 'This browser')
   await page.getByRole('textbox', { name: 'Name of this browser' }).fill('Desk of the owner')
   await page.getByRole('button', { name: 'Enrol this browser' }).click()
   await expect(page.getByRole('dialog', { name: 'This browser as a device' })).toContainText(

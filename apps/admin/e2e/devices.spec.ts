@@ -4,7 +4,7 @@ import { approveDevice, showPending } from './approve-device.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
-import { addChannel, addTalker, openChannel, write } from './talk.ts'
+import { addChannel, addTalker, chooseAccountItem, openChannel, write } from './talk.ts'
 
 let made = 0
 
@@ -13,7 +13,7 @@ async function enrol(page: Page, url: string): Promise<string> {
   made += 1
   const name = `Radio ${process.pid}-${made}`
   await page.goto(`${url}/messages`)
-  await page.getByRole('button', { name: 'This browser' }).click()
+  await chooseAccountItem(page, 'This browser')
   await page.getByRole('textbox', { name: 'Name of this browser' }).fill(name)
   await page.getByRole('button', { name: 'Enrol this browser' }).click()
   await expect(page.getByRole('dialog', { name: 'This browser as a device' })).toContainText(name)

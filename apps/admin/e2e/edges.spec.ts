@@ -1,6 +1,7 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, runHoldfast, startNode } from './node.ts'
+import { chooseAccountItem } from './talk.ts'
 
 test('an owner invites an edge node for some channels, and takes it back', async ({
   page,
@@ -98,7 +99,7 @@ test("an owner sees who can sign in at a site, and has a member's pages there du
   await signIn(context, pier, ana)
   await signIn(context, pier)
   await page.goto(`${pier.url}/messages`)
-  await page.getByRole('button', { name: 'This browser' }).click()
+  await chooseAccountItem(page, 'This browser')
   await page.getByRole('textbox', { name: 'Name of this browser' }).fill('Control room')
   await page.getByRole('button', { name: 'Enrol this browser' }).click()
   await expect(page.getByRole('dialog')).toContainText('Approved')

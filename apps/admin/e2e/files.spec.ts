@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, addTalker, message, openChannel, write } from './talk.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 
 const picture = resolve(import.meta.dirname, '../../../docs/images/presence.png')
 const log = {
@@ -314,8 +314,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
   await expect(small).toHaveCount(0)
   await expect(got).toContainText('notes.txt')
 
-  await message(ana.page, 'The fault').hover()
-  await message(ana.page, 'The fault').getByRole('button', { name: 'Delete' }).click()
+  await chooseAction(message(ana.page, 'The fault'), 'Delete')
   const dialog = ana.page.getByRole('dialog')
   await expect(dialog).toContainText('The text and its files are deleted for everyone')
   await dialog.getByRole('button', { name: 'Delete' }).click()

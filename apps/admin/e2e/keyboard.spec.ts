@@ -1,7 +1,7 @@
 import type { Locator, Page } from '@playwright/test'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode, type TestNode } from './node.ts'
-import { addTalker } from './talk.ts'
+import { addTalker, chooseAccountItem } from './talk.ts'
 
 /** More than a full page of a table has; a trap in the order would go round for ever. */
 const tabsMax = 400
@@ -55,7 +55,7 @@ async function goTo(page: Page, title: string): Promise<void> {
 async function waitingDevice(page: Page, node: TestNode): Promise<string> {
   const name = `Keyed ${process.pid}`
   await page.goto(`${node.url}/messages`)
-  await page.getByRole('button', { name: 'This browser' }).click()
+  await chooseAccountItem(page, 'This browser')
   await page.getByRole('textbox', { name: 'Name of this browser' }).fill(name)
   await page.getByRole('button', { name: 'Enrol this browser' }).click()
   await expect(page.getByRole('dialog')).toContainText('Waiting for approval')

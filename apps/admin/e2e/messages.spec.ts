@@ -1,7 +1,16 @@
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
-import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
+import {
+  addChannel,
+  addTalker,
+  chooseAccountItem,
+  chooseAction,
+  message,
+  openChannel,
+  sendAll,
+  write,
+} from './talk.ts'
 
 test('two people talk live: typing, delivery, reading, replies, edits and deletions', {
   tag: '@quick',
@@ -44,8 +53,7 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   await ben.page.getByRole('button', { name: 'Save' }).click()
   await expect(message(ana.page, 'I am there in ten minutes.')).toContainText('(edited)')
 
-  await message(ben.page, 'in ten minutes').hover()
-  await message(ben.page, 'in ten minutes').getByRole('button', { name: 'Delete' }).click()
+  await chooseAction(message(ben.page, 'in ten minutes'), 'Delete')
   await ben.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await expect(ana.page.getByText('This message was deleted.')).toBeVisible()
   await expect(message(ana.page, 'in ten minutes')).toHaveCount(0)
@@ -62,8 +70,7 @@ test('a pinned message is in the header of everybody, who go to it from there, u
   await openChannel(ana.page, node, channel)
   await openChannel(ben.page, node, channel)
   await write(ana.page, channel.name, 'The gate opens at six.')
-  await message(ana.page, 'at six').hover()
-  await message(ana.page, 'at six').getByRole('button', { name: 'Pin', exact: true }).click()
+  await chooseAction(message(ana.page, 'at six'), 'Pin')
 
   const pins = ben.page.getByRole('button', { name: 'Show 1 pinned message' })
   const choose = async () => {
@@ -74,7 +81,7 @@ test('a pinned message is in the header of everybody, who go to it from there, u
   await choose()
   await choose()
 
-  await message(ben.page, 'at six').getByRole('button', { name: 'Unpin' }).click()
+  await chooseAction(message(ben.page, 'at six'), 'Unpin')
   await expect(pins).toBeHidden()
   await expect(ana.page.getByRole('button', { name: 'Show 1 pinned message' })).toBeHidden()
   expect([...ana.faults, ...ben.faults]).toEqual([])
@@ -249,7 +256,7 @@ test('what is written while the node is away is sent when it is back', async ({ 
 test('this browser becomes a device with a key that cannot be taken out of it', async ({ browser, node }) => {
   const ana = await addTalker(browser, node, 'Ana Keller')
   await ana.page.goto(`${node.url}/messages`)
-  await ana.page.getByRole('button', { name: 'This browser' }).click()
+  await chooseAccountItem(ana.page, 'This browser')
   await ana.page.getByRole('textbox', { name: 'Name of this browser' }).fill('Desk of Ana')
   // The form shows that the device status has loaded. The hint appears only when a device is required.
   await expect(ana.page.getByText('not enrolled')).toHaveCount(0)
@@ -283,7 +290,7 @@ test('messages can be used by everybody, in both themes and on a narrow screen',
   await write(page, channel.name, 'A message with https://link.example in it')
   const priority = page.getByRole('button', { name: 'Priority: Normal' })
   await priority.click()
-  await page.getByRole('option', { name: /Urgent/ }).click()
+  await page.getByRole('menuitemradio', { name: /Urgent/ }).click()
   await write(page, channel.name, 'Everybody out')
   await expect(message(page, 'Everybody out')).toContainText('Urgent')
   await expectAccessible(page)

@@ -24,9 +24,7 @@ test('who comes and goes is seen live, can be found and counted', async ({
   await expect(row).toContainText('Online')
   await expect(row.getByText('Browser', { exact: true })).toHaveCount(1)
   await ana.page.getByRole('link', { name: 'Messages' }).click()
-  await expect(
-    ana.page.getByRole('heading', { name: /Choose a channel|You are not in any channels/ }),
-  ).toBeVisible()
+  await expect(ana.page.getByRole('navigation', { name: 'Channels' })).toBeVisible()
   await expect(row.getByText('Browser', { exact: true })).toHaveCount(1)
   await expect(row).toContainText('Online')
   await ana.page.goto('about:blank')

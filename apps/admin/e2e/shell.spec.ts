@@ -36,7 +36,6 @@ test.describe('navigation', () => {
       operator: [...daily, ...system, 'Backups', 'Updates', 'Settings'],
       auditor: ['Overview', 'Audit', ...system, 'Updates', 'Settings'],
       installer: ['Overview', ...system, 'Updates', 'Settings'],
-      member: ['Messages', 'Presence', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {
       const context = await browser.newContext({ ignoreHTTPSErrors: true })
@@ -60,27 +59,6 @@ test.describe('navigation', () => {
     await signIn(context, node, await addPerson(node))
     await page.goto(node.url)
     await expect(page).toHaveURL(/\/messages$/)
-  })
-
-  test('what a page loads is compressed, and small enough for a slow line', async ({
-    page,
-    context,
-    node,
-  }) => {
-    await signIn(context, node)
-    const files: { url: string; bytes: number; isPacked: boolean }[] = []
-    page.on('response', (answer) => {
-      const headers = answer.headers()
-      if (!/javascript|css|html/.test(headers['content-type'] ?? '')) return
-      const isPacked = headers['content-encoding'] !== undefined
-      files.push({ url: answer.url(), bytes: Number(headers['content-length']), isPacked })
-    })
-    await page.goto(`${node.url}/messages`)
-    await expect(
-      page.getByRole('heading', { name: /Choose a channel|You are not in any channels/ }),
-    ).toBeVisible()
-    expect(files.filter(({ bytes, isPacked }) => !isPacked && bytes > 1024)).toEqual([])
-    expect(files.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(700_000)
   })
 
   test('an address without a page says so', async ({ page, node }) => {

@@ -2,7 +2,7 @@
 
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
-import { type Browser, expect, type Page, request } from '@playwright/test'
+import { type Browser, expect, type Locator, type Page, request } from '@playwright/test'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import { watch } from './fixtures.ts'
 import type { TestNode } from './node.ts'
@@ -54,6 +54,19 @@ export async function write(page: Page, title: string, text: string): Promise<vo
 }
 
 export const message = (page: Page, text: string | RegExp) => page.locator('article', { hasText: text })
+
+/** Chooses an item of a message's "More actions" menu. */
+export async function chooseAction(target: Locator, name: string): Promise<void> {
+  await target.hover()
+  await target.getByRole('button', { name: 'More actions' }).click()
+  await target.getByRole('menuitem', { name, exact: true }).click()
+}
+
+/** Chooses an item of the account menu. */
+export async function chooseAccountItem(page: Page, name: string): Promise<void> {
+  await page.getByRole('button', { name: /^Account menu for/ }).click()
+  await page.getByRole('menuitem', { name }).click()
+}
 
 /** Sends many messages as `person` through the SDK, as fast as the node takes them. */
 export async function sendAll(

@@ -1,7 +1,16 @@
 import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, test } from './fixtures.ts'
-import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
+import {
+  addChannel,
+  addTalker,
+  chooseAccountItem,
+  chooseAction,
+  message,
+  openChannel,
+  sendAll,
+  write,
+} from './talk.ts'
 
 const box = (page: Page, title: string) => page.getByRole('textbox', { name: `Message ${title}` })
 
@@ -24,7 +33,7 @@ test('regression: only what was on the screen counts as read, and what one sends
 
   // It opens where she stopped, and the order stands far below.
   await openChannel(ingrid.page, node, channel)
-  await expect(ingrid.page.getByText('Unread', { exact: true })).toBeInViewport()
+  await expect(ingrid.page.locator('[data-unread-line]')).toBeInViewport()
   await expect(message(ingrid.page, 'Reading 1 of the gauge')).toBeInViewport()
   await box(ingrid.page, channel.name).fill('Coffee?')
   await box(ingrid.page, channel.name).press('Enter')
@@ -39,7 +48,7 @@ test('regression: only what was on the screen counts as read, and what one sends
   await expect(receipt).toHaveText(/Delivered to 1 of 2/)
 
   await ingrid.page.getByRole('button', { name: /new messages above/ }).click()
-  await expect(ingrid.page.getByText('Unread', { exact: true })).toBeInViewport()
+  await expect(ingrid.page.locator('[data-unread-line]')).toBeInViewport()
   await ingrid.page.getByRole('button', { name: /^\d+\+? new messages$/ }).click()
   await expect(message(ingrid.page, 'Coffee?')).toBeInViewport()
   await ingrid.page.getByRole('button', { name: 'Mark as read' }).click()
@@ -66,7 +75,7 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
   })
   await page.goto(`${node.url}/messages`)
 
-  await page.getByRole('link', { name: 'Settings' }).click()
+  await chooseAccountItem(page, 'My account')
   await expect(page).toHaveTitle('Settings · Holdfast')
   await sigrid.page.goto(`${node.url}/messages?person=${ingrid.id}`)
   await write(sigrid.page, 'Ingrid Holm', 'Call me now.')
@@ -84,7 +93,7 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
 
   await page.setViewportSize({ width: 400, height: 800 })
   await page.evaluate(() => void Object.assign(document, { hasFocus: () => true }))
-  await page.getByRole('button', { name: '2 unread messages' }).click()
+  await page.getByRole('link', { name: '2 unread messages' }).click()
   await page.getByRole('button', { name: /Sigrid Berg/ }).click()
   await expect(message(page, 'Where are you?')).toBeVisible()
   await expect(page).toHaveTitle('Messages · Holdfast')
@@ -104,13 +113,12 @@ test('what is being written outlives another page, a reload and the session, and
   await box(page, channel.name).fill('Half a sentence')
 
   // To change a message is another text, and the draft waits.
-  await message(page, 'The first').hover()
-  await message(page, 'The first').getByRole('button', { name: 'Edit' }).click()
+  await chooseAction(message(page, 'The first'), 'Edit')
   await expect(box(page, channel.name)).toHaveValue('The first')
   await page.keyboard.press('Escape')
   await expect(box(page, channel.name)).toHaveValue('Half a sentence')
 
-  await page.getByRole('link', { name: 'Settings' }).click()
+  await chooseAccountItem(page, 'My account')
   await expect(page.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
   await page.goBack()
   await expect(box(page, channel.name)).toHaveValue('Half a sentence')

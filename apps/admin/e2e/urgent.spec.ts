@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode, type TestNode } from './node.ts'
-import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /urgent message/i })
 const button = (page: Page, name: string) => banner(page).getByRole('button', { name })
@@ -51,7 +51,7 @@ test('an urgent message alerts on every page until it is opened', async ({ brows
   await expect(page).toHaveTitle('(Urgent) Messages · Holdfast')
   await expect.poll(tones).toBeGreaterThan(0)
   expect(await page.evaluate(() => alarm.vibrations)).toBeGreaterThan(0)
-  await expect(page.getByRole('button', { name: 'Send', exact: true })).toBeInViewport({ ratio: 1 })
+  await expect(page.getByRole('textbox', { name: /^Message / })).toBeInViewport({ ratio: 1 })
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Back to channels, 1 unread, 1 urgent' }).click()
   await expect(page.getByRole('button', { name: safety.name })).toContainText('Urgent')
@@ -72,8 +72,7 @@ test('an urgent message alerts on every page until it is opened', async ({ brows
   await expect.poll(tones).toBeGreaterThan(before)
   await expect(banner(page)).not.toContainText('blocking')
   await openChannel(sigrid.page, node, safety)
-  await message(sigrid.page, 'Wrong berth').hover()
-  await message(sigrid.page, 'Wrong berth').getByRole('button', { name: 'Delete' }).click()
+  await chooseAction(message(sigrid.page, 'Wrong berth'), 'Delete')
   await sigrid.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await expect(banner(page)).toContainText('FIRE at berth 4')
 
@@ -107,7 +106,8 @@ test('an urgent message in the open channel alerts while it is out of sight', as
   await expect.poll(() => page.evaluate(() => alarm.tones)).toBeGreaterThan(0)
   await expect(banner(page)).toHaveCount(0)
 
-  await page.getByRole('button', { name: 'Leave this channel' }).click()
+  await page.getByRole('button', { name: 'Channel menu' }).click()
+  await page.getByRole('menuitem', { name: 'Leave this channel' }).click()
   await expect(page.getByRole('dialog')).toBeVisible()
   await sendUrgent(sigrid.page, node, channel.id, 'Behind a dialog')
   await expect(banner(page)).toContainText('Behind a dialog')
@@ -165,7 +165,7 @@ test('urgent messages alert at an edge node during an outage', async ({ page, co
   await core.stop()
   await expect(sender.getByText('Link to the core is down').first()).toBeVisible()
   await sender.getByRole('button', { name: 'Priority: Normal' }).click()
-  await sender.getByRole('option', { name: /Urgent/ }).click()
+  await sender.getByRole('menuitemradio', { name: /Urgent/ }).click()
   await sender.getByRole('textbox', { name: /^Message / }).fill('Man overboard')
   await sender.keyboard.press('Enter')
   await expect(banner(page)).toContainText('Man overboard')

@@ -1,9 +1,9 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { Button, Tooltip } from '@patternfly/react-core'
 import { CameraIcon } from '@patternfly/react-icons/dist/esm/icons/camera-icon'
 import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-icon'
 import { type ComponentProps, type ReactNode, useRef } from 'react'
+import { IconButton } from '../messages/ui/icon-button.tsx'
 import css from './files.module.css'
 
 interface PickerProps extends Pick<ComponentProps<'input'>, 'accept' | 'capture' | 'multiple'> {
@@ -17,15 +17,7 @@ function Picker({ label, icon, className, onFiles, ...input }: PickerProps) {
   const field = useRef<HTMLInputElement>(null)
   return (
     <span className={className}>
-      <Tooltip content={label}>
-        <Button
-          variant="plain"
-          size="sm"
-          icon={icon}
-          aria-label={label}
-          onClick={() => field.current?.click()}
-        />
-      </Tooltip>
+      <IconButton icon={icon} label={label} onClick={() => field.current?.click()} />
       <input
         ref={field}
         type="file"

@@ -3,13 +3,14 @@ import { kindOfFile } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content } from '@patternfly/react-core'
+import { Button } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState } from 'react'
-import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { api } from '../../lib/api.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
+import { Confirm } from '../messages/ui/confirm.tsx'
 import { voiceNoteSeconds } from '../messages/voice/voice-note.ts'
 import { VoicePlayer } from '../messages/voice/voice-player.tsx'
 import { FileIcon } from './file-icon.tsx'
@@ -56,20 +57,22 @@ export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) 
         ))}
       </ul>
       {removing !== null && (
-        <ConfirmDialog
-          isDanger
-          title={t`Remove “${{ name: removing.name }}” from the message?`}
-          confirm={t`Remove`}
-          run={() => api.files.remove.mutate({ id: removing.id })}
-          onClose={() => setRemoving(null)}
-        >
-          <Content component="p">
-            <Trans>
-              The file is deleted for everyone, from every message that it is attached to. This cannot be
-              undone.
-            </Trans>
-          </Content>
-        </ConfirmDialog>
+        <OnDemand onFailure={() => setRemoving(null)}>
+          <Confirm
+            isDanger
+            title={t`Remove “${{ name: removing.name }}” from the message?`}
+            confirm={t`Remove`}
+            run={() => api.files.remove.mutate({ id: removing.id })}
+            onClose={() => setRemoving(null)}
+          >
+            <p>
+              <Trans>
+                The file is deleted for everyone, from every message that it is attached to. This cannot be
+                undone.
+              </Trans>
+            </p>
+          </Confirm>
+        </OnDemand>
       )}
     </>
   )

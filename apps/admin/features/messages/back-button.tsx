@@ -1,10 +1,11 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { Badge, Button } from '@patternfly/react-core'
 import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
 import { unreadText } from './live-state.ts'
 import css from './messages.module.css'
 import { allUnread } from './preferences/preferences.ts'
+import { IconButton } from './ui/icon-button.tsx'
+import { Tag } from './ui/tag.tsx'
 import { UrgentMark } from './urgent/urgent-mark.tsx'
 import { useUrgentCount } from './urgent/use-urgent.ts'
 import { useLive } from './use-messaging.tsx'
@@ -17,14 +18,13 @@ export function BackButton({ channel, onClick }: { channel: string; onClick: () 
   const count = unreadText(Math.max(unread, urgent))
   const label = [t`Back to channels`, count && t`${count} unread`, urgent > 0 && t`${urgent} urgent`]
   return (
-    <Button
-      variant="plain"
+    <IconButton
       className={css.back}
-      icon={<ArrowLeftIcon />}
-      aria-label={label.filter(Boolean).join(', ')}
+      icon={<ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />}
+      label={label.filter(Boolean).join(', ')}
       onClick={onClick}
     >
-      {count === null ? undefined : urgent > 0 ? <UrgentMark>{count}</UrgentMark> : <Badge>{count}</Badge>}
-    </Button>
+      {count !== null && (urgent > 0 ? <UrgentMark>{count}</UrgentMark> : <Tag>{count}</Tag>)}
+    </IconButton>
   )
 }

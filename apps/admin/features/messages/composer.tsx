@@ -3,7 +3,8 @@ import type { MessageRef } from '@holdfast/api/client/queued'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
-import { Button, MenuToggle, Select, SelectList, SelectOption } from '@patternfly/react-core'
+import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
+import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
@@ -11,6 +12,9 @@ import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
 import css from './messages.module.css'
 import { Quote } from './quote.tsx'
+import { IconButton } from './ui/icon-button.tsx'
+import { Menu, MenuItem } from './ui/menu.tsx'
+import { Tag } from './ui/tag.tsx'
 
 export type ComposerMode =
   | { kind: 'new' }
@@ -52,39 +56,35 @@ function PrioritySelect({
   priority: Priority
   onSelect: (priority: Priority) => void
 }) {
-  const [open, setOpen] = useState(false)
+  const { label } = priorityTexts[priority]
   return (
-    <Select
-      isOpen={open}
-      selected={priority}
-      onOpenChange={setOpen}
-      onSelect={(_event, value) => {
-        onSelect(value as Priority)
-        setOpen(false)
-      }}
-      toggle={(ref) => (
-        <MenuToggle
-          ref={ref}
-          size="sm"
-          variant={priority === 'normal' ? 'plainText' : 'default'}
-          isExpanded={open}
-          onClick={() => setOpen(!open)}
-          aria-label={t`Priority: ${{ priority: priorityTexts[priority].label }}`}
-          {...(priority === 'urgent' ? { status: 'danger' as const } : {})}
-          {...(priority === 'high' ? { status: 'warning' as const } : {})}
-        >
-          {priority === 'normal' ? t`Priority` : priorityTexts[priority].label}
-        </MenuToggle>
+    <Menu
+      label={t`Priority`}
+      trigger={(button) => (
+        <IconButton
+          label={t`Priority: ${{ priority: label }}`}
+          icon={
+            priority === 'normal' ? (
+              <ExclamationCircleIcon />
+            ) : (
+              <Tag tone={priority === 'urgent' ? 'danger' : 'warning'}>{label}</Tag>
+            )
+          }
+          {...button}
+        />
       )}
     >
-      <SelectList>
-        {(Object.keys(priorityTexts) as Priority[]).map((each) => (
-          <SelectOption key={each} value={each} description={priorityTexts[each].description}>
-            {priorityTexts[each].label}
-          </SelectOption>
-        ))}
-      </SelectList>
-    </Select>
+      {(Object.keys(priorityTexts) as Priority[]).map((each) => (
+        <MenuItem
+          key={each}
+          isChecked={each === priority}
+          description={priorityTexts[each].description}
+          onSelect={() => onSelect(each)}
+        >
+          {priorityTexts[each].label}
+        </MenuItem>
+      ))}
+    </Menu>
   )
 }
 
@@ -97,11 +97,9 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
   return (
     <div className={css.context}>
       <Quote quoted={quoted} />
-      <Button
-        variant="plain"
-        size="sm"
+      <IconButton
         icon={<TimesIcon />}
-        aria-label={mode.kind === 'reply' ? t`Cancel reply` : t`Stop editing`}
+        label={mode.kind === 'reply' ? t`Cancel reply` : t`Stop editing`}
         onClick={onCancel}
       />
     </div>
@@ -163,7 +161,9 @@ export function Composer(props: ComposerProps) {
     <div className={css.composer}>
       <div className={css.composerBox}>
         <Context mode={mode} onCancel={props.onCancelMode} />
+        {hasFiles && <div className={css.attached}>{props.attached}</div>}
         <textarea
+          enterKeyHint="send"
           ref={inputRef}
           // biome-ignore lint/a11y/noAutofocus: asked for by who opened the channel with the keyboard
           autoFocus={props.autoFocus}
@@ -176,22 +176,27 @@ export function Composer(props: ComposerProps) {
           onChange={(event) => onChange(event.target.value)}
           onKeyDown={onKeyDown}
         />
-        {hasFiles && <div className={css.attached}>{props.attached}</div>}
         <div className={css.composerBar}>
           {mode.kind !== 'edit' && props.tools(insert)}
           {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}
-          <span className={`${css.subtle} ${css.hint}`}>
-            {isTooLong
-              ? plural(excessBytes, {
-                  one: `The message is # byte over the limit of ${limitKb} KB.`,
-                  other: `The message is # bytes over the limit of ${limitKb} KB.`,
-                })
-              : t`Enter to send, Shift+Enter for a new line`}
-          </span>
-          <Button size="sm" icon={<PaperPlaneIcon />} isDisabled={!maySend} onClick={send}>
-            {mode.kind === 'edit' ? t`Save` : t`Send`}
-          </Button>
+          <IconButton
+            className={css.send}
+            label={mode.kind === 'edit' ? t`Save` : t`Send`}
+            icon={
+              mode.kind === 'edit' ? <CheckIcon /> : <PaperPlaneIcon className="pf-v6-m-mirror-inline-rtl" />
+            }
+            disabled={!maySend}
+            onClick={send}
+          />
         </div>
+        {isTooLong && (
+          <p className={css.tooLong} role="alert">
+            {plural(excessBytes, {
+              one: `The message is # byte over the limit of ${limitKb} KB.`,
+              other: `The message is # bytes over the limit of ${limitKb} KB.`,
+            })}
+          </p>
+        )}
       </div>
     </div>
   )

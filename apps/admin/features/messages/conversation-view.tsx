@@ -8,10 +8,9 @@ import type { Priority } from '@holdfast/api/contract/names'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Bullseye, Content, HelperText, HelperTextItem, Label, Spinner } from '@patternfly/react-core'
-import { lazy, Suspense, useCallback, useEffect, useMemo, useRef, useState } from 'react'
-import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
+import { lazy, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { FailureAlert } from '../../components/failure-alert.tsx'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { DropPlace } from '../files/drop-place.tsx'
@@ -23,6 +22,7 @@ import { ChannelMark, channelTitle, kindTexts, stateWords } from './channel-look
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ComposerTools } from './composer-tools.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
+import { Loading } from './frame/nothing-open.tsx'
 import { lastRead, noneWaiting } from './live-state.ts'
 import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
@@ -33,6 +33,8 @@ import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
 import { ChannelTools } from './tools.tsx'
 import { TypingLine } from './typing-line.tsx'
+import { Confirm } from './ui/confirm.tsx'
+import { Tag } from './ui/tag.tsx'
 import { useUrgent, useUrgentCount } from './urgent/use-urgent.ts'
 import { useIsAttended } from './urgent/use-urgent-opening.ts'
 import { useAuthorOf } from './use-authors.tsx'
@@ -254,17 +256,17 @@ export function ConversationView(props: ConversationViewProps) {
         <div className={css.topText}>
           <h2>
             <ChannelMark channel={channel} presence={presence} />
-            <span dir="auto" title={title}>
-              {title}
-            </span>
-            {channel.archived && <Label isCompact>{t`Archived`}</Label>}
-            {isSuspended && <Label isCompact>{t`Suspended`}</Label>}
+            <bdi title={title}>{title}</bdi>
+            {channel.archived && <Tag>{t`Archived`}</Tag>}
+            {isSuspended && <Tag>{t`Suspended`}</Tag>}
           </h2>
-          <div className={css.topic} dir="auto" title={channel.topic}>
-            {isSuspended
-              ? t`This person cannot sign in to read your messages.`
-              : channel.topic ||
-                (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
+          <div className={css.topic} title={channel.topic}>
+            <bdi>
+              {isSuspended
+                ? t`This person cannot sign in to read your messages.`
+                : channel.topic ||
+                  (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
+            </bdi>
           </div>
         </div>
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
@@ -273,7 +275,7 @@ export function ConversationView(props: ConversationViewProps) {
       <LostBanner />
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
       {conversation === undefined || isGoingBack ? (
-        <Bullseye>{failure === null && <Spinner aria-label={t`Loading the messages`} />}</Bullseye>
+        <div className={css.area}>{failure === null && <Loading label={t`Loading the messages`} />}</div>
       ) : (
         <TimelineView
           channel={id}
@@ -312,45 +314,45 @@ export function ConversationView(props: ConversationViewProps) {
           onTyping={() => messaging.typing(id)}
         />
       ) : (
-        <HelperText className={css.composer}>
-          <HelperTextItem variant="indeterminate">
-            {channel.archived
-              ? t`This channel is archived. You can read and search it, but no one can post.`
-              : t`Only posters and managers can post in this channel.`}
-          </HelperTextItem>
-        </HelperText>
+        <p className={css.readOnly}>
+          {channel.archived
+            ? t`This channel is archived. You can read and search it, but no one can post.`
+            : t`Only posters and managers can post in this channel.`}
+        </p>
       )}
       {opened !== null && (
-        <Suspense>
+        <OnDemand onFailure={() => setOpened(null)}>
           <FileViewer
             file={opened}
             files={viewableFiles([...(conversation?.entries ?? []), ...waiting])}
             onOpen={setOpened}
             onClose={() => setOpened(null)}
           />
-        </Suspense>
+        </OnDemand>
       )}
       {removing !== null && (
-        <ConfirmDialog
-          isDanger
-          title={removing.seq === undefined ? t`Withdraw this message?` : t`Delete this message?`}
-          confirm={removing.seq === undefined ? t`Withdraw` : t`Delete`}
-          run={() => messaging.remove(id, refOf(removing), told)}
-          onClose={() => {
-            setRemoving(null)
-            input.current?.focus()
-          }}
-        >
-          <Content component="p">
-            {removing.files?.some(({ expired }) => !expired)
-              ? t`The text and its files are deleted for everyone. This cannot be undone.`
-              : t`The text is deleted for everyone. This cannot be undone.`}{' '}
-            <Trans>Others can still see that you deleted a message.</Trans>
-          </Content>
-          <blockquote className={css.removing} dir="auto">
-            {removing.body}
-          </blockquote>
-        </ConfirmDialog>
+        <OnDemand onFailure={() => setRemoving(null)}>
+          <Confirm
+            isDanger
+            title={removing.seq === undefined ? t`Withdraw this message?` : t`Delete this message?`}
+            confirm={removing.seq === undefined ? t`Withdraw` : t`Delete`}
+            run={() => messaging.remove(id, refOf(removing), told)}
+            onClose={() => {
+              setRemoving(null)
+              input.current?.focus()
+            }}
+          >
+            <p>
+              {removing.files?.some(({ expired }) => !expired)
+                ? t`The text and its files are deleted for everyone. This cannot be undone.`
+                : t`The text is deleted for everyone. This cannot be undone.`}{' '}
+              <Trans>Others can still see that you deleted a message.</Trans>
+            </p>
+            <blockquote className={css.removing} dir="auto">
+              {removing.body}
+            </blockquote>
+          </Confirm>
+        </OnDemand>
       )}
     </>
   )

@@ -1,11 +1,13 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import { plural, t } from '@lingui/core/macro'
-import { Button, Label, List, ListItem, Popover, SearchInput } from '@patternfly/react-core'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { useState } from 'react'
 import { PresenceDot } from './channel-looks.tsx'
 import css from './messages.module.css'
+import { IconButton } from './ui/icon-button.tsx'
+import { Popup } from './ui/popup.tsx'
+import { Tag } from './ui/tag.tsx'
 import { useLive } from './use-messaging.tsx'
 
 /** From so many on, the list can be searched. */
@@ -20,49 +22,42 @@ function Members({ members }: { members: ChannelDetail['members'] }) {
     ({ name, displayName }) => name.includes(wanted) || displayName.toLowerCase().includes(wanted),
   )
   return (
-    <>
+    <div className={css.details}>
+      <h2>{plural(members.length, { one: '# member', other: '# members' })}</h2>
       {members.length >= searchFrom && (
-        <SearchInput
+        <input
           aria-label={t`Search members`}
           placeholder={t`Name`}
           value={text}
-          onChange={(_event, value) => setText(value)}
-          onClear={() => setText('')}
+          onChange={(event) => setText(event.target.value)}
         />
       )}
-      <List isPlain className={css.members} tabIndex={0} aria-label={t`Members`}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it */}
+      <ul className={css.members} tabIndex={0} aria-label={t`Members`}>
         {shown.map((member) => (
-          <ListItem
-            key={member.id}
-            icon={<PresenceDot state={presence.get(member.id)?.state ?? 'offline'} />}
-          >
-            <span dir="auto" title={member.name}>
-              {member.displayName}
-            </span>{' '}
-            {member.role !== 'member' && <Label isCompact>{roleWords[member.role]}</Label>}
-          </ListItem>
+          <li key={member.id} className={css.member}>
+            <PresenceDot state={presence.get(member.id)?.state ?? 'offline'} />
+            <bdi title={member.name}>{member.displayName}</bdi>
+            {member.role !== 'member' && <Tag>{roleWords[member.role]}</Tag>}
+          </li>
         ))}
-      </List>
-    </>
+      </ul>
+    </div>
   )
 }
 
-export function MembersButton({ detail }: { detail: ChannelDetail }) {
+export function MembersButton({ detail: { members } }: { detail: ChannelDetail }) {
+  const label = plural(members.length, { one: 'Show # member', other: 'Show # members' })
   return (
-    <Popover
-      position="bottom-end"
-      aria-label={t`Members`}
-      headerContent={plural(detail.members.length, { one: '# member', other: '# members' })}
-      minWidth="18rem"
-      bodyContent={<Members members={detail.members} />}
+    <Popup
+      label={t`Members`}
+      trigger={(button) => (
+        <IconButton label={label} icon={<UsersIcon />} {...button}>
+          {members.length}
+        </IconButton>
+      )}
     >
-      <Button
-        variant="plain"
-        icon={<UsersIcon />}
-        aria-label={plural(detail.members.length, { one: 'Show # member', other: 'Show # members' })}
-      >
-        {detail.members.length}
-      </Button>
-    </Popover>
+      {() => <Members members={members} />}
+    </Popup>
   )
 }

@@ -3,7 +3,6 @@ import { fileNames } from '@holdfast/api/contract/file-name'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { HelperText, HelperTextItem, Label } from '@patternfly/react-core'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { memo } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
@@ -17,6 +16,8 @@ import { ReactionBar } from './reactions.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
 import { type MemberMark, receipts } from './receipts.ts'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
+import { Tag } from './ui/tag.tsx'
+import { useLongPressFocus } from './use-long-press.ts'
 import { clockTime, fullTime, writtenText } from './when.ts'
 
 interface MessageProps extends MessageToolsProps {
@@ -31,9 +32,10 @@ interface MessageProps extends MessageToolsProps {
 export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
   if (priority === undefined || priority === 'normal') return null
   return (
-    <Label isCompact color={priority === 'urgent' ? 'red' : 'orange'} icon={<ExclamationCircleIcon />}>
+    <Tag tone={priority === 'urgent' ? 'danger' : 'warning'}>
+      <ExclamationCircleIcon />
       {priority === 'urgent' ? t`Urgent` : t`High priority`}
-    </Label>
+    </Tag>
   )
 }
 
@@ -41,11 +43,11 @@ export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
 function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
   if (lostNode === undefined) return null
   return (
-    <HelperText>
-      <HelperTextItem variant="warning">
+    <p>
+      <Tag tone="warning">
         <Trans>Sender not verified: sent through edge node {lostNode} after it was lost</Trans>
-      </HelperTextItem>
-    </HelperText>
+      </Tag>
+    </p>
   )
 }
 
@@ -87,6 +89,10 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
 export const Message = memo(function Message(stored: MessageProps) {
   const props = { ...stored, entry: useRevised(stored.entry) }
   const { entry, author, opensGroup, mine, active, highlighted, marks } = props
+  const longPress = useLongPressFocus()
+  const receipt = marks !== null && entry.deleted !== true && (
+    <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
+  )
   const classes = [
     css.message,
     opensGroup ? css.opens : '',
@@ -101,6 +107,7 @@ export const Message = memo(function Message(stored: MessageProps) {
       tabIndex={active ? 0 : -1}
       aria-label={`${mine ? t`You` : author.displayName}, ${clockTime(entry.at)}`}
       onFocus={() => props.actions.activate(entry.seq)}
+      {...longPress}
     >
       <div className={css.gutter}>
         {opensGroup ? (
@@ -121,12 +128,11 @@ export const Message = memo(function Message(stored: MessageProps) {
             <time dateTime={new Date(entry.at).toISOString()} title={fullTime(entry.at)}>
               {clockTime(entry.at)}
             </time>
+            {receipt}
           </header>
         )}
         <Content {...props} />
-        {marks !== null && entry.deleted !== true && (
-          <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
-        )}
+        {!opensGroup && receipt}
       </div>
       {entry.deleted !== true && <MessageTools {...props} />}
     </article>

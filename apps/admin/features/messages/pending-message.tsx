@@ -17,6 +17,7 @@ import { ReactionBar } from './reactions.tsx'
 import type { PendingSend } from './sends.ts'
 import { MessageTools } from './tools.tsx'
 import { messageKey } from './urgent/urgent-inbox.ts'
+import { useLongPressFocus } from './use-long-press.ts'
 import { useLive, useMessaging } from './use-messaging.tsx'
 
 const waitsOnDevice = t`Queued on this device until the connection is restored`
@@ -94,9 +95,15 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
   const { files = [] } = queued
   const waitsHere = useWaitsHere()
   const entry = useRevised<Waiting & AnyMessage>(queued)
+  const longPress = useLongPressFocus()
   const answered = entry.queued ?? entry.target
   return (
-    <div className={`${css.message} ${css.opens}`} data-queued={messageKey(entry)}>
+    <div
+      className={`${css.message} ${css.opens}`}
+      data-queued={messageKey(entry)}
+      tabIndex={-1}
+      {...longPress}
+    >
       <div className={css.gutter}>
         <AuthorDisc author={author} />
       </div>

@@ -1,11 +1,11 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { Button, Popover } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { CheckDoubleIcon } from '@patternfly/react-icons/dist/esm/icons/check-double-icon'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
 import css from './messages.module.css'
 import { type MemberMark, type Receipts, receiptText } from './receipts.ts'
+import { Popup } from './ui/popup.tsx'
 import { useLive } from './use-messaging.tsx'
 
 function Names({ title, people }: { title: string; people: MemberMark[] }) {
@@ -34,32 +34,31 @@ export function ReceiptMark({ receipts, tabIndex }: { receipts: Receipts; tabInd
   const Icon =
     receipts.read.length > 0 ? CheckCircleIcon : receipts.delivered.length > 0 ? CheckDoubleIcon : CheckIcon
   return (
-    <Popover
-      aria-label={t`Delivery and read receipts`}
-      headerContent={t`Delivery and read receipts`}
-      minWidth="14rem"
-      bodyContent={
-        receipts.audience === 0 ? (
-          t`No one else is in this channel.`
-        ) : (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
-          <div className={css.members} tabIndex={0}>
-            <Names title={t`Not delivered yet`} people={receipts.waiting} />
-            <Names title={t`Delivered, not read`} people={receipts.delivered} />
-            <Names title={t`Read`} people={receipts.read} />
-          </div>
-        )
-      }
+    <Popup
+      label={t`Delivery and read receipts`}
+      align="start"
+      trigger={(button) => (
+        <button type="button" tabIndex={tabIndex} className={css.receipt} data-all-read={allRead} {...button}>
+          <Icon />
+          {text}
+        </button>
+      )}
     >
-      <Button
-        variant="plain"
-        size="sm"
-        tabIndex={tabIndex}
-        className={`${css.receipt} ${allRead ? css.receiptAll : ''}`}
-        icon={<Icon />}
-      >
-        {text}
-      </Button>
-    </Popover>
+      {() => (
+        <div className={css.details}>
+          <h2>{t`Delivery and read receipts`}</h2>
+          {receipts.audience === 0 ? (
+            t`No one else is in this channel.`
+          ) : (
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls it
+            <div className={css.members} tabIndex={0}>
+              <Names title={t`Not delivered yet`} people={receipts.waiting} />
+              <Names title={t`Delivered, not read`} people={receipts.delivered} />
+              <Names title={t`Read`} people={receipts.read} />
+            </div>
+          )}
+        </div>
+      )}
+    </Popup>
   )
 }

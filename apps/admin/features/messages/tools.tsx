@@ -30,7 +30,7 @@ export function MessageTools(props: MessageMenuProps & { active: boolean }) {
       {mayReply && (
         <IconButton
           label={t`Reply`}
-          icon={<ReplyIcon />}
+          icon={<ReplyIcon className="pf-v6-m-mirror-inline-rtl" />}
           tabIndex={tabIndex}
           onClick={() => actions.reply(entry)}
         />

@@ -1,0 +1,151 @@
+import type { Locator, Page } from '@playwright/test'
+import { addPerson, mutate, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import {
+  addChannel,
+  addTalker,
+  chooseAccountItem,
+  chooseAction,
+  message,
+  openChannel,
+  write,
+} from './talk.ts'
+
+const row = (page: Page, name: string) =>
+  page.getByRole('navigation', { name: 'Channels' }).getByRole('button', { name })
+
+/** Names of the visible controls that are narrower or lower than 44 px. */
+const smallTargets = (area: Locator) =>
+  area.locator('button:visible, textarea:visible, input:visible').evaluateAll((controls) =>
+    controls
+      .filter((control) => {
+        const { width, height } = control.getBoundingClientRect()
+        return Math.min(width, height) < 44
+      })
+      .map((control) => control.ariaLabel ?? control.textContent),
+  )
+
+test('12 messages fit a laptop screen, and the sidebar shows unread channels with their last message', async ({
+  browser,
+  node,
+}) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Ben Osei')
+  const members = [ana.id, ben.id]
+  const [watch, tides] = [await addChannel(node, { members }), await addChannel(node, { members })]
+  const post = ({ page }: typeof ana, channel: string, text: string) =>
+    mutate(page.context().request, node, 'messages.post', { channel, text })
+  await post(ben, tides.id, 'High water at 6')
+  const { page } = ana
+  await openChannel(page, node, watch)
+  for (let i = 1; i <= 14; i++) await post(i % 2 ? ana : ben, watch.id, `Line ${i} is fast.`)
+  for (let i = 3; i <= 14; i++) await expect(message(page, `Line ${i} is`)).toBeInViewport({ ratio: 1 })
+  await expect(row(page, watch.name)).toHaveAccessibleDescription(/Ben Osei\s*Line 14 is fast/)
+  await expect(row(page, tides.name)).toHaveAccessibleDescription(/High water at 6/)
+  await expectAccessible(page)
+
+  const unread = page.getByRole('region', { name: 'Unread' }).getByRole('button', { name: tides.name })
+  await unread.click()
+  await expect(unread).not.toContainText('unread')
+  await write(page, tides.name, 'Wrong channel')
+  await chooseAction(message(page, 'Wrong channel'), 'Delete')
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+  await expect(unread).toHaveAccessibleDescription(/Message deleted/)
+  await row(page, watch.name).click()
+  await expect(unread).toHaveCount(0)
+  await page.reload()
+  await expect(row(page, tides.name)).toHaveAccessibleDescription(/Message deleted/)
+  expect(ana.faults).toEqual([])
+})
+
+test('a phone has one header of at most 56 px and 44 px targets, also with the keyboard open', async ({
+  browser,
+  node,
+}) => {
+  const person = await addPerson(node)
+  const channel = await addChannel(node, { members: [person.id], topic: 'Berths and tides '.repeat(8) })
+  const viewport = { width: 390, height: 844 }
+  const phone = await browser.newContext({
+    ignoreHTTPSErrors: true,
+    viewport,
+    isMobile: true,
+    hasTouch: true,
+  })
+  await signIn(phone, node, person)
+  const page = await phone.newPage()
+  await page.goto(`${node.url}/messages`)
+  await expect(row(page, channel.name)).toBeVisible()
+  expect(await smallTargets(page.getByRole('main'))).toEqual([])
+  await row(page, channel.name).tap()
+  await expect(page.getByRole('button', { name: /^Show \d+ members?/ })).toBeVisible()
+  const header = page.locator('header:visible')
+  const box = await header.boundingBox()
+  expect(box?.y).toBe(0)
+  expect(box?.height).toBeLessThanOrEqual(56)
+  expect(await smallTargets(page.getByRole('main'))).toEqual([])
+
+  await write(page, channel.name, 'Moored.')
+  await page.setViewportSize({ ...viewport, height: 420 })
+  const field = page.getByRole('textbox', { name: `Message ${channel.name}` })
+  await expect(field).toHaveCSS('font-size', '16px')
+  for (const part of [header.first(), field, message(page, 'Moored.')])
+    await expect(part).toBeInViewport({ ratio: 1 })
+  await page.getByText('Moored.').tap()
+  const more = page.getByRole('button', { name: 'More actions' })
+  await more.tap()
+  await expect(page.getByRole('menu')).toBeInViewport({ ratio: 1 })
+  expect(await smallTargets(more.locator('..'))).toEqual([])
+  await expectAccessible(page)
+})
+
+test('members never see the console’s navigation, and staff switch without reconnecting', async ({
+  browser,
+  page,
+  context,
+  node,
+}) => {
+  const { page: member } = await addTalker(browser, node, 'Ana Keller')
+  await member.goto(`${node.url}/messages`)
+  await member.getByRole('button', { name: 'Presence' }).click()
+  await expect(member.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
+  await chooseAccountItem(member, 'My account')
+  await expect(member.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
+  await expect(member.getByRole('navigation', { name: 'Pages' })).toHaveCount(0)
+  await member.getByRole('link', { name: 'Messages' }).click()
+  await member.getByRole('button', { name: 'Notifications', exact: true }).click()
+  await expect(member.getByRole('heading', { name: 'Inbox' })).toBeVisible()
+  await expect(member.getByRole('button', { name: 'Admin console' })).toHaveCount(0)
+
+  let connections = 0
+  page.on('websocket', (socket) => {
+    if (!socket.url().includes('trpc')) connections += 1
+  })
+  const channel = await addChannel(node, { members: [] })
+  await signIn(context, node)
+  await openChannel(page, node, channel)
+  await page.getByRole('button', { name: 'Admin console' }).click()
+  await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Messages' }).click()
+  await expect(row(page, channel.name)).toBeVisible()
+  expect(connections).toBe(1)
+})
+
+test('the first load of a conversation stays small', async ({ browser, node }) => {
+  const person = await addPerson(node)
+  const channel = await addChannel(node, { members: [person.id] })
+  // The service worker fills its cache in the background, after the first load.
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, serviceWorkers: 'block' })
+  await signIn(context, node, person)
+  await mutate(context.request, node, 'messages.post', { channel: channel.id, text: 'Moored.' })
+  const page = await context.newPage()
+  const sizes: Promise<number>[] = []
+  page.on('requestfinished', (request) =>
+    sizes.push(request.sizes().then((size) => size.responseHeadersSize + size.responseBodySize)),
+  )
+  await page.goto(`${node.url}/messages?id=${channel.id}`, { waitUntil: 'networkidle' })
+  await expect(message(page, 'Moored.')).toBeVisible()
+  const bytes = (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0)
+  test
+    .info()
+    .annotations.push({ type: 'first load', description: `${bytes} bytes, ${sizes.length} requests` })
+  expect(bytes).toBeLessThan(400_000)
+})
