@@ -143,6 +143,7 @@ async function receiveAlarm(page: Page, port: number, text: string): Promise<voi
       return page.locator('article', { hasText: text }).count()
     })
     .toBeGreaterThan(0)
+  await click(page, 'Admin console')
 }
 
 async function scheduleBackup(page: Page): Promise<void> {

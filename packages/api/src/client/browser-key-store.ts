@@ -3,7 +3,10 @@
  * carry it away.
  */
 import { withStore } from './browser-store.ts'
-import { type DeviceKey, deviceKeyOf, generateKeyPair } from './device-key.ts'
+import type { DeviceKey } from './device-key.ts'
+
+/** Loaded only where there is a key, which spares other browsers the JOSE library. */
+const deviceKeys = () => import('./device-key.ts')
 
 const keys = { database: 'holdfast', store: 'keys' }
 const keyName = 'device'
@@ -14,11 +17,12 @@ export async function loadBrowserKey(): Promise<DeviceKey | null> {
     'readonly',
     (store) => store.get(keyName) as IDBRequest<CryptoKeyPair | undefined>,
   )
-  return pair ? deviceKeyOf(pair) : null
+  return pair ? (await deviceKeys()).deviceKeyOf(pair) : null
 }
 
 /** Makes a key for this browser in the place of any former one. */
 export async function createBrowserKey(): Promise<DeviceKey> {
+  const { deviceKeyOf, generateKeyPair } = await deviceKeys()
   const pair = await generateKeyPair({ extractable: false })
   await withKeys('readwrite', (store) => store.put(pair, keyName))
   return deviceKeyOf(pair)
