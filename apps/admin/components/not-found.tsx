@@ -10,7 +10,10 @@ import {
   EmptyStateFooter,
 } from '@patternfly/react-core'
 import { SearchIcon } from '@patternfly/react-icons/dist/esm/icons/search-icon'
-import { BareFrame } from './bare-frame.tsx'
+import { lazy } from 'react'
+
+/** Next loads this file with every page. */
+const BareFrame = lazy(async () => ({ default: (await import('./bare-frame.tsx')).BareFrame }))
 
 export function NotFound() {
   return (
