@@ -42,9 +42,10 @@ test('favourites, saved messages and the unread mark follow the user', async ({ 
   await expect(tab.getByRole('region', { name: 'Favourites' })).toContainText(tides.name)
   await tab.getByRole('button', { name: 'Saved', exact: true }).click()
   const panel = tab.getByRole('region', { name: 'Saved messages' })
+  await expect(panel).toContainText('Gate 2 closes at six')
+  await expectAccessible(tab)
   await panel.getByRole('button', { name: /Gate 2 closes at six/ }).click()
   await expect(message(tab, 'Gate 2')).toBeInViewport()
-  await expectAccessible(tab)
   await panel.locator('li', { hasText: 'Gate 2' }).getByRole('button', { name: 'Remove from saved' }).click()
   await expect(message(page, 'Gate 2')).not.toContainText('Saved')
   expect(ana.faults).toEqual([])
@@ -55,6 +56,7 @@ declare const seen: { notifications: string[]; tones: number; badge: number }
 
 /** Plays a background tab on a device that, like Android, shows notifications only through a service worker. */
 function watchSignals() {
+  if (!isSecureContext) return
   const signals = { notifications: [] as string[], tones: 0, badge: 0 }
   const showNotification = async (title: string, { body, data }: NotificationOptions) =>
     void signals.notifications.push(`${title}: ${body} ${data.url}`)

@@ -13,7 +13,7 @@ import { unreadText } from './live-state.ts'
 import { type NewMessage, watchNewMessages } from './notifications/new-messages.ts'
 import { announceMessage } from './notifications/system-notifications.ts'
 import { announceFocus } from './notifications/tabs.ts'
-import { allUnread, flagsOf } from './preferences/preferences.ts'
+import { allUnread, flagsOf, isOneToOne } from './preferences/preferences.ts'
 import { useUrgentCount } from './urgent/use-urgent.ts'
 import { MessagingContext, useIsWatched, useLiveOr } from './use-messaging.tsx'
 
@@ -96,6 +96,6 @@ function newsText({ channel, isMention }: NewMessage) {
   const name = channelTitle(channel)
   return {
     title: isMention ? t`New mention` : t`New message`,
-    text: channel.peer === undefined ? t`In ${name}` : t`From ${name}`,
+    text: isOneToOne(channel) ? t`From ${name}` : t`In ${name}`,
   }
 }

@@ -7,7 +7,7 @@ export interface Recipient {
   personId: string
   /** The user's level for the entry's channel; default: `all`. */
   level?: NotifyLevel | undefined
-  /** Whether the channel is a direct conversation, where every message counts as a mention. */
+  /** Whether the channel is a one-to-one conversation, where every message counts as a mention. */
   isDirect: boolean
   isMentioned: boolean
   quietHours?: QuietHours | null | undefined

@@ -3,7 +3,7 @@ import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
 import { notifies } from '@holdfast/api/contract/notifications'
 import type { LiveState, WaitingMessage } from '../live-state.ts'
-import { preferencesOf } from '../preferences/preferences.ts'
+import { isOneToOne, preferencesOf } from '../preferences/preferences.ts'
 
 /** A message that is read within this time, on any device, is not announced. */
 export const settleMs = 1_000
@@ -41,7 +41,7 @@ export function watchNewMessages(source: MessageSource, announce: (message: NewM
     if (queued.has(key) || 'refused' in entry || entry.priority === 'urgent' || !channel || !me) return
     const isMention = mentionsUser(entry, me)
     const level = preferencesOf(state, channel.id).notify
-    const isDirect = channel.kind === 'direct'
+    const isDirect = isOneToOne(channel)
     if (
       !notifies(entry, { personId: me.id, level, isDirect, isMentioned: isMention, quietHours }, Date.now())
     )

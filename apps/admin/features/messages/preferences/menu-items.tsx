@@ -9,7 +9,7 @@ import { StarIcon } from '@patternfly/react-icons/dist/esm/icons/star-icon'
 import type { MessageMenuProps } from '../message-actions.ts'
 import { MenuGroup, MenuItem } from '../ui/menu.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
-import { flagsOf, preferencesOf } from './preferences.ts'
+import { flagsOf, isOneToOne, preferencesOf } from './preferences.ts'
 import { useSetPreferences } from './use-preferences.ts'
 
 export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
@@ -24,8 +24,7 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
     mentions: t`Mentions only`,
     none: t`Mute`,
   }
-  // Every direct message counts as a mention.
-  const isDirect = channel.kind === 'direct'
+  const isDirect = isOneToOne(channel)
   const chosen = isDirect && level === 'mentions' ? 'all' : level
   const markRead = () => {
     set(id, { unreadFrom: 0 })

@@ -9,6 +9,9 @@ type Source = Pick<LiveState, 'channels' | 'waiting'>
 export const preferencesOf = ({ channels, waiting }: Source, channel: string): ChannelPreferences =>
   withQueuedPreferences(channels.get(channel)?.preferences, waiting.get(channel))
 
+/** In such a conversation every message counts as a mention. */
+export const isOneToOne = ({ kind, peers }: ChannelState): boolean => kind === 'direct' && peers === undefined
+
 export interface ChannelFlags {
   isFavourite: boolean
   /** Its notification level is `none`. */

@@ -17,7 +17,7 @@ export function notifyCommand(): Command {
 
 const meanings: Record<NotifyLevel, string> = {
   all: 'All messages notify you',
-  mentions: 'Only mentions, direct messages and urgent messages notify you',
+  mentions: 'Only mentions and urgent messages notify you',
   none: 'Only urgent messages notify you',
 }
 
