@@ -15,6 +15,7 @@ import { Quote } from './quote.tsx'
 import { IconButton } from './ui/icon-button.tsx'
 import { Menu, MenuItem } from './ui/menu.tsx'
 import { Tag } from './ui/tag.tsx'
+import { WritingAids } from './writing/writing-aids.tsx'
 
 export type ComposerMode =
   | { kind: 'new' }
@@ -22,6 +23,8 @@ export type ComposerMode =
   | { kind: 'edit'; message: MessageRef; text: string }
 
 interface ComposerProps {
+  /** ID of the channel, whose members can be mentioned. */
+  channel: string
   /** Name of the channel, for the label. */
   title: string
   text: string
@@ -176,6 +179,7 @@ export function Composer(props: ComposerProps) {
           onChange={(event) => onChange(event.target.value)}
           onKeyDown={onKeyDown}
         />
+        <WritingAids channel={props.channel} text={text} inputRef={inputRef} />
         <div className={css.composerBar}>
           {mode.kind !== 'edit' && props.tools(insert)}
           {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}

@@ -298,6 +298,7 @@ export function ConversationView(props: ConversationViewProps) {
       <DropPlace title={title} onFiles={mayWrite && mode.kind !== 'edit' ? attach : null} />
       {mayWrite ? (
         <Composer
+          channel={id}
           title={title}
           text={mode.kind === 'edit' ? changed : draft}
           mode={mode}

@@ -3,11 +3,13 @@ import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/fr
 import { previewText } from '@holdfast/api/contract/preview-text'
 
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {
-  const { seq, from, at, kind, body, target } = entry
-  if (kind === 'text') return seq >= (last?.seq ?? 0) ? { seq, from, at, text: previewText(body) } : last
+  const { seq, from, at, kind, body, target, data } = entry
+  const format = data?.format && { format: data.format }
+  if (kind === 'text')
+    return seq >= (last?.seq ?? 0) ? { seq, from, at, text: previewText(body), ...format } : last
   if (last === undefined || target !== last.seq) return last
   if (kind === 'delete') return { ...last, text: '' }
-  return kind === 'edit' ? { ...last, text: previewText(body) } : last
+  return kind === 'edit' ? { ...last, text: previewText(body), ...format } : last
 }
 
 /** The channel after `entries`, which came live or in a page. */

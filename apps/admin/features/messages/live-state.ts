@@ -4,6 +4,7 @@
  */
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
+import { mentionsAfter, mergedMentions } from '@holdfast/api/client/unread-mentions'
 import type { ChannelState, Entry, HomeLine, PresenceState, ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
@@ -114,6 +115,7 @@ function newest(known: ChannelState | undefined, told: ChannelState): ChannelSta
   const left = head - Math.max(read, told.floor - 1)
   return {
     ...mergeLast(known, told),
+    ...mergedMentions(known, told),
     head,
     read,
     unread: Math.max(0, Math.min(isAhead ? known.unread : told.unread, left)),
@@ -169,12 +171,19 @@ function readsItself(channel: ChannelState, entry: Entry, me: string | undefined
   return channel.read >= entry.seq - 1 && !isMessageOfOthers(entry, me)
 }
 
-function withEntry(channel: ChannelState, entry: Entry, me: string | undefined): ChannelState {
+function withEntry(channel: ChannelState, entry: Entry, user: LiveState['me']): ChannelState {
+  const me = user?.id
   const head = Math.max(channel.head, entry.seq)
   const read = readsItself(channel, entry, me) ? Math.max(channel.read, entry.seq) : channel.read
   // What the node has named as its newest it has counted.
   const isUnread = entry.seq > Math.max(channel.head, read) && isMessageOfOthers(entry, me)
-  return { ...withLast(channel, [entry]), head, read, unread: isUnread ? channel.unread + 1 : channel.unread }
+  return {
+    ...withLast(channel, [entry]),
+    ...mentionsAfter(channel, entry, user),
+    head,
+    read,
+    unread: isUnread ? channel.unread + 1 : channel.unread,
+  }
 }
 
 export const onHome = (state: LiveState, home: HomeLine | null): LiveState => ({ ...state, home })
@@ -218,7 +227,7 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
     channels:
       channel === undefined
         ? state.channels
-        : withKey(state.channels, entry.channel, withEntry(channel, entry, me)),
+        : withKey(state.channels, entry.channel, withEntry(channel, entry, state.me)),
     conversations:
       conversation === undefined
         ? state.conversations

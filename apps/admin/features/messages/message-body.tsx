@@ -1,39 +1,40 @@
 'use client'
+import { linkParts } from '@holdfast/api/client/markdown/links'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { plural, t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useState } from 'react'
 import css from './messages.module.css'
-import { foldedParts } from './text-parts.ts'
+import { TextNodes } from './writing/text-nodes.tsx'
+import { useTree } from './writing/use-tree.ts'
 
-/** Texts longer than this are folded, so that one pasted log does not push the talk away. */
+/** Texts longer than this are folded, so that one pasted log does not displace the conversation. */
 const foldCharacters = 1600
 const foldLines = 18
 
+/** Never cuts a URL, whose link would then lead elsewhere. */
 function fold(text: string): string {
-  const lines = text.split('\n')
-  const short = lines.length > foldLines ? lines.slice(0, foldLines).join('\n') : text
-  return short.length > foldCharacters ? short.slice(0, foldCharacters).toWellFormed() : short
+  const length = Math.min(foldCharacters, text.split('\n', foldLines).join('\n').length)
+  if (length >= text.length) return text
+  let end = 0
+  for (const part of linkParts(text)) {
+    if (end + part.text.length > length)
+      return text.slice(0, part.kind === 'link' ? end : length).toWellFormed()
+    end += part.text.length
+  }
+  return text
 }
 
-/** The text as text: React escapes it, and the style gives every line its own direction. */
-export function MessageBody({ text }: { text: string }) {
+/** A message's text as React elements, never as HTML. Each line has its own direction. */
+export function MessageBody({ text, data }: { text: string; data?: MessageData | undefined }) {
   const [open, setOpen] = useState(false)
   const folded = fold(text)
   const isLong = folded.length < text.length
+  const nodes = useTree({ body: isLong && !open ? `${folded}…` : text, data })
   return (
     <>
       <div className={css.body} dir="auto">
-        {foldedParts(text, open ? text.length : folded.length).map((part, index) =>
-          part.href !== undefined ? (
-            // biome-ignore lint/suspicious/noArrayIndexKey: parts of one text have no identity but their place
-            <a key={index} href={part.href} dir="ltr" target="_blank" rel="noopener noreferrer nofollow">
-              {part.text}
-            </a>
-          ) : (
-            part.text
-          ),
-        )}
-        {isLong && !open ? '…' : ''}
+        <TextNodes nodes={nodes} mentions={data?.mentions} />
       </div>
       {isLong && (
         <Button variant="link" isInline size="sm" aria-expanded={open} onClick={() => setOpen(!open)}>

@@ -69,7 +69,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
       )}
       <PriorityLabel priority={entry.priority} />
-      {body !== fileNames(files) && <MessageBody text={body} />}
+      {body !== fileNames(files) && <MessageBody text={body} data={entry.data} />}
       {files.length > 0 && (
         <MessageFiles files={files} tabIndex={active ? 0 : -1} mayRemove={mayChange} onOpen={actions.open} />
       )}

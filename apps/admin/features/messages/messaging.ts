@@ -121,6 +121,7 @@ export class Messaging {
       client.on('entry', (entry) => this.#update((state) => onEntry(state, entry))),
       client.on('marks', (frame) => this.#update((state) => onMarks(state, frame))),
       client.on('channel', (frame) => this.#update((state) => onChannel(state, frame))),
+      client.on('groups', () => this.#update((state) => ({ ...state, me: client.person }))),
       client.on('presence', (people) => this.#update((state) => onPresence(state, people))),
       client.on('typing', (frame) => this.#update((state) => onTyping(state, frame, Date.now()))),
       client.on('preferences', ({ quietHours = null }) =>
@@ -300,7 +301,8 @@ export class Messaging {
   send(channel: string, { place = channel, ...draft }: Draft): void {
     const id = this.#nextId()
     const withFiles = draft.fileIds === undefined && this.uploads.move(place, id)
-    const send: PendingSend = { ...draft, id, withFiles, at: Date.now(), failure: null }
+    // A draft is Markdown unless it has the field `format`, as a forwarded plain text does.
+    const send: PendingSend = { format: 'markdown', ...draft, id, withFiles, at: Date.now(), failure: null }
     void this.#submit(channel, send)
   }
 

@@ -53,7 +53,9 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
       <div className={css.content}>
         <div className={isFailed ? undefined : css.pending}>
           <PriorityLabel priority={send.priority} />
-          {send.body !== fileNames(files) && <MessageBody text={send.body} />}
+          {send.body !== fileNames(files) && (
+            <MessageBody text={send.body} data={send.format && { format: send.format }} />
+          )}
         </div>
         <UploadList uploads={uploads} place={send.id} isDraft={false} />
         {isFailed ? (
@@ -123,7 +125,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             )}
             <div className={css.pending}>
               {entry.priority !== undefined && <PriorityLabel priority={entry.priority} />}
-              {entry.body !== fileNames(files) && <MessageBody text={entry.body} />}
+              {entry.body !== fileNames(files) && <MessageBody text={entry.body} data={entry.data} />}
             </div>
             {files.length > 0 && (
               <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />

@@ -1,15 +1,18 @@
 'use client'
 import { isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import css from './messages.module.css'
 import { type AnyMessage, useRevised } from './queued.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
+import { usePlainText } from './writing/use-tree.ts'
 
 interface Quoted {
   author: string
   text: string
+  data?: MessageData | undefined
 }
 
 interface QuoteProps {
@@ -20,10 +23,11 @@ interface QuoteProps {
 }
 
 export function Quote({ quoted, tabIndex = -1, onJump }: QuoteProps) {
+  const text = usePlainText({ body: quoted.text, data: quoted.data })
   const content = (
     <>
       <strong dir="auto">{quoted.author}</strong>
-      <span dir="auto">{quoted.text}</span>
+      <span dir="auto">{text}</span>
     </>
   )
   if (onJump === undefined) return <div className={css.quote}>{content}</div>
@@ -68,7 +72,7 @@ export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuo
   if (entry === null)
     return <Quote quoted={{ author: t`Reply`, text: t`This message is no longer available.` }} />
   const text = entry.deleted === true ? t`This message was deleted.` : entry.body
-  const quoted = { author: authorOf(entry.from).displayName, text }
+  const quoted = { author: authorOf(entry.from).displayName, text, data: entry.data }
   const stored = entry.seq
   if (stored === undefined) return <Quote quoted={quoted} />
   return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(stored)} />

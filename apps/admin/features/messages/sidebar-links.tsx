@@ -1,10 +1,12 @@
 'use client'
 import type { ComponentType } from 'react'
 import { SavedLink } from './preferences/saved-link.tsx'
+import { MentionsLink } from './writing/mention-counts.tsx'
 
 /** The shortcuts above the channel list, in their order. Each renders a `SidebarLink` or nothing. */
 const links: Record<string, ComponentType> = {
   // name: Component,
+  mentions: MentionsLink,
   saved: SavedLink,
 }
 

@@ -155,5 +155,8 @@ const painted = (text: string, on: number, off: number): string =>
 
 export const bold = (text: string): string => painted(text, 1, 22)
 export const dim = (text: string): string => painted(text, 2, 22)
+export const italic = (text: string): string => painted(text, 3, 23)
+export const underline = (text: string): string => painted(text, 4, 24)
+export const cyan = (text: string): string => painted(text, 36, 39)
 export const red = (text: string): string => painted(text, 31, 39)
 export const green = (text: string): string => painted(text, 32, 39)

@@ -99,6 +99,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'search messages',
     load: async () => (await import('./messages/search.ts')).searchCommand(),
   },
+  mentions: {
+    summary: 'list the messages that mention you',
+    load: async () => (await import('./messages/mentions.ts')).mentionsCommand(),
+  },
   export: {
     summary: 'export the messages of a channel',
     load: async () => (await import('./messages/export.ts')).exportCommand(),

@@ -43,6 +43,8 @@ export class Connection {
   isFirstRelease = false
   /** The kinds of entry that the client knows. */
   kinds: readonly string[] = []
+  /** The IDs of the person's groups, as the client knows them. */
+  groups: string[] = []
   /** What the person was when the connection was admitted. */
   role: Role = 'member'
   /** Its session was opened at this edge node during an outage. */

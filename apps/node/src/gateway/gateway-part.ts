@@ -1,10 +1,12 @@
 import { clientAddresses } from '../cluster/membership/client-addresses.ts'
+import type { Listeners } from '../data/changes.ts'
 import type { Host } from '../data/host.ts'
 import type { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { version } from '../platform/version.ts'
 import type { Frames } from './frames.ts'
 import { Gateway, type GatewayOptions } from './gateway.ts'
+import { tellGroups } from './group-frames.ts'
 
 interface Options
   extends Omit<GatewayOptions, 'node' | 'nodes' | 'readOnly' | 'home' | 'frames'>,
@@ -30,6 +32,8 @@ export function gatewayPart({ folder, disk, standing, parts, ...options }: Optio
     home: standing.isGateway ? null : standing.home,
     frames: parts.frames as Frames,
   })
+  const groups: Listeners = { group: (ids) => tellGroups(gateway.connections, options.directory, ids) }
+  Object.assign(gateway.committed, groups)
   disk.onChange((level, message) => {
     if (level !== 'low')
       gateway.broadcast({ t: 'notice', level: level === 'full' ? 'alert' : 'info', code: 'disk', message })

@@ -74,6 +74,7 @@ export class SessionFrames {
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)
       connection.branch = this.o.channelViews.branch()
+      connection.groups = this.o.directory.groupIdsOf(person.id)
       const { nodes, homeLine } = gateway
       gateway.ready(connection, {
         t: 'ready',
@@ -82,7 +83,7 @@ export class SessionFrames {
           name: person.name,
           displayName: person.displayName,
           role: caller.role,
-          groups: this.o.directory.groupIdsOf(person.id),
+          groups: connection.groups,
         },
         session: caller.sessionId,
         device: caller.deviceId,

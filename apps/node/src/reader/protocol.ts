@@ -52,6 +52,19 @@ export interface SearchAnswer {
   more: boolean
   lag: number
 }
+export interface MentionsQuestion {
+  user: { id: string; groups: string[] }
+  /** In each, only messages after the sequence `after`. */
+  channels: { id: string; channelNo: number; after: number }[]
+  limit: number
+}
+export interface MentionsAnswer {
+  /** JSON texts of the messages, newest first. */
+  entries: string[]
+  more: boolean
+  /** How long it took. */
+  ms: number
+}
 export interface StatsAnswer {
   messages: number
   files: { count: number; bytes: number }
@@ -64,6 +77,7 @@ export type ReaderCalls = {
   thread: { question: ThreadQuestion; answer: ThreadAnswer }
   /** `ms`: how long it took. */
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
+  mentions: { question: MentionsQuestion; answer: MentionsAnswer }
   stats: { question: null; answer: StatsAnswer }
   pauseIndex: { question: boolean; answer: null }
 }

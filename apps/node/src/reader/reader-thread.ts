@@ -5,6 +5,7 @@ import { openDatabase } from '@holdfast/db'
 import { answerCalls } from '../platform/thread-calls.ts'
 import { isDamage, isFull } from './index-faults.ts'
 import { indexPauseMs } from './index-pace.ts'
+import { MentionReader } from './mentions.ts'
 import { Pages } from './pages.ts'
 import type { Dirty, ReaderCalls, ReaderData, StatsAnswer } from './protocol.ts'
 import { OutdatedIndexError, SearchIndex } from './search-index.ts'
@@ -20,6 +21,7 @@ const { databaseFile, searchFile } = workerData as ReaderData
 const cluster = openDatabase(databaseFile, { role: 'reader' })
 let index = openRepaired()
 const pages = new Pages(cluster)
+const mentions = new MentionReader(cluster)
 const pageCount = cluster
   .prepare('SELECT page_count * page_size FROM pragma_page_count(), pragma_page_size()')
   .pluck()
@@ -103,6 +105,7 @@ answerCalls<ReaderCalls>({
       const startedAt = performance.now()
       return { ...withRepair(() => index.search(question)), ms: performance.now() - startedAt }
     },
+    mentions: (question) => mentions.newest(question),
     stats: () => ({
       messages: entryCount.get() as number,
       files: fileSums.get() as StatsAnswer['files'],

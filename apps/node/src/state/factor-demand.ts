@@ -38,7 +38,7 @@ export function factorTime(
 
 /**
  * What the person still has to add; null: nothing, or they were not asked yet.
- * @param isAtEdge an edge node has no groups to find their rule by, and goes by what home has noted
+ * @param isAtEdge an edge node of a core before 0.3.0 has no groups to find their rule by, and goes by what the core has noted
  */
 export function factorDue(directory: Directory, person: PersonRecord, isAtEdge = false): FactorDue | null {
   const { factorAskedAt, factorOverdue: isOver } = person

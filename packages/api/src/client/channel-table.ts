@@ -1,6 +1,8 @@
 import type { ChannelState, Entry } from '../contract/frames.ts'
+import type { MentionedUser } from '../contract/mentions.ts'
 import { isChange } from '../contract/protocol.ts'
 import { clientBounds } from './bounds.ts'
+import { mentionsAfter, mergedMentions } from './unread-mentions.ts'
 
 /** The person's channels, as the nodes last reported them. */
 export class ChannelTable {
@@ -29,7 +31,9 @@ export class ChannelTable {
       const isAhead = known !== undefined && known.head > channel.head
       this.#channels.set(
         channel.id,
-        isAhead ? { ...channel, head: known.head, unread: known.unread } : { ...channel },
+        isAhead
+          ? { ...channel, head: known.head, unread: known.unread, ...mergedMentions(known, channel) }
+          : { ...channel },
       )
     }
     for (const id of before.keys()) this.#missing.set(id, performance.now())
@@ -47,12 +51,13 @@ export class ChannelTable {
     this.#channels.delete(id)
   }
 
-  /** An entry was seen. @param me id of the person */
-  grow(entry: Pick<Entry, 'channel' | 'seq' | 'kind' | 'from'>, me: string | undefined): void {
+  /** An entry was seen. */
+  grow(entry: Entry, me: MentionedUser | null): void {
     const channel = this.#channels.get(entry.channel)
     if (!channel || entry.seq <= channel.head) return
     channel.head = entry.seq
-    if (!isChange(entry.kind) && entry.from !== me) channel.unread += 1
+    if (!isChange(entry.kind) && entry.from !== me?.id) channel.unread += 1
+    Object.assign(channel, mentionsAfter(channel, entry, me))
   }
 
   /** Whether the node may only not have caught up yet with one that knew the person as a member. */

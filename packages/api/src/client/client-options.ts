@@ -64,6 +64,8 @@ export interface BranchChange {
 }
 
 export interface ClientEvents {
+  /** The person has joined or left a group; the IDs of all their groups, as in `person.groups`. */
+  groups: string[]
   /** An entry of a followed channel. The next one comes when the handlers' promises are done. */
   entry: Entry
   /** Entries that retention had removed before they could be fetched. */

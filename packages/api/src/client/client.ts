@@ -32,20 +32,8 @@ import { Signatures } from './signed.ts'
 import { syncFrames } from './sync-frames.ts'
 import { Waiters } from './waiters.ts'
 
-export type { BranchChange } from './client-options.ts'
-export type {
-  Acknowledgement,
-  ChangeOptions,
-  ClientEvents,
-  ClientOptions,
-  ConnectionState,
-  EditOptions,
-  Gap,
-  HistoryPage,
-  SendOptions,
-  StateChange,
-  Submission,
-}
+export type * from './client-options.ts'
+export type { Acknowledgement, ConnectionState, Gap, HistoryPage, StateChange, Submission }
 export { ConnectionStoppedError }
 
 /** Connects, and stays connected until `close` or until the node says that it is of no use. */
@@ -364,7 +352,7 @@ export class Client {
   #handle(frame: ServerFrame): void {
     switch (frame.t) {
       case 'entry': {
-        this.#channels.grow(frame, this.#person?.id)
+        this.#channels.grow(frame, this.#person)
         const { t: _, ...entry } = frame
         this.#feed.entry(entry)
         return
@@ -414,6 +402,10 @@ export class Client {
         } else if (frame.code === 'quorum')
           this.#connection.quorumLost(new HoldfastError('no-quorum', frame.message))
         this.#emit('notice', frame)
+        return
+      case 'groups':
+        this.#person &&= { ...this.#person, groups: frame.groups }
+        this.#emit('groups', frame.groups)
         return
       case 'marks':
       case 'preferences':

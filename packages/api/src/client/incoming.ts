@@ -17,6 +17,7 @@ const types: Record<ServerFrame['t'], true> = {
   typing: true,
   resync: true,
   branch: true,
+  groups: true,
   notice: true,
   error: true,
   pong: true,

@@ -140,6 +140,7 @@ export interface LastMessage {
   at: number
   /** Its beginning, on one line; empty if it was deleted. */
   text: string
+  format?: 'markdown'
 }
 
 export interface ChannelState extends ChannelFacts {
@@ -148,6 +149,8 @@ export interface ChannelState extends ChannelFacts {
   read: number
   /** Messages of others after `read`, without edits and deletions; at most `limits.unreadMessages`. */
   unread: number
+  /** Sequences of the messages after `read` that mention this person, ascending; the newest `limits.unreadMessages`. Absent: none. */
+  mentions?: number[]
   /** Whether this person may send here. */
   mayPost: boolean
   /** Set when this person may pin and unpin messages here. */
@@ -268,6 +271,8 @@ export type ServerFrame =
   | { t: 'presence'; people: PresenceState[] }
   | ({ t: 'profile' } & Profile)
   | { t: 'typing'; channel: string; person: string }
+  /** The person has joined or left a group; replaces `person.groups` of `ready`. */
+  | { t: 'groups'; groups: string[] }
   | { t: 'resync'; reason: string }
   /** The past goes on under another name; all that the client has is there. */
   | { t: 'branch'; branch: string }

@@ -56,6 +56,13 @@ export const messagesSearch = z.object({
 })
 export type MessagesSearch = z.infer<typeof messagesSearch>
 
+export const messagesMentions = z.object({
+  /** Only those after the caller's read receipt. */
+  unread: z.boolean().default(false),
+  limit: z.int().min(1).max(limits.listRows).default(50),
+})
+export type MessagesMentions = z.infer<typeof messagesMentions>
+
 export const channelInput = z.object({ channel: reference })
 
 export const messageSent = z.object({ channel: idSchema, id: clientIdSchema })
@@ -154,6 +161,13 @@ export interface SearchHit extends Entry {
   snippet: string
 }
 
+/** A message that mentions the caller. With the sequence 0 it is queued at this edge node. */
+export interface MentionView extends Entry {
+  channelTitle: string
+  fromName: string
+  unread: boolean
+}
+
 export interface MessagesApi {
   page(
     value: MessagesPage,
@@ -161,6 +175,8 @@ export interface MessagesApi {
   ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }>
   thread(value: MessagesThread, caller: Caller): Promise<ThreadView>
   search(value: MessagesSearch, caller: Caller): Promise<{ hits: SearchHit[]; more: boolean; lag: number }>
+  /** The messages that mention the caller, newest first. */
+  mentions(value: MessagesMentions, caller: Caller): Promise<{ mentions: MentionView[]; more: boolean }>
   /** The caller's stored message with this client ID; null: there is none. */
   sent(value: z.infer<typeof messageSent>, caller: Caller): Promise<{ seq: number; at: number } | null>
   marks(

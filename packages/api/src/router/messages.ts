@@ -5,6 +5,7 @@ import {
   messageSent,
   messageSettle,
   messagesExport,
+  messagesMentions,
   messagesPage,
   messagesSearch,
   messagesThread,
@@ -22,6 +23,9 @@ export const messages = router({
   search: procedure
     .input(messagesSearch)
     .query(({ ctx, input }) => ctx.services.messages.search(input, ctx.caller)),
+  mentions: procedure
+    .input(messagesMentions)
+    .query(({ ctx, input }) => ctx.services.messages.mentions(input, ctx.caller)),
   marks: procedure
     .input(channelInput)
     .query(({ ctx, input }) => ctx.services.messages.marks(input, ctx.caller)),

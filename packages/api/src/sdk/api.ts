@@ -21,7 +21,12 @@ export interface CancelOptions {
   signal?: AbortSignal
 }
 
-export interface SendOptions extends CancelOptions {
+export interface EditOptions extends CancelOptions {
+  /** Clients render the text as Markdown. Absent: a new message is plain text, and an edited one keeps its format. */
+  format?: 'markdown'
+}
+
+export interface SendOptions extends EditOptions {
   priority?: Priority
   /** Sequence of the message that this one answers. */
   reply?: number
@@ -78,7 +83,11 @@ export interface Message {
    * in another way since, such as with a `lostNode`.
    */
   kind: 'text' | 'edit' | 'delete' | 'notice'
+  /** As typed, with any Markdown markers. */
   text: string
+  format: 'plain' | 'markdown'
+  /** Whether it mentions this program: directly, by group or by `@channel`. */
+  mentionsMe: boolean
   priority: Priority
   /** Those that can be downloaded. */
   files: MessageFile[]
@@ -117,6 +126,11 @@ export interface SearchOptions extends CancelOptions {
   limit?: number
   /** For `before:` and `after:`, such as `Europe/Berlin`. Default: the time zone of this computer. */
   timeZone?: string
+}
+
+export interface MentionsOptions extends CancelOptions {
+  /** At most so many, up to 500. Default: 50. */
+  limit?: number
 }
 
 export interface ConnectionStatus {
@@ -166,7 +180,7 @@ export interface Holdfast {
    */
   send(channel: string, text: string, options?: SendOptions): Promise<Stored>
   /** Replaces the text of a message that this program wrote. */
-  edit(channel: string, seq: number, text: string, options?: CancelOptions): Promise<Stored>
+  edit(channel: string, seq: number, text: string, options?: EditOptions): Promise<Stored>
   /** Deletes a message that this program wrote: its text goes, its place stays. */
   delete(channel: string, seq: number, options?: CancelOptions): Promise<Stored>
   /** Adds this program's reaction to a message, or removes it. `emoji` is one emoji, or a short name such as `eyes`. */
@@ -194,6 +208,8 @@ export interface Holdfast {
   thread(channel: string, seq: number, options?: CancelOptions): Promise<Message[]>
   /** Messages that match words and the filters `from:`, `in:`, `has:file`, `before:` and `after:`, newest first. */
   search(query: string, options?: SearchOptions): Promise<{ messages: Message[]; more: boolean }>
+  /** The messages that mention this program, newest first. One that is queued at an edge node has `seq` 0. */
+  mentions(options?: MentionsOptions): Promise<Message[]>
   /**
    * Calls the handler for each new message of others, or for those that the pattern finds. The next message comes when its promise
    * is done. Returns the function that ends this.

@@ -40,14 +40,17 @@ class _ProxyLimit(Refused):
 class Message:
     """`channel`, `seq`, `text`, `sender`, `at` (seconds since 1970), `priority`, and `kind`: text, edit or delete of `target`, or notice.
 
+    `format` is "plain" or "markdown". `mentions_me`: it mentions this program directly, by group or by @channel.
+
     With a `lost_node` it is not certain who wrote it: it came through that edge node after somebody else may have had it.
     """
 
-    def __init__(self, client, entry, channel, sender):
+    def __init__(self, client, entry, channel, sender, mentions_me=False):
         self._client, self.channel_id, self.channel, self.sender = client, entry["channel"], channel, sender
         self.seq, self.text, self.kind, self.at = entry["seq"], entry["body"], entry["kind"], entry["at"] / 1000
         self.priority, self.target = entry.get("priority", "normal"), entry.get("target")
         self.lost_node = entry.get("lostNode")
+        self.format, self.mentions_me = entry.get("data", {}).get("format", "plain"), mentions_me
         self._replies = 0
 
     def reply(self, text, **options):
@@ -56,6 +59,8 @@ class Message:
         It is stored once, also when the program was killed in the middle and handles the message again.
         """
         self._replies += 1
+        if self.seq == 0:  # queued at an edge node
+            return self._client.send(self.channel_id, text, **options)
         options = {"id": f"{self.channel_id}.{self.seq}.{self._replies}", **options}
         return self._client.send(self.channel_id, text, reply=self.seq, **options)
 
@@ -76,20 +81,30 @@ class Client:
         self._branch, self._places = kept.get("branch"), kept.get("places", {})
         self._begins_now, self._names, self._told = begin == "now", {}, None
 
-    def send(self, channel, text, priority="normal", reply=None, id=None, files=(), timeout=None):
+    def send(self, channel, text, priority="normal", reply=None, id=None, files=(), timeout=None, format=None):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
         During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
 
         Until then it is repeated with the same id, which makes the facility store it once. Give your own `id` for an alarm that
         you may send again after a restart. `files` are ids that `upload` gave. After `timeout` seconds without an answer the last
-        error is raised.
+        error is raised. With `format="markdown"`, clients render the text as Markdown.
         """
         value = {"channel": channel.lstrip("#"), "text": text, "id": id or secrets.token_hex(16)}
         value |= {"priority": priority} if priority != "normal" else {}
         value |= {"reply": reply} if reply is not None else {}
         value |= {"files": list(files)} if files else {}
+        value |= {"format": format} if format else {}
         return self._insist(lambda node: self._call(node, "messages.post", value), timeout)
+
+    def mentions(self, limit=50, timeout=None):
+        """The messages that mention this program, newest first; at most 500."""
+
+        def read(node):
+            found = self._call(node, "messages.mentions", {"limit": limit}, "GET")["mentions"]
+            return [Message(self, entry, entry["channelTitle"], entry["fromName"], True) for entry in found]
+
+        return self._insist(read, timeout)
 
     def react(self, channel, seq, emoji, remove=False, timeout=None):
         """Adds this program's reaction to a message, or removes it. Returns when a node has stored or queued it."""
@@ -260,6 +275,7 @@ class Client:
             ready = link.receive("ready")
             self.nodes += [url for url in ready.get("nodes", []) if url not in self.nodes]
             me, channels = ready["person"]["id"], {channel["id"]: channel for channel in ready["channels"]}
+            groups = ready["person"].get("groups", [])
             self._begin(ready, channels)
             heads, asked, fresh = {id: channel["head"] for id, channel in channels.items()}, False, set()
             while True:
@@ -284,6 +300,8 @@ class Client:
                         self._know(channel, has_begun=True)
                         self._save()
                     heads[channel["id"]] = max(channel["head"], heads.get(channel["id"], 0))
+                elif frame["t"] == "groups":
+                    groups = frame["groups"]
                 elif frame["t"] == "resync":
                     link.send({"t": "sync", "since": {id: self._places[id] for id in heads}})
                 elif frame["t"] == "error" and frame.get("id") == 1:
@@ -299,7 +317,7 @@ class Client:
                     if seq != self._places[id] + 1:
                         continue
                     if all or (entry["kind"] == "text" and entry["from"] != me):
-                        yield Message(self, entry, _name(channels[id]), self._sender(node, entry))
+                        yield Message(self, entry, _name(channels[id]), self._sender(node, entry), _mentions(entry, me, groups))
                     self._places[id] = seq
                     self._save()
 
@@ -353,6 +371,12 @@ def _base64(text):
 def _strange(answer):
     """Something before the node has answered, such as a proxy whose nodes restart: this passes."""
     return ConnectionError(f"{answer.url} did not return a valid Holdfast response: {answer}")
+
+
+def _mentions(entry, me, groups):
+    named = entry.get("data", {}).get("mentions", {})
+    is_addressed = named.get("channel", False) or me in named.get("people", []) or any(id in groups for id in named.get("groups", []))
+    return is_addressed and entry["kind"] == "text" and entry["from"] != me
 
 
 def _name(channel):

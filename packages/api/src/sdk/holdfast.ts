@@ -11,6 +11,7 @@ import { wholeThread } from '../client/threads.ts'
 import { HoldfastError } from '../contract/errors.ts'
 import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
+import { mentionsUser } from '../contract/mentions.ts'
 import type { SearchHit, ThreadView } from '../contract/messages.ts'
 import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
@@ -20,8 +21,10 @@ import type {
   ConnectionStatus,
   ConnectOptions,
   DownloadOptions,
+  EditOptions,
   HistoryOptions,
   Holdfast,
+  MentionsOptions,
   Message,
   MessageFile,
   NotifyLevel,
@@ -165,7 +168,7 @@ class ProgramClient implements Holdfast {
     return { id, seq: 0, at: new Date(done.at), duplicate: false, pending: true }
   }
 
-  async edit(channel: string, seq: number, text: string, options: CancelOptions = {}): Promise<Stored> {
+  async edit(channel: string, seq: number, text: string, options: EditOptions = {}): Promise<Stored> {
     return this.#stored(this.#client.edit(this.#find(channel).id, seq, text, options))
   }
 
@@ -233,21 +236,24 @@ class ProgramClient implements Holdfast {
     text: string,
     { signal, timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone, ...page }: SearchOptions = {},
   ): Promise<{ messages: Message[]; more: boolean }> {
-    const token = this.#token()
-    const call = callNode(this.#fetch, `${this.#client.node.url}/trpc/messages.search`, {
-      input: { text, filters: true, timeZone, ...page },
-      ...(token !== undefined && { token }),
-    }).catch((error) => {
-      // A rejected query does not end the connection.
-      throw error instanceof ConnectionStoppedError ? new HoldfastError(error.code, error.message) : error
-    })
-    const { hits, more } = (await unlessAborted(call, signal)) as { hits: SearchHit[]; more: boolean }
+    const input = { text, filters: true, timeZone, ...page }
+    const { hits, more } = (await this.#query('messages.search', input, signal)) as {
+      hits: SearchHit[]
+      more: boolean
+    }
     const messages: Message[] = []
     for (const hit of hits) {
       this.#names.set(hit.from, hit.fromName)
       messages.push(await this.#messageOf(hit))
     }
     return { messages, more }
+  }
+
+  async mentions({ signal, ...input }: MentionsOptions = {}): Promise<Message[]> {
+    const { mentions } = (await this.#query('messages.mentions', input, signal)) as { mentions: Entry[] }
+    const messages: Message[] = []
+    for (const entry of mentions) messages.push(await this.#messageOf(entry))
+    return messages
   }
 
   onMessage(handler: (message: Message) => unknown): () => void
@@ -324,6 +330,18 @@ class ProgramClient implements Holdfast {
     }
   }
 
+  #query(procedure: string, input: object, signal: AbortSignal | undefined): Promise<unknown> {
+    const token = this.#token()
+    const url = `${this.#client.node.url}/trpc/${procedure}`
+    const call = callNode(this.#fetch, url, { input, ...(token !== undefined && { token }) }).catch(
+      (error) => {
+        // A rejected query does not end the connection.
+        throw error instanceof ConnectionStoppedError ? new HoldfastError(error.code, error.message) : error
+      },
+    )
+    return unlessAborted(call, signal)
+  }
+
   async #handle(entry: Entry): Promise<void> {
     const message = await this.#messageOf(entry)
     // A program that is killed handles the message again, and its answers are stored once.
@@ -397,6 +415,8 @@ class ProgramClient implements Holdfast {
       // Programs written before 0.3.0 know no other kinds, and take a notice's target for a request to reload.
       kind: kind === 'reaction' ? 'notice' : kind,
       text: body,
+      format: data?.format ?? 'plain',
+      mentionsMe: mentionsUser(entry, this.#client.person),
       priority,
       files: files.filter((file) => !file.expired && !file.held).map(fileOf),
       at: new Date(at),
@@ -409,7 +429,7 @@ class ProgramClient implements Holdfast {
         kind === 'reaction'
           ? { emoji: String(data?.emoji), target: target ?? 0, isRemoved: data?.remove === true }
           : null,
-      reply: (text, options) => this.send(id, text, { ...options, reply: seq }),
+      reply: (text, options) => this.send(id, text, { ...options, ...(seq > 0 && { reply: seq }) }),
     }
   }
 

@@ -11,6 +11,8 @@ import { UrgentMark } from '../urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useAuthorOf } from '../use-authors.tsx'
 import { useLive } from '../use-messaging.tsx'
+import { MentionBadge } from '../writing/mention-counts.tsx'
+import { usePlainText } from '../writing/use-tree.ts'
 import { rowTime } from './row-time.ts'
 import css from './sidebar.module.css'
 
@@ -57,6 +59,7 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
         <span className={css.badges}>
           <PreferenceBadges channel={channel} />
           {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
+          <MentionBadge channel={channel} className={css.count} />
           {unread !== null && (
             <span className={css.count}>
               {unread}
@@ -76,11 +79,12 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
 function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
+  const text = usePlainText({ body: last.text, data: last.format && { format: last.format } })
   const sender = last.from === me ? t`You` : last.from === peerId ? undefined : author.displayName
   return (
     <span id={id} className={css.preview} aria-hidden="true">
       {sender !== undefined && <span className={css.sender} data-text={sender} />}
-      <span data-text={last.text === '' ? t`Message deleted` : last.text} />
+      <span data-text={last.text === '' ? t`Message deleted` : text} />
     </span>
   )
 }

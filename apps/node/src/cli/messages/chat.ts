@@ -210,7 +210,9 @@ class ChatRoom {
   }
 
   #send(body: string, options: { reply?: MessageRef; priority?: 'urgent' } = {}): Promise<void> {
-    return this.#submit((id) => this.#client.send(this.#channel, body, { ...options, id }))
+    return this.#submit((id) =>
+      this.#client.send(this.#channel, body, { ...options, id, format: 'markdown' }),
+    )
   }
 
   /** Resolves when the node has it: nobody has to stay until the line of a site is back. */

@@ -17,6 +17,7 @@ import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { allRows, directNames, openDirect } from '../resolve.ts'
 import { findMessage, type TypedMessage } from './message-argument.ts'
+import { styledText } from './styled-text.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
 /** As the command line names a channel: `name`, or `@person` or `@ann,@bo` for a direct one. */
@@ -250,7 +251,7 @@ function lineOf(entry: ShownEntry, name: string): string {
   const target = entry.queued?.id ?? entry.target
   const head = `${dim(`${String(entry.seq ?? '').padStart(5)}  ${dateTime(entry.at)}`)}  ${bold(name)}${waits}`
   const urgent = entry.priority && entry.priority !== 'normal' ? `${red(`[${entry.priority}]`)} ` : ''
-  const body = entry.body.replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
+  const body = styledText(entry).replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
   if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
   if (entry.kind === 'edit') return `${head}  ${dim(`edited message ${target ?? ''} to:`)} ${body}`

@@ -10,12 +10,18 @@ export function editCommand(): Command {
     .argument('<seq>', 'sequence number of the message, or ID of a queued message', messageArgument)
     .argument('<text>', 'the new text; - reads standard input')
     .option('--id <client-id>', 'idempotency key: a change sent twice with the same id is applied once')
+    .option('--markdown', 'format the text as Markdown; default: the message keeps its format')
     .action(edit)
 }
 
-async function edit(reference: string, typed: TypedMessage, text: string, flags: ChangeFlags): Promise<void> {
+async function edit(
+  reference: string,
+  typed: TypedMessage,
+  text: string,
+  flags: ChangeFlags & { markdown?: boolean },
+): Promise<void> {
   const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : text
   await change({ reference, typed }, flags, (client, id, message, options) =>
-    client.edit(id, message, body, options),
+    client.edit(id, message, body, { ...options, ...(flags.markdown && { format: 'markdown' }) }),
   )
 }

@@ -24,6 +24,7 @@ interface SendFlags extends RemoteFlags {
   priority?: Priority
   reply?: TypedMessage
   file?: string[]
+  markdown?: boolean
   timeout?: number
 }
 
@@ -36,6 +37,7 @@ export function sendCommand(): Command {
     .argument('[text]', 'message text; - reads standard input; default with --file: the file names')
     .option('--file <path...>', 'files to attach')
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
+    .option('--markdown', 'format the text as Markdown; default: plain text')
     .option('--priority <priority>', priorities.join(', '), oneOf(priorities))
     .option(
       '--reply <seq>',
@@ -110,6 +112,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
       signal,
       ...(priority === undefined ? {} : { priority }),
       ...(reply === undefined ? {} : { reply }),
+      ...(flags.markdown && text !== undefined && { format: 'markdown' }),
       ...(files.length === 0 ? {} : { files, onDelayed }),
     })
   try {

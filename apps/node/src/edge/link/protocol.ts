@@ -54,6 +54,8 @@ export const columns = {
     'networks',
     'pastClosedAt',
   ],
+  /** For mentions. The channels that hold a group come with their resolved members instead. */
+  group: ['id', 'name', 'createdAt'],
   device: [
     'id',
     'personId',
@@ -101,7 +103,8 @@ export const columns = {
 export type ReplicatedKind = keyof typeof columns
 
 export type WireRecord =
-  | [kind: Exclude<ReplicatedKind, 'channel'>, values: unknown[]]
+  | [kind: Exclude<ReplicatedKind, 'channel' | 'group'>, values: unknown[]]
+  | [kind: 'group', values: unknown[], memberNos: number[]]
   /** With the lists of channel-lists.ts, in their order. */
   | [kind: 'channel', values: unknown[], ...lists: unknown[][]]
   /** A channel of the edge that it does not get any more. */
@@ -171,6 +174,8 @@ export interface Place {
   hasPreferences?: boolean | undefined
   /** Absent before 0.3.0: such an edge node gets no profiles. */
   profiles?: ProfilesPlace | undefined
+  /** Whether it has any `group` record. Absent before 0.3.0: such an edge node gets none. */
+  hasGroups?: boolean | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */

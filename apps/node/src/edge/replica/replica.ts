@@ -24,10 +24,12 @@ import { newestOf } from '../outbox/write-context.ts'
 import { invalidatePassword } from '../sessions/session-store.ts'
 import { Changed } from './changed.ts'
 import { channelLists } from './channel-lists.ts'
+import { clearGroupSql, fillGroupSql } from './group-members.ts'
 import { StaleEntries } from './stale-entries.ts'
 
 /** Kinds whose records can be gone; people and channels only when home is set back. */
 const transient = [
+  'group',
   'session',
   'device',
   'node',
@@ -41,6 +43,7 @@ const transient = [
 const unique: { readonly [Kind in ReplicatedKind]?: string } = {
   node: 'name',
   person: 'name',
+  group: 'name',
   device: 'thumbprint',
   session: 'tokenHash',
   channel: 'name',
@@ -105,6 +108,7 @@ export class Replica implements RowReader {
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       anyKind: true,
+      hasGroups: this.all('SELECT 1 FROM "group" LIMIT 1').length > 0,
       hasPreferences: this.all('SELECT 1 FROM preference LIMIT 1').length > 0,
       profiles: profilesPlace(this),
       at: this.at,
@@ -181,6 +185,7 @@ export class Replica implements RowReader {
 
   /** All records come, and those that do not are gone. */
   #forgetRecords(changed: Changed): void {
+    this.#run('DELETE FROM group_member')
     for (const kind of transient) {
       changed.noteAll(kind, this.all(`SELECT ${idSql(kind)} AS id FROM "${kind}"`))
       this.#run(`DELETE FROM "${kind}"`)
@@ -247,6 +252,7 @@ export class Replica implements RowReader {
     if (record[0] === 'gone') {
       const [, kind, id] = record
       this.#run(`DELETE FROM "${kind}" WHERE ${hasKeySql(kind)}`, ...keyOf(kind, id))
+      if (kind === 'group') this.#run(clearGroupSql, id)
       changed.note(kind, id)
       return
     }
@@ -269,6 +275,10 @@ export class Replica implements RowReader {
       )
     this.#run(upsert(kind, names), ...values)
     if (record[0] === 'channel') this.#storeChannel(id, record)
+    if (record[0] === 'group') {
+      this.#run(clearGroupSql, id)
+      this.#run(fillGroupSql, id, JSON.stringify(record[2]))
+    }
     changed.note(kind, id)
   }
 

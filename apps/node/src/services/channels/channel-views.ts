@@ -10,6 +10,7 @@ import { defaultChannelIds } from '../../state/default-channels.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
 import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
+import { MentionRows } from '../../state/mention-rows.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
 import { LastMessages } from './last-messages.ts'
 
@@ -26,13 +27,22 @@ interface NewerRow {
 /** Entries that may still be looked at. */
 interface Scan {
   left: number
+  /** The same for messages with mentions, which are counted apart. */
+  mentionsLeft?: number
+  /** The person's groups, once they were needed. */
+  groups?: string[]
 }
 
 /**
  * Entries looked at to count the unread messages of one channel, and of all channels of one person; a query that finds
  * few costs as much as `queryEntries`.
  */
-const unreadScan = { channelEntries: 200, personEntries: 5000, queryEntries: 25 } as const
+const unreadScan = {
+  channelEntries: 200,
+  channelMentions: 500,
+  personEntries: 5000,
+  queryEntries: 25,
+} as const
 
 /** How people see channels: live, in `ready` and `channel` frames, and through the API. */
 export class ChannelViews {
@@ -45,6 +55,7 @@ export class ChannelViews {
   private readonly lastMessages: LastMessages
   private readonly pins: Database.Statement
   private readonly preferences: Database.Statement<[string, string], { value: string }>
+  private readonly mentionRows: MentionRows
 
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
@@ -58,6 +69,7 @@ export class ChannelViews {
       `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ?) AS messages
        FROM (SELECT sender, kind FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
     )
+    this.mentionRows = new MentionRows(db)
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()
     this.preferences = db.prepare(preferenceSql)
     this.groups = db.prepare('SELECT groupId FROM channel_group WHERE channelId = ?').pluck()
@@ -159,6 +171,8 @@ export class ChannelViews {
       ),
       mayPost: may('send', channel, person),
     }
+    const mentions = state.unread > 0 ? this.unreadMentions(channel.no, state, person, scan) : []
+    if (mentions.length > 0) state.mentions = mentions
     if (may('pin', channel, person)) state.mayPin = true
     const pins = this.pins.all(
       messageKey(channel.no, facts.floor - 1),
@@ -172,6 +186,24 @@ export class ChannelViews {
     if (isDirectGroup(channel)) state.peers = this.othersIn(channel, person.id)
     if (isProvisional(channel.no)) state.provisional = true
     return state
+  }
+
+  private unreadMentions(
+    channelNo: number,
+    { read, floor }: ChannelState,
+    { id }: PersonRecord,
+    scan: Scan,
+  ): number[] {
+    scan.groups ??= this.directory.groupIdsOf(id)
+    scan.mentionsLeft ??= unreadScan.personEntries
+    const rows = Math.min(unreadScan.channelMentions, Math.max(scan.mentionsLeft, unreadScan.queryEntries))
+    const { found, scanned } = this.mentionRows.find(
+      { id, groups: scan.groups },
+      { channelNo, after: Math.max(read, floor - 1), scan: rows },
+      limits.unreadMessages,
+    )
+    scan.mentionsLeft -= scanned
+    return found.map(({ key }) => seqOf(key)).reverse()
   }
 
   /** Messages of others after the read mark. What the scan does not reach counts as such: nothing unread is hidden. */

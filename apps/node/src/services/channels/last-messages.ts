@@ -15,6 +15,7 @@ interface Row {
   sender: string
   at: number
   body: string
+  format: 'markdown' | null
 }
 
 /** Reads the last message of a user's channels, for clients that ask for it in `auth`. */
@@ -23,7 +24,7 @@ export class LastMessages {
 
   constructor(db: Database.Database) {
     this.#newest = db.prepare(
-      `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewCharacters}) AS body
+      `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewCharacters}) AS body, m.data ->> 'format' AS format
        FROM message m JOIN person p ON p.no = m.sender
        WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} ORDER BY m.key DESC LIMIT 1`,
     )
@@ -39,7 +40,13 @@ export class LastMessages {
       if (from > head) continue
       const row = this.#newest.get(messageKey(no, from), messageKey(no, head)) as Row | undefined
       if (row)
-        found.set(id, { seq: seqOf(row.key), from: row.sender, at: row.at, text: previewText(row.body) })
+        found.set(id, {
+          seq: seqOf(row.key),
+          from: row.sender,
+          at: row.at,
+          text: previewText(row.body),
+          ...(row.format && { format: row.format }),
+        })
     }
     return found
   }

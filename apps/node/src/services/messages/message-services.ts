@@ -3,6 +3,7 @@ import type { Home } from '../../data/standing.ts'
 import { ChannelViews } from '../channels/channel-views.ts'
 import { Conversations, type ConversationsOptions } from './conversations.ts'
 import { MarkCollector } from './mark-collector.ts'
+import { MentionInbox } from './mention-inbox.ts'
 import { MessagesService } from './messages.ts'
 import { Searches } from './searches.ts'
 
@@ -39,6 +40,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     db,
     home,
     searches,
+    inbox: new MentionInbox({ directory, reader, views, budgets, home }),
   })
   return { marks, views, conversations, messages }
 }

@@ -9,6 +9,7 @@ import type {
   MessagePost,
   MessageSettle,
   MessagesExport,
+  MessagesMentions,
   MessagesPage,
   MessagesSearch,
   MessagesThread,
@@ -38,6 +39,7 @@ import { demandDevice } from '../auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
 import type { Conversations, OutgoingMessage } from './conversations.ts'
+import type { MentionInbox } from './mention-inbox.ts'
 import { type SearchScope, searchScope } from './search-scope.ts'
 import type { Searches } from './searches.ts'
 
@@ -45,6 +47,7 @@ interface MessagesOptions {
   clock: Clock
   directory: Directory
   searches: Searches
+  inbox: MentionInbox
   views: ChannelViews
   conversations: Conversations
   proposer: Proposer
@@ -153,6 +156,10 @@ export class MessagesService {
         return [{ ...hit, ...(files.length > 0 && { files }), snippet: snippetOf(searched, wanted) }]
       })
       .slice(0, limit)
+  }
+
+  async mentions(value: MessagesMentions, caller: Caller) {
+    return await this.options.inbox.list({ id: caller.personId, no: this.personNo(caller) }, value)
   }
 
   async sent({ channel, id }: { channel: string; id: string }, caller: Caller) {

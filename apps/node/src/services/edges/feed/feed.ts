@@ -10,6 +10,7 @@ import {
   type WireRecord,
 } from '../../../edge/link/protocol.ts'
 import { channelLists } from '../../../edge/replica/channel-lists.ts'
+import { groupMembersSql } from '../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../state/agreed-time.ts'
 import { sharedWith } from '../../../state/branches.ts'
 import { caSetting } from '../../../state/ca-change.ts'
@@ -30,6 +31,7 @@ const kinds = [
   'person',
   'profile',
   'picture',
+  'group',
   'device',
   'session',
   'channel',
@@ -104,6 +106,7 @@ export class Feed {
       person: row('person'),
       profile: row('profile'),
       picture: row('picture'),
+      group: row('group'),
       device: row('device'),
       session: row('session'),
       channel: row('channel'),
@@ -154,6 +157,7 @@ export class Feed {
       ...of('node', nodes.keys()),
       ...of('former_edge', this.#db.prepare('SELECT id FROM former_edge').pluck().all() as string[]),
       ...of('person', people.keys()),
+      ...of('group', this.#directory.groups.keys()),
       ...of('session', this.#directory.sessions.keys()),
       ...of('channel', channels.keys()),
       ...this.changes(-1, Number.MAX_SAFE_INTEGER).filter(({ kind }) => kind === 'messages'),
@@ -190,6 +194,7 @@ export class Feed {
     if (kind === 'setting' && !openSettings.has(id)) return null
     const values = this.#rows[kind].get(...keyOf(kind, id)) as unknown[] | undefined
     if (values === undefined) return ['gone', kind, id]
+    if (kind === 'group') return [kind, values, this.#db.prepare(groupMembersSql).pluck().all(id) as number[]]
     if (kind !== 'channel') return [kind, values]
     const channel = this.#directory.channels.get(id)
     if (channel === undefined) return null

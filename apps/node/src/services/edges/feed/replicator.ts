@@ -68,6 +68,7 @@ export class Replicator {
   readonly #profiles: ProfileFeed
   #takesAnyKind = false
   #takesPreferences = false
+  #takesGroups = false
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -127,6 +128,9 @@ export class Replicator {
     // An edge node that was just updated has skipped the changes to them.
     if (!isKnown || place.hasPreferences === false)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
+    this.#takesGroups = place.hasGroups !== undefined
+    if (isKnown && place.hasGroups === false)
+      for (const id of directory.groups.keys()) this.#due.push({ kind: 'group', id })
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
     this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
     // An edit that is still to come brings the text.
@@ -306,6 +310,7 @@ export class Replicator {
       if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
     } else if (kind === 'preference' && !this.#takesPreferences) return []
+    if (kind === 'group' && !this.#takesGroups) return []
     const record = feed.record(kind, id)
     if (record === null) return []
     const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null

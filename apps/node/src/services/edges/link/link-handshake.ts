@@ -45,6 +45,7 @@ export const placeSchema = z.object({
     profiles: z
       .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })
       .optional(),
+    hasGroups: z.boolean().optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     newest: z.tuple([z.int().min(0), z.int().min(0), z.string().max(100)]).optional(),

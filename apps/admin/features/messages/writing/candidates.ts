@@ -1,0 +1,72 @@
+/** Whom a mention can name: suggestions for the composer, and the names in a draft that the message will not reach. */
+import { channelMention, findMentions } from '@holdfast/api/contract/mentions'
+
+interface Person {
+  id: string
+  name: string
+  displayName: string
+}
+
+export interface Audience {
+  me: string | undefined
+  members: readonly Person[]
+  /** Everybody who can be mentioned, whether a member or not. */
+  people: readonly Person[]
+  groups: readonly { name: string; members: readonly { id: string }[] }[]
+}
+
+export type Candidate =
+  | { kind: 'member' | 'outsider'; name: string; person: Person }
+  | { kind: 'group'; name: string; size: number }
+  | { kind: 'channel'; name: string }
+
+const shownCandidates = 8
+
+/** Without case and accents, so that "jose" finds "José". */
+const folded = (text: string): string => text.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase()
+
+/** Members first, then `@channel` and groups, then other people. An exact name comes before all, so that Enter keeps it. */
+export function candidatesFor(query: string, { me, members, people, groups }: Audience): Candidate[] {
+  const typed = folded(query)
+  const matches = (...texts: string[]) =>
+    texts.map(folded).some((text) => [text, ...text.split(/[\s._-]+/)].some((word) => word.startsWith(typed)))
+  const found = (all: readonly Person[], kind: 'member' | 'outsider') =>
+    all
+      .filter(({ name, displayName }) => name !== channelMention && matches(name, displayName))
+      .sort((a, b) => Number(a.id === me) - Number(b.id === me) || a.displayName.localeCompare(b.displayName))
+      .map((person): Candidate => ({ kind, name: person.name, person }))
+  const memberIds = new Set(members.map(({ id }) => id))
+  // The node resolves a name to a member before a group.
+  const taken = new Set([channelMention, ...members.map(({ name }) => name)])
+  const all: Candidate[] = [
+    ...found(members, 'member'),
+    ...(matches(channelMention) ? [{ kind: 'channel' as const, name: channelMention }] : []),
+    ...groups
+      .filter(({ name }) => !taken.has(name) && matches(name))
+      .map(({ name, members }) => ({ kind: 'group' as const, name, size: members.length })),
+    ...found(typed === '' ? [] : people.filter(({ id }) => !memberIds.has(id)), 'outsider'),
+  ]
+  const isExact = ({ name }: Candidate) => Number(name === query.toLowerCase())
+  return all.sort((a, b) => isExact(b) - isExact(a)).slice(0, shownCandidates)
+}
+
+export type Unreached = { kind: 'person'; name: string } | { kind: 'group'; name: string; outsiders: number }
+
+/** The mentioned people who are not in the channel, and the groups that have such people. */
+export function unreachedBy(text: string, { members, people, groups }: Audience): Unreached[] {
+  const memberIds = new Set(members.map(({ id }) => id))
+  const reached = new Set([channelMention, ...members.map(({ name }) => name)])
+  const peopleByName = new Map(people.map((person) => [person.name, person]))
+  const found = findMentions(text, (name): Unreached | null | undefined => {
+    if (reached.has(name)) return null
+    const outsiders = groups
+      .find((group) => group.name === name)
+      ?.members.filter(({ id }) => !memberIds.has(id))
+    if (outsiders) return outsiders.length === 0 ? null : { kind: 'group', name, outsiders: outsiders.length }
+    const person = peopleByName.get(name)
+    return person && { kind: 'person', name: person.displayName }
+  })
+  return [...new Map(found.map(({ name, target }) => [name, target])).values()].filter(
+    (each) => each !== null,
+  )
+}

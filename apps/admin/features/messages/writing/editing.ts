@@ -1,0 +1,56 @@
+/** Edits of the composer's text. Pure; `applyEdit` puts one into the field. */
+import { beginsMention } from '@holdfast/api/contract/mentions'
+
+export interface Range {
+  start: number
+  end: number
+}
+
+/** Replaces a range with `text`, and then selects `selection`. */
+export interface Edit extends Range {
+  text: string
+  selection?: Range
+}
+
+/** Puts a marker around the selection, or removes it. Spaces at the ends stay outside, where Markdown needs them. */
+export function toggleMarker(value: string, selection: Range, marker: string): Edit {
+  const selected = value.slice(selection.start, selection.end)
+  const inner = selected.trim()
+  const start = selection.start + selected.length - selected.trimStart().length
+  const end = start + inner.length
+  const { length } = marker
+  const around = (at: number) => ({ start: at, end: at + inner.length })
+  if (value.slice(0, start).endsWith(marker) && value.startsWith(marker, end))
+    return { start: start - length, end: end + length, text: inner, selection: around(start - length) }
+  // At the end of marked text, the shortcut leaves the marker, as it ends bold type in a word processor.
+  if (selected === '' && value.startsWith(marker, end) && value.slice(0, start).includes(marker))
+    return { start, end, text: '', selection: around(end + length) }
+  return { start, end, text: marker + inner + marker, selection: around(start + length) }
+}
+
+const nameCharacters = '[\\p{L}\\p{M}\\p{N}._-]'
+const typedName = new RegExp(`^@(${nameCharacters}*)$`, 'u')
+const restOfName = new RegExp(`^${nameCharacters}*`, 'u')
+
+/** The mention that is being typed at the caret; null: none, or the caret is in code. */
+export function mentionAt(value: string, caret: number): (Range & { query: string }) | null {
+  const start = value.slice(0, caret).lastIndexOf('@')
+  const query = start < 0 ? undefined : typedName.exec(value.slice(start, caret))?.[1]
+  if (query === undefined || !beginsMention(value, start)) return null
+  if (value.slice(0, start).split('`').length % 2 === 0) return null
+  return { start, end: caret + (restOfName.exec(value.slice(caret))?.[0].length ?? 0), query }
+}
+
+export function applyEdit(field: HTMLTextAreaElement, { start, end, text, selection }: Edit): void {
+  field.focus()
+  field.setSelectionRange(start, end)
+  // Only execCommand keeps the field's undo history.
+  if (
+    (text !== '' || start < end) &&
+    !document.execCommand(text === '' ? 'delete' : 'insertText', false, text)
+  ) {
+    field.setRangeText(text, start, end, 'end')
+    field.dispatchEvent(new Event('input', { bubbles: true }))
+  }
+  if (selection) field.setSelectionRange(selection.start, selection.end)
+}

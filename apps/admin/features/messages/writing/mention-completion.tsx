@@ -1,0 +1,209 @@
+'use client'
+import { limits } from '@holdfast/api/contract/limits'
+import { plural, t } from '@lingui/core/macro'
+import { Trans } from '@lingui/react/macro'
+import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
+import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
+import { useQuery } from '@tanstack/react-query'
+import { type RefObject, useEffect, useId, useLayoutEffect, useMemo, useState } from 'react'
+import { trpc } from '../../../lib/api.ts'
+import { useDirectory } from '../../people/use-directory.ts'
+import { AuthorDisc } from '../author.tsx'
+import { isInputMethodKey } from '../input-method.ts'
+import { useMembers } from '../use-members.ts'
+import { useLive } from '../use-messaging.tsx'
+import { type Audience, type Candidate, candidatesFor, type Unreached, unreachedBy } from './candidates.ts'
+import { applyEdit, mentionAt } from './editing.ts'
+import css from './mentions.module.css'
+
+type FieldRef = RefObject<HTMLTextAreaElement | null>
+
+const groupsFreshMs = 60_000
+const shownWarnings = 3
+
+/** Null until the members are known. */
+function useAudience(channel: string): Audience | null {
+  const me = useLive((state) => state.me?.id)
+  const members = useMembers(channel).detail?.members
+  const { people } = useDirectory()
+  const query = trpc.groups.list.queryOptions({ limit: limits.listRows }, { staleTime: groupsFreshMs })
+  const groups = useQuery(query).data?.rows
+  return useMemo(
+    () => (members === undefined ? null : { me, members, people, groups: groups ?? [] }),
+    [me, members, people, groups],
+  )
+}
+
+/** The caret's offset in the field; null: the field has no focus, or text is selected. */
+function useCaret(inputRef: FieldRef, text: string): number | null {
+  const [caret, setCaret] = useState<number | null>(null)
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the caret moves with the text
+  useLayoutEffect(() => {
+    const field = inputRef.current
+    if (field === null) return
+    const read = () => {
+      const { selectionStart: start, selectionEnd: end } = field
+      setCaret(document.activeElement === field && start === end ? start : null)
+    }
+    read()
+    const events = ['selectionchange', 'keyup', 'click', 'focus', 'blur']
+    for (const name of events) field.addEventListener(name, read)
+    return () => {
+      for (const name of events) field.removeEventListener(name, read)
+    }
+  }, [inputRef, text])
+  return caret
+}
+
+/**
+ * Suggests names after an `@`, and warns of mentioned people who are not in the channel. It follows the ARIA combobox pattern,
+ * except for the role, which a multi-line field may not have.
+ */
+export function MentionCompletion({
+  channel,
+  text,
+  inputRef,
+}: {
+  channel: string
+  text: string
+  inputRef: FieldRef
+}) {
+  const listId = useId()
+  const audience = useAudience(channel)
+  const caret = useCaret(inputRef, text)
+  const typed = caret === null ? null : mentionAt(text, caret)
+  const query = typed?.query
+  const place = typed && `${typed.start} ${query}`
+  /** The active option; null: the list was closed with Escape. It holds until the typed name changes. */
+  const [choice, setChoice] = useState<{ place: string | null; index: number | null }>({ place, index: 0 })
+  if (choice.place !== place) setChoice({ place, index: 0 })
+  const found = useMemo(
+    () => (audience === null || query === undefined ? [] : candidatesFor(query, audience)),
+    [audience, query],
+  )
+  const unreached = useMemo(() => (audience === null ? [] : unreachedBy(text, audience)), [audience, text])
+  const candidates = choice.index === null ? [] : found
+  const active = Math.min(choice.index ?? 0, candidates.length - 1)
+  const activeId = active < 0 ? null : `${listId}-${active}`
+
+  const accept = ({ name }: Candidate) => {
+    if (inputRef.current === null || typed === null) return
+    const end = text[typed.end] === ' ' ? typed.end + 1 : typed.end
+    applyEdit(inputRef.current, { start: typed.start, end, text: `@${name} ` })
+  }
+
+  // A listener on the field runs before React's handlers, so Enter does not also send.
+  useLayoutEffect(() => {
+    const field = inputRef.current
+    const candidate = candidates[active]
+    if (field === null || candidate === undefined) return
+    const move = (by: number) =>
+      setChoice({ place, index: (active + by + candidates.length) % candidates.length })
+    const actions = new Map([
+      ['ArrowDown', () => move(1)],
+      ['ArrowUp', () => move(-1)],
+      ['Enter', () => accept(candidate)],
+      ['Tab', () => accept(candidate)],
+      ['Escape', () => setChoice({ place, index: null })],
+    ])
+    const onKeyDown = (event: KeyboardEvent) => {
+      const action = actions.get(event.key)
+      if (action === undefined || event.shiftKey || isInputMethodKey(event)) return
+      event.preventDefault()
+      event.stopPropagation()
+      action()
+    }
+    field.addEventListener('keydown', onKeyDown)
+    return () => field.removeEventListener('keydown', onKeyDown)
+  })
+
+  useEffect(() => {
+    const field = inputRef.current
+    if (field === null || activeId === null) return
+    const attributes = Object.entries({
+      'aria-autocomplete': 'list',
+      'aria-haspopup': 'listbox',
+      'aria-controls': listId,
+      'aria-activedescendant': activeId,
+    })
+    for (const [name, value] of attributes) field.setAttribute(name, value)
+    document.getElementById(activeId)?.scrollIntoView({ block: 'nearest' })
+    return () => {
+      for (const [name] of attributes) field.removeAttribute(name)
+    }
+  }, [inputRef, listId, activeId])
+
+  return (
+    <>
+      {candidates.length > 0 && (
+        <div
+          id={listId}
+          role="listbox"
+          aria-label={t`People and groups to mention`}
+          className={css.options}
+          tabIndex={-1}
+        >
+          {candidates.map((candidate, index) => (
+            // biome-ignore lint/a11y/useKeyWithClickEvents: the focus stays in the field, which handles the keys
+            <div
+              key={`${candidate.kind} ${candidate.name}`}
+              id={`${listId}-${index}`}
+              role="option"
+              tabIndex={-1}
+              aria-selected={index === active}
+              onMouseDown={(event) => event.preventDefault()}
+              onClick={() => accept(candidate)}
+            >
+              <Option candidate={candidate} />
+            </div>
+          ))}
+        </div>
+      )}
+      <div aria-live="polite" className={css.warnings}>
+        {candidates.length === 0 &&
+          unreached.slice(0, shownWarnings).map((each) => <Warning key={each.name} unreached={each} />)}
+      </div>
+    </>
+  )
+}
+
+function Option({ candidate }: { candidate: Candidate }) {
+  const name = <bdi dir="ltr">@{candidate.name}</bdi>
+  if ('person' in candidate)
+    return (
+      <>
+        <AuthorDisc author={candidate.person} small />
+        <strong dir="auto">{candidate.person.displayName}</strong> <span>{name}</span>{' '}
+        {candidate.kind === 'outsider' && <small>{t`Not in this channel`}</small>}
+      </>
+    )
+  return (
+    <>
+      <span className={css.icon}>{candidate.kind === 'group' ? <UsersIcon /> : <BullhornIcon />}</span>
+      <strong>{name}</strong>{' '}
+      <span>
+        {candidate.kind === 'group'
+          ? plural(candidate.size, { one: 'Group of # person', other: 'Group of # people' })
+          : t`Everyone in this channel`}
+      </span>
+    </>
+  )
+}
+
+function Warning({ unreached }: { unreached: Unreached }) {
+  const { name } = unreached
+  return (
+    <p>
+      {unreached.kind === 'person' ? (
+        <Trans>
+          <bdi>{name}</bdi> is not in this channel and will not see the message.
+        </Trans>
+      ) : (
+        plural(unreached.outsiders, {
+          one: `# person in the group ${name} is not in this channel and will not see the message.`,
+          other: `# people in the group ${name} are not in this channel and will not see the message.`,
+        })
+      )}
+    </p>
+  )
+}

@@ -1,0 +1,53 @@
+'use client'
+import { unreadMentions } from '@holdfast/api/client/unread-mentions'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { plural, t } from '@lingui/core/macro'
+import { AtIcon } from '@patternfly/react-icons/dist/esm/icons/at-icon'
+import { usePageQuery } from '../../../lib/page-query.ts'
+import { unreadText } from '../live-state.ts'
+import { closePanel, openPanel } from '../ui/panel-address.ts'
+import { SidebarLink } from '../ui/sidebar-link.tsx'
+import { useLive } from '../use-messaging.tsx'
+
+/** Opens the inbox of mentions. */
+export function MentionsLink() {
+  const isOpen = usePageQuery().get('panel') === 'mentions'
+  const count = useLive(({ channels }) =>
+    [...channels.values()].reduce(
+      (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel)),
+      0,
+    ),
+  )
+  return (
+    <SidebarLink
+      icon={<AtIcon />}
+      count={count}
+      isCurrent={isOpen}
+      onClick={isOpen ? closePanel : () => openPanel('mentions')}
+    >
+      {t`Mentions`}
+    </SidebarLink>
+  )
+}
+
+/** The unread mentions of one channel. */
+export function MentionBadge({
+  channel,
+  className,
+}: {
+  channel: ChannelState
+  className: string | undefined
+}) {
+  const count = unreadMentions(channel)
+  if (count === 0) return null
+  return (
+    <span className={className} data-tone="mention">
+      <bdi dir="ltr" aria-hidden="true">
+        @{unreadText(count)}
+      </bdi>
+      <span className="pf-v6-screen-reader">
+        {plural(count, { one: '# unread mention', other: '# unread mentions' })}
+      </span>
+    </span>
+  )
+}

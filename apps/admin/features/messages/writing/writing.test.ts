@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest'
+import { candidatesFor, unreachedBy } from './candidates.ts'
+import { mentionAt, toggleMarker } from './editing.ts'
+
+/** `[` and `]` mark the selection. */
+function toggled(marked: string): string {
+  const value = marked.replace(/[[\]]/g, '')
+  const edit = toggleMarker(value, { start: marked.indexOf('['), end: marked.indexOf(']') - 1 }, '**')
+  const next = value.slice(0, edit.start) + edit.text + value.slice(edit.end)
+  const { start = 0, end = 0 } = edit.selection ?? {}
+  return `${next.slice(0, start)}[${next.slice(start, end)}]${next.slice(end)}`
+}
+
+test.each([
+  ['a [b ]c', 'a **[b]** c'],
+  ['a **[b]** c', 'a [b] c'],
+  ['a []', 'a **[]**'],
+  ['a **[]**', 'a []'],
+  ['**a[]**', '**a**[]'],
+])('bold turns %s into %s', (before, after) => {
+  expect(toggled(before)).toBe(after)
+})
+
+test('completion begins at an @ outside words and code, and replaces the whole name', () => {
+  expect(mentionAt('hi @bob x', 5)).toEqual({ start: 3, end: 7, query: 'b' })
+  for (const text of ['a@b', '`@b', '@b ', 'b']) expect(mentionAt(text, text.length)).toBeNull()
+})
+
+const person = (name: string, displayName: string) => ({ id: name, name, displayName })
+const [me, carl, cy] = [person('me', 'Cara'), person('carl', 'Carl Ébert'), person('cy', 'Cy Young')]
+const audience = {
+  me: 'me',
+  members: [me, carl],
+  people: [cy, me, carl],
+  groups: [{ name: 'night-crew', members: [carl, cy] }],
+}
+
+test('members are suggested first', () => {
+  const names = (query: string) => candidatesFor(query, audience).map(({ name }) => name)
+  expect(names('c')).toEqual(['carl', 'me', 'channel', 'night-crew', 'cy'])
+  expect(names('')).toEqual(['carl', 'me', 'channel', 'night-crew'])
+  expect(names('eb')).toEqual(['carl'])
+})
+
+test('the sender learns who is not in the channel', () => {
+  expect(unreachedBy('@carl @cy, @cy @night-crew @nobody `@cy`', audience)).toEqual([
+    { kind: 'person', name: 'Cy Young' },
+    { kind: 'group', name: 'night-crew', outsiders: 1 },
+  ])
+})

@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { expect, onTestFinished, test } from 'vitest'
+import { runCommand } from '../../../test/command.ts'
+import { startEdge } from '../../../test/edge-harness.ts'
+import { eventually, type Person, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+
+/** A terminal that is signed in at a node. A command that exits with an error rejects. */
+async function terminal(node: TestNode, user: string) {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-mentions-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
+  writeFileSync(password, testPassword, { mode: 0o600 })
+  writeFileSync(ca, node.ca)
+  const run = async (...args: string[]) => {
+    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
+    if (code !== 0) throw new Error(err + out)
+    return out
+  }
+  const login = () => run('login', '--url', node.url, '--ca', ca, '--user', user, '--password-file', password)
+  await login()
+  return Object.assign(run, { login })
+}
+
+const inboxOf = async ({ api }: Person, unread = false) =>
+  (await api.messages.mentions.query({ unread })).mentions.map(({ seq, body }) => `${seq} ${body}`)
+
+test('mentions reach members only, at the core and at an edge node during an outage', async () => {
+  await using core = await startNode({ policy: { deviceApproval: 'auto' } })
+  const [anna, bo, cy] = await Promise.all(['anna', 'bo', 'cy'].map((name) => core.newPerson({ name })))
+  if (!anna || !bo || !cy) throw new Error('the people were not created')
+  const channel = await core.newChannel([anna, bo])
+  const listening = await core.connect(bo)
+  const night = await core.owner.api.groups.create.mutate({ name: 'night', members: [bo.id, cy.id] })
+  expect(await listening.next('groups')).toMatchObject({ groups: [night.id] })
+
+  const post = (text: string) => anna.api.messages.post.mutate({ channel, text })
+  await post('@bo and @cy')
+  await post('`@bo` anna@bo')
+  await post('@night')
+  await post('@channel')
+  const { entries } = await bo.api.messages.page.query({ channel })
+  expect(entries.map(({ data }) => data?.mentions)).toEqual([
+    { people: [bo.id], names: { bo: bo.id } },
+    undefined,
+    { groups: [night.id], names: { night: night.id } },
+    { channel: true },
+  ])
+  expect(await inboxOf(bo)).toEqual(['4 @channel', '3 @night', '1 @bo and @cy'])
+  expect([await inboxOf(anna), await inboxOf(cy)]).toEqual([[], []])
+  listening.send({ t: 'mark', channel, read: 1 })
+  await eventually('the receipt is stored', async () => (await inboxOf(bo, true)).length === 2)
+  const { channels } = await (await core.raw()).authenticate(bo.token)
+  expect(channels.find(({ id }) => id === channel)?.mentions).toEqual([3, 4])
+
+  await using edge = await startEdge(core)
+  const [annas, bos] = [await terminal(edge.node, 'anna'), await terminal(edge.node, 'bo')]
+  const boAtSite = await edge.node.signIn('bo')
+  const site = await edge.node.raw()
+  const { person: user } = await site.authenticate(boAtSite.token)
+  await annas('edit', channel, '2', '**now** @bo', '--markdown')
+  await annas('delete', channel, '4')
+  expect(await inboxOf(boAtSite)).toEqual(['3 @night', '2 **now** @bo', '1 @bo and @cy'])
+
+  edge.line.cut()
+  await site.next('notice', ({ code }) => code === 'home')
+  // A session opened during the outage signs its writes.
+  await annas.login()
+  await annas('send', channel, '@night _pump_3_a_', '--markdown')
+  await annas('edit', channel, '1', 'nobody')
+  expect(mentionsUser(await site.next('pending', ({ kind }) => kind === 'text'), user)).toBe(true)
+  const lines = (await bos('mentions', '--json')).trim().split('\n')
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject([
+    { channel, seq: 0, text: '@night _pump_3_a_' },
+    { channel, seq: 3, text: '@night' },
+    { channel, seq: 2, text: '**now** @bo' },
+  ])
+  expect(await bos('tail', channel, '--no-follow')).toMatch(/anna {2}now @bo\n.*@night pump_3_a\n/s)
+  expect((await boAtSite.api.groups.list.query()).rows).toMatchObject([{ name: 'night' }])
+
+  edge.line.repair()
+  const merged = ['7 @night _pump_3_a_', '3 @night', '2 **now** @bo']
+  for (const person of [bo, boAtSite])
+    await eventually('the queue is delivered', async () => String(await inboxOf(person)) === String(merged))
+})

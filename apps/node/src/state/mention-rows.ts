@@ -1,0 +1,47 @@
+/** Finds a user's mentions. A message stores whom it addresses once, so they are found when they are read. */
+import { type MentionedUser, mentionsUser } from '@holdfast/api/contract/mentions'
+import type Database from 'better-sqlite3'
+import { messageKey } from './keys.ts'
+
+export interface MentionRange {
+  channelNo: number
+  /** Only messages after this sequence. */
+  after: number
+  /** The number of messages with a mention of anybody that are examined. */
+  scan: number
+}
+
+interface Row {
+  key: number
+  at: number
+  from: string
+  data: string
+}
+
+export class MentionRows {
+  readonly #newest: Database.Statement<number[], Row>
+
+  constructor(db: Database.Database) {
+    this.#newest = db.prepare(
+      `SELECT m.key, m.at, p.id AS "from", m.data FROM message m INDEXED BY message_mention CROSS JOIN person p ON p.no = m.sender
+       WHERE instr(m.data, '"mentions":') > 0 AND m.kind = 0 AND m.key > ? AND m.key < ? ORDER BY m.key DESC LIMIT ?`,
+    )
+  }
+
+  /** The messages of one channel that mention the user, newest first. */
+  find(
+    user: MentionedUser,
+    { channelNo, after, scan }: MentionRange,
+    limit: number,
+  ): { found: { key: number; at: number }[]; scanned: number } {
+    const found = []
+    let scanned = 0
+    const range = [messageKey(channelNo, after), messageKey(channelNo + 1, 0)]
+    for (const { key, at, from, data } of this.#newest.iterate(...range, scan)) {
+      scanned += 1
+      if (mentionsUser({ from, kind: 'text', data: JSON.parse(data) }, user)) found.push({ key, at })
+      if (found.length === limit) break
+    }
+    return { found, scanned }
+  }
+}

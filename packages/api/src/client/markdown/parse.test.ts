@@ -1,0 +1,106 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { messageTree } from './parse.ts'
+import { plainText, type TextNode, textParts } from './tree.ts'
+
+const parse = (body: string) => messageTree({ body, data: { format: 'markdown' } })
+
+/** A tree in one line, without its paragraphs. */
+const shown = (nodes: readonly TextNode[]): string =>
+  nodes
+    .map((node) => {
+      if (typeof node === 'string') return node
+      if ('text' in node) return `<${node.type}:${node.text}>`
+      if (node.type === 'paragraph') return shown(node.children)
+      const detail = node.type === 'link' ? ` ${node.host}` : node.type === 'item' ? (node.number ?? '') : ''
+      return `<${node.type}${detail}:${shown(node.children)}>`
+    })
+    .join('')
+
+test.each([
+  ['**a** *b* _c_ ~~d~~ `*e*`', '<bold:a> <italic:b> <italic:c> <strike:d> <code:*e*>'],
+  ['**a**\nb', '<bold:a>\nb'],
+  ['> a\n> b', '<quote:a\nb>'],
+  ['- a\n  - b', '<list:<item:a<list:<item:b>>>>'],
+  ['3. a\n7. b', '<list:<item3:a><item7:b>>'],
+  ['```sh\nls *\n  -l\n```', '<codeBlock:ls *\n  -l>'],
+  ['```rm -rf a\nls\n```', '<codeBlock:rm -rf a\nls>'],
+  ['请**注意**安全', '请<bold:注意>安全'],
+  ['**https://a.lan/_b_/c**', '<bold:https://a.lan/_b_/c>'],
+  ['[https://bank.lan](https://bank.lan@evil.lan/x)', '<link evil.lan:https://bank.lan>'],
+  ['[a](https://аpple.lan)', '<link xn--pple-43d.lan:a>'],
+  ['[a](mailto:bo@a.lan)', '<link bo@a.lan:a>'],
+  ['![a](http://a.lan/a.png)', '!<link a.lan:a>'],
+])('%j is %s', (body, tree) => {
+  expect(shown(parse(body))).toBe(tree)
+})
+
+test.each([
+  'pump_3_a and pump_4_b',
+  '2*3*4',
+  '2**3**4',
+  'a*b*c',
+  '2 * 3 * 4',
+  '(2+3)*(4+5)*(6)',
+  'rm /var/*/log/* *.tmp *.bak',
+  '\\\\server\\share\\*.txt C:\\*',
+  '# heading *\n---',
+  '<b onclick="x">a</b> &amp; *',
+  '[a](javascript:alert(1)) [a](data:text/html,x) [a](/relative) [a](//a.lan) [a](http://)',
+  '[a]: http://a.lan *',
+  '*',
+  '>',
+  '- ',
+  '```',
+])('%j stays as typed', (body) => {
+  expect(shown(parse(body))).toBe(body)
+})
+
+test('a message without the format is not parsed', () => {
+  expect(messageTree({ body: '**a**' })).toEqual(['**a**'])
+})
+
+test.each(['>', '> ', '- ', '1. ', '*', '*a ', '*a* ', '[', '[a](', '`a``', '~~a ', 'http://*', '![', '*\n'])(
+  '32 KB of %j lose no text',
+  (piece) => {
+    const body = `${piece.repeat(32_000 / piece.length)}end${'*'.repeat(700)}`
+    const tree = parse(body)
+    expect(plainText(tree)).toContain('end')
+    expect(JSON.stringify(tree).length).toBeLessThan(200_000)
+  },
+)
+
+test('nesting beyond the limit is plain text', () => {
+  for (const body of [`${'>'.repeat(32_000)} a`, `${'*'.repeat(16_000)}a${'*'.repeat(16_000)}`])
+    expect(parse(body)).toEqual([body])
+})
+
+test('no word is lost, and every link has a known scheme', () => {
+  const piece = fc.constantFrom(
+    ...['*', '**', '_', '~~', '`', '> ', '- ', '1. ', '\n', '\n\n', '  ', '[', '](http://a.lan)', '](js:a)'],
+    ...['\n```\n', '<i>', '\\', ' word '],
+  )
+  const links = (nodes: readonly TextNode[]): string[] =>
+    nodes.flatMap((node) =>
+      typeof node === 'string' || 'text' in node
+        ? []
+        : [...(node.type === 'link' ? [node.href] : []), ...links(node.children)],
+    )
+  fc.assert(
+    fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), (pieces) => {
+      // A single word after a fence is the name of a language.
+      const body = pieces.join('').replaceAll('word', 'a word')
+      expect(plainText(parse(body)).split('word').length).toBe(body.split('word').length)
+      for (const href of links(parse(body))) expect(href).toBe('http://a.lan/')
+    }),
+    { seed: 1, numRuns: 1000 },
+  )
+})
+
+test('only the mentions that the node resolved are parts', () => {
+  expect(textParts('@Bo @cy @channel @constructor http://a.lan', { names: { bo: 'p_1' } })).toEqual([
+    { kind: 'mention', text: '@Bo', target: 'p_1' },
+    { kind: 'text', text: ' @cy @channel @constructor ' },
+    { kind: 'link', text: 'http://a.lan' },
+  ])
+})
