@@ -28,9 +28,9 @@ export function strategyOf(
     if (pathname === '/') return 'start-page'
     return files.pages.includes(pageKey(pathname)) ? 'page' : 'bypass'
   }
-  if (!files.assets.includes(pathname) && !files.optional.includes(pathname)) return 'bypass'
-  // Only these names contain a hash of the content.
-  return pathname.startsWith('/_next/static/') ? 'cache-first' : 'network-first'
+  // These names contain a hash of the content, so a cached copy is right for every build.
+  if (pathname.startsWith('/_next/static/')) return 'cache-first'
+  return files.assets.includes(pathname) || files.optional.includes(pathname) ? 'network-first' : 'bypass'
 }
 
 /** The address that a click on a notification opens: `data.url` if it is on this origin, otherwise the chat. */
@@ -47,4 +47,4 @@ export function notificationTarget(data: unknown, origin: string): string {
 }
 
 /** From the worker to a page. */
-export type WorkerMessage = { type: 'activated'; build: string } | { type: 'open'; url: string }
+export type WorkerMessage = { type: 'installed'; build: string } | { type: 'open'; url: string }

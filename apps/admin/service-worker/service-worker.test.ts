@@ -49,7 +49,7 @@ test.each([
   ['/trpc/auth.me', 'cors', 'bypass'],
   ['/healthz', 'cors', 'bypass'],
   ['/_next/static/chunks/a.js', 'no-cors', 'cache-first'],
-  ['/_next/static/chunks/other-build.js', 'no-cors', 'bypass'],
+  ['/_next/static/chunks/other-build.js', 'no-cors', 'cache-first'],
   ['/locales/de.js?v=2', 'no-cors', 'network-first'],
   ['https://other.internal/locales/de.js', 'no-cors', 'bypass'],
 ] as const)('%s (%s) is handled as %s', (path, mode, strategy) => {

@@ -2,9 +2,10 @@
  * Opens the chat without a connection, and handles clicks on notifications.
  *
  * 1. A worker belongs to one build and has one cache. Any other build, newer or older, changes this script, so the
- *    browser installs it. It takes over at once and deletes the other caches.
+ *    browser installs it. It deletes the other caches and takes over.
  * 2. Pages come from the network. The cache answers only if the node does not respond within `networkTimeoutMs`.
  * 3. A page of another build deletes the cache, so the previous UI is gone even if its successor fails to install.
+ * 4. The browser can delay the takeover while pages use the previous worker. That one then answers from the new cache.
  */
 import {
   type BuildFiles,
@@ -28,12 +29,12 @@ const parallelDownloads = 3
 /** The statuses with which a proxy reports that the node is down. */
 const gatewayErrors = [502, 503, 504]
 
-const cached = (key: string) => caches.match(key, { cacheName, ignoreVary: true }).catch(() => undefined)
+const cached = (key: string) => caches.match(key, { ignoreVary: true }).catch(() => undefined)
 const isOfThisBuild = async (page: Response) => (await page.text()).includes(files.build)
 const tell = (client: Client, message: WorkerMessage) => client.postMessage(message)
 
 async function download(cache: Cache, path: string): Promise<void> {
-  if ((await cached(path)) !== undefined) return
+  if ((await cache.match(path, { ignoreVary: true })) !== undefined) return
   const response = await fetch(path)
   if (!response.ok) throw new Error(`${path} returned ${response.status}.`)
   if (files.pages.includes(path) && !(await isOfThisBuild(response.clone())))
@@ -57,11 +58,13 @@ async function precache(): Promise<void> {
   }
 }
 
-async function activate(): Promise<void> {
-  for (const name of await caches.keys())
+async function install(): Promise<void> {
+  for (const name of await caches.keys().catch(() => []))
     if (name.startsWith(cachePrefix) && name !== cacheName) await caches.delete(name)
-  await self.clients.claim()
-  for (const client of await self.clients.matchAll()) tell(client, { type: 'activated', build: files.build })
+  await precache()
+  for (const client of await self.clients.matchAll({ includeUncontrolled: true }))
+    tell(client, { type: 'installed', build: files.build })
+  await self.skipWaiting()
 }
 
 /** The node's response, or the fallback if there is one and the node is down or slow. */
@@ -117,7 +120,7 @@ function respond(event: FetchEvent): Promise<Response> | null {
 
 /** Prefers a window that shows the chat. The page navigates itself, which keeps its connection and its unsaved input. */
 async function openWindow(url: string): Promise<void> {
-  const windows = await self.clients.matchAll({ type: 'window' })
+  const windows = await self.clients.matchAll({ type: 'window', includeUncontrolled: true })
   const pathOf = (client: Client) => pageKey(new URL(client.url).pathname)
   const chat = windows.find((client) => pathOf(client) === chatPath)
   const client = chat ?? windows.find((each) => !pathOf(each).startsWith('/manual'))
@@ -129,8 +132,8 @@ async function openWindow(url: string): Promise<void> {
   await client.focus()
 }
 
-self.addEventListener('install', (event) => event.waitUntil(precache().then(() => self.skipWaiting())))
-self.addEventListener('activate', (event) => event.waitUntil(activate()))
+self.addEventListener('install', (event) => event.waitUntil(install()))
+self.addEventListener('activate', (event) => event.waitUntil(self.clients.claim()))
 self.addEventListener('message', (event) => {
   if (event.data === 'precache') event.waitUntil(precache())
 })

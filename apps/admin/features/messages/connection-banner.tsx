@@ -2,17 +2,16 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, AlertActionLink } from '@patternfly/react-core'
+import { Alert } from '@patternfly/react-core'
 import { useNow } from '../../components/use-now.ts'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { errorTitles } from '../../lib/errors.ts'
-import { formatDateTime, formatDuration, formatTime } from '../../lib/format.ts'
+import { formatDateTime, formatTime } from '../../lib/format.ts'
+import { reachability } from '../../lib/reachability.ts'
+import { quietMs } from './offline/not-connected-banner.tsx'
 import { OfflineNotices } from './offline/offline-notices.tsx'
-import { useStoreStatus } from './offline/use-offline-store.ts'
-import { useLive, useMessaging } from './use-messaging.tsx'
+import { useLive } from './use-messaging.tsx'
 
-/** A connection that comes back within this is not worth a banner. */
-const quietMs = 1_500
 const dayMs = 86_400_000
 
 /** The node that this page is connected to is an edge node without a line. */
@@ -68,10 +67,8 @@ export function ConnectionBanner() {
   )
 }
 
-/** Says when messages do not come live, since when, and what becomes of what is written meanwhile. */
+/** Says why messages do not arrive live. `NotConnectedBanner` covers a node that does not respond. */
 function LinkNotice() {
-  const isStored = useStoreStatus() === 'on'
-  const messaging = useMessaging()
   const link = useLive((state) => state.link)
   const home = useLive((state) => state.home)
   const now = useNow() - clockOffsetMs()
@@ -86,18 +83,6 @@ function LinkNotice() {
       </Alert>
     )
   }
-  if (now - link.since < quietMs) return null
-  if (link.state === 'connecting') return <Alert variant="info" isInline isPlain title={t`Connecting…`} />
-  return (
-    <Alert
-      variant="warning"
-      isInline
-      title={t`Not connected for ${{ duration: formatDuration(now - link.since) }}; retrying`}
-      actionLinks={<AlertActionLink onClick={() => messaging.retryNow()}>{t`Retry now`}</AlertActionLink>}
-    >
-      {isStored
-        ? t`You are offline. New messages are saved on this device and sent when Holdfast is open and connected.`
-        : t`Your messages are queued in this tab and sent when the connection is restored. Keep the tab open until then.`}
-    </Alert>
-  )
+  if (link.state === 'waiting' || !reachability().reachable || now - link.since < quietMs) return null
+  return <Alert variant="info" isInline isPlain title={t`Connecting…`} />
 }

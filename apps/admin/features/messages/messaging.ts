@@ -228,16 +228,17 @@ export class Messaging {
       this.#opened.delete(oldest)
       this.#update((state) => dropConversation(state, oldest))
     }
-    const { unreadFrom } = preferencesOf(this.#state, channel)
-    if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
-    if (this.#state.conversations.has(channel)) return
     const { read, head } = this.#state.channels.get(channel) ?? { read: 0, head: 0 }
-    if (this.storedConversation !== null && !isAuthenticated(this.#client.state)) {
+    const isLoaded = this.#state.conversations.has(channel)
+    if (!isLoaded && this.storedConversation !== null && !isAuthenticated(this.#client.state)) {
       // Even an empty window shows the messages that are written meanwhile.
       const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
       this.#update((state) => setConversation(state, channel, { ...stored, isOffline: true }))
       return
     }
+    const { unreadFrom } = preferencesOf(this.#state, channel)
+    if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
+    if (isLoaded) return
     // Who has read nothing here yet begins with the newest, not with the channel's first day.
     if (read > 0 && head - read > pageEntries / 2) await this.showAround(channel, read + 1)
     else await this.showNewest(channel)

@@ -1,5 +1,6 @@
 'use client'
 
+import type { ReactNode } from 'react'
 import { UnreachableBanner } from '../../components/unreachable-banner.tsx'
 import { QuorumBanner } from '../cluster/quorum-banner.tsx'
 import { FactorBanner } from '../factors/factor-banner.tsx'
@@ -7,10 +8,10 @@ import { NewCaBanner } from '../trust/new-ca-banner.tsx'
 import { OfflineBanner } from './offline-banner.tsx'
 
 /** The banners above both the chat and the console. */
-export function Banners() {
+export function Banners({ unreachable = <UnreachableBanner /> }: { unreachable?: ReactNode }) {
   return (
     <div className="hf-banners">
-      <UnreachableBanner />
+      {unreachable}
       <QuorumBanner />
       <OfflineBanner />
       <NewCaBanner />

@@ -2,6 +2,7 @@
 import { lazy, type ReactNode, Suspense } from 'react'
 import { Banners } from '../../session/banners.tsx'
 import { useAllowed, useSession } from '../../session/use-session.ts'
+import { NotConnectedBanner } from '../offline/not-connected-banner.tsx'
 import css from './frame.module.css'
 import { useVisualViewport } from './use-visual-viewport.ts'
 
@@ -26,7 +27,7 @@ export function ChatFrame({ children }: { children: ReactNode }) {
 function Frame({ children }: { children: ReactNode }) {
   return (
     <main ref={useVisualViewport()} className={css.frame}>
-      <Banners />
+      <Banners unreachable={<NotConnectedBanner />} />
       {children}
     </main>
   )

@@ -51,7 +51,7 @@ export function useServiceWorker(isConnected: boolean): void {
         const { pathname, search } = new URL(data.url)
         if (pathname === window.location.pathname) changeQuery(pathname + search)
         else confirmLeave(() => router.push(pathname + search))
-      } else if (data.type === 'activated') {
+      } else if (data.type === 'installed') {
         isOutdated =
           data.build !== document.querySelector<HTMLMetaElement>('meta[name="holdfast-build"]')?.content
         for (const listener of listeners) listener()
