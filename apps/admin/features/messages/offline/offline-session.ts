@@ -69,6 +69,8 @@ async function finishSignOut(): Promise<void> {
 
 /** Deletes everything that this browser stores of the person, then ends the session. Works without a connection. */
 export async function signOut(sessionId: string): Promise<void> {
+  // Its response would be reported as a session that ended unexpectedly.
+  void queryClient.cancelQueries(trpc.auth.me.pathFilter())
   // Removing the stored session first makes room for the marker.
   const forgotten = forgetTab()
   const isMarked = writeItem(signOutKey, sessionId)

@@ -35,7 +35,7 @@ function expire(stored: StoredSession): void {
 }
 
 export function onSignIn(person: string): void {
-  if (storedSession()?.person !== person) void removeStoredMessages()
+  if ((storedSession() ?? evicted)?.person !== person) void removeStoredMessages()
 }
 
 /** The node has confirmed the session. */

@@ -30,7 +30,8 @@ async function register(): Promise<void> {
     const registration = await navigator.serviceWorker.register('/sw.js')
     if (registration.active === null) return
     await registration.update()
-    if (registration.installing === null) registration.active.postMessage('precache')
+    const newest = registration.waiting ?? registration.active
+    if (registration.installing === null) newest.postMessage('precache')
   } catch {
     // The node is unreachable, or the browser does not trust its certificate or allows no service workers.
   }
