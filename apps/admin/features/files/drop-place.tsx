@@ -6,13 +6,14 @@ import { useIncomingFiles } from './use-incoming-files.ts'
 interface DropPlaceProps {
   /** Name of the channel that gets the files. */
   title: string
+  isThread: boolean
   /** Null: nothing can be attached now. */
   onFiles: ((files: File[]) => void) | null
 }
 
 /** Takes files that are dropped or pasted, and says so while they are held over the page. */
-export function DropPlace({ title, onFiles }: DropPlaceProps) {
-  const isOver = useIncomingFiles(onFiles)
+export function DropPlace({ title, isThread, onFiles }: DropPlaceProps) {
+  const isOver = useIncomingFiles(onFiles, isThread)
   return isOver ? (
     <div className={css.drop}>
       <Trans>Drop files to send them to {title}</Trans>

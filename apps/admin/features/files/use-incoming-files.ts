@@ -20,15 +20,18 @@ const isText = (data: DataTransfer) =>
   data.getData('text/plain') !== '' && ['text/html', 'text/rtf'].some((type) => data.types.includes(type))
 
 /**
- * Takes files that are dropped anywhere on the page or pasted into it; null: they are refused.
+ * Takes files that are dropped on the page or pasted into it; null: they are refused.
+ * @param isThread takes only those inside the thread panel, and otherwise only those outside it
  * @returns whether files are being dragged over the page
  */
-export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boolean {
+export function useIncomingFiles(onFiles: ((files: File[]) => void) | null, isThread: boolean): boolean {
   const [isOver, setIsOver] = useState(false)
   const latest = useRef(onFiles)
   latest.current = onFiles
   const toasts = useToasts()
   useEffect(() => {
+    const isOwn = ({ target }: Event) =>
+      (target instanceof Element && target.closest('[data-thread]') !== null) === isThread
     const take = (data: DataTransfer) => {
       if (latest.current === null) return
       const { files, folders } = filesAndFolders(data)
@@ -46,6 +49,7 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
       if (event.dataTransfer?.types.includes('Files') !== true) return
       // Otherwise the browser would leave the page for the file.
       event.preventDefault()
+      if (!isOwn(event)) return setIsOver(false)
       event.dataTransfer.dropEffect = latest.current === null ? 'none' : 'copy'
       setIsOver(event.type === 'dragover' && latest.current !== null)
       if (event.type === 'drop') take(event.dataTransfer)
@@ -53,9 +57,10 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
     const leave = (event: DragEvent) => {
       if (event.relatedTarget === null) setIsOver(false)
     }
-    const paste = ({ clipboardData }: ClipboardEvent) => {
+    const paste = (event: ClipboardEvent) => {
+      const { clipboardData } = event
       if (clipboardData === null || clipboardData.files.length === 0 || isText(clipboardData)) return
-      take(clipboardData)
+      if (isOwn(event)) take(clipboardData)
     }
     const ending = new AbortController()
     const { signal } = ending
@@ -64,6 +69,6 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null): boo
     window.addEventListener('dragleave', leave, { signal })
     window.addEventListener('paste', paste, { signal })
     return () => ending.abort()
-  }, [toasts])
+  }, [toasts, isThread])
   return isOver
 }

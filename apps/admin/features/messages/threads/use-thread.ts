@@ -1,5 +1,5 @@
 'use client'
-import { useEffect, useMemo, useRef, useState } from 'react'
+import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { api } from '../../../lib/api.ts'
 import { useLive, useMessaging } from '../use-messaging.tsx'
 import { type Thread, ThreadFeed, threadInWindow } from './thread-feed.ts'
@@ -41,10 +41,11 @@ export function useThread(channel: string, seq: number | undefined) {
     () => loaded ?? (entries === undefined || seq === undefined ? null : threadInWindow(entries, seq)),
     [loaded, entries, seq],
   )
+  const loadOlder = useCallback(async () => feed.current?.loadOlder().catch(setFailure), [])
   return {
     thread,
     failure,
     retry: () => setAttempt(attempt + 1),
-    loadOlder: async () => feed.current?.loadOlder().catch(setFailure),
+    loadOlder,
   }
 }
