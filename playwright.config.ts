@@ -18,6 +18,9 @@ const browserArgs = [
   '--disable-component-update',
   '--disable-sync',
   '--disable-dev-shm-usage',
+  // A synthetic microphone that needs no permission prompt.
+  '--use-fake-device-for-media-stream',
+  '--use-fake-ui-for-media-stream',
   // A facility's names, without its DNS.
   '--host-resolver-rules=MAP *.internal 127.0.0.1',
 ]

@@ -1,0 +1,160 @@
+import type { Locator, Page } from '@playwright/test'
+import { addPerson, asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { runHoldfast, startNode } from './node.ts'
+import { addChannel, addTalker, chooseAction, openChannel, write } from './talk.ts'
+
+const panel = (page: Page) => page.getByRole('region', { name: 'Thread', exact: true })
+const inChannel = (page: Page, text: string) => page.locator('article[id^=message-]', { hasText: text }).first()
+const inThread = (page: Page, text: string) => panel(page).locator('article', { hasText: text }).first()
+
+async function use(target: Locator, tool: string) {
+  await target.hover()
+  await target.getByRole('button', { name: tool, exact: true }).click()
+}
+
+async function reply(page: Page, text: string) {
+  await panel(page).getByRole('textbox', { name: 'Reply in thread' }).fill(text)
+  await page.keyboard.press('Enter')
+  await expect(panel(page).getByText(text).first()).toBeVisible()
+}
+
+test('threads, links, forwarding and voice notes', async ({ browser, node }) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Ben Osei')
+  const cy = await addTalker(browser, node, 'Cy Nakamura')
+  const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  const { page } = ana
+  for (const each of [page, ben.page]) await openChannel(each, node, channel)
+  await page.locator('input[type=file]').first().setInputFiles({ name: 'log.txt', mimeType: 'text/plain', buffer: Buffer.from('91 °C') })
+  await write(page, channel.name, 'Pump 3 is hot')
+
+  await test.step('a thread is live in the panel and in the count', async () => {
+    await use(inChannel(ben.page, 'Pump 3'), 'Reply in thread')
+    await reply(ben.page, 'How hot?')
+    await inChannel(page, 'Pump 3').getByRole('button', { name: '1 reply' }).click()
+    await use(inThread(page, 'How hot?'), 'Reply')
+    await reply(page, '91 degrees')
+    await reply(page, 'Wrong thread')
+    await expect(inChannel(ben.page, 'Pump 3')).toContainText('3 replies')
+    await chooseAction(inThread(page, 'Wrong thread'), 'Delete')
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(inChannel(ben.page, 'Pump 3')).toContainText('2 replies')
+    await chooseAction(inThread(page, '91 degrees'), 'Edit')
+    await reply(page, '92 degrees')
+    await expect(inThread(ben.page, '92 degrees')).toContainText('How hot?')
+    await expect(inChannel(ben.page, '92 degrees')).toBeVisible()
+    await page.reload()
+    await expect(panel(page).locator('article')).toHaveCount(4)
+    await expectAccessible(page)
+    //SHOT thread
+    await panel(page).getByRole('button', { name: 'Close panel' }).click()
+  })
+
+  await test.step('a voice note is sent by releasing the button, or with the keyboard', async () => {
+    const microphone = page.getByRole('button', { name: 'Record a voice note' })
+    const bar = page.getByRole('region', { name: 'New voice note' })
+    const notes = ben.page.getByRole('button', { name: 'Play voice note' })
+    const recorded = () => expect(bar.getByRole('timer')).toHaveText(/^0:(?!00)/)
+    await microphone.hover()
+    await page.mouse.down()
+    await expect(bar).toContainText('Release to send')
+    await page.mouse.move(100, 100)
+    await expect(bar).toBeHidden()
+    await page.mouse.up()
+    await microphone.press('Enter')
+    await expect(bar).toContainText('Recording…')
+    await page.keyboard.press('Escape')
+    await expect(bar).toBeHidden()
+    await microphone.hover()
+    await page.mouse.down()
+    await recorded()
+    await page.mouse.up()
+    await expect(notes).toHaveCount(1)
+    await microphone.press('Enter')
+    await recorded()
+    //SHOT recording
+    await page.keyboard.press('Enter')
+    await bar.getByRole('button', { name: 'Play voice note' }).click()
+    await expect.poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length)).toBe(1)
+    await expectAccessible(page)
+    //SHOT recorded
+    await bar.getByRole('button', { name: 'Send' }).click()
+    await expect(notes).toHaveCount(2)
+    await notes.first().click()
+    const played = ben.page.locator('audio').first()
+    await expect.poll(() => played.evaluate((audio: HTMLAudioElement) => audio.currentTime)).toBeGreaterThan(0)
+
+    // The fake device is always granted.
+    await page.evaluate(() => {
+      navigator.mediaDevices.getUserMedia = () => Promise.reject(new DOMException('', 'NotAllowedError'))
+    })
+    await microphone.click()
+    await expect(page.getByText('The microphone is blocked')).toBeVisible()
+  })
+
+  const link = await test.step('a link opens its message in place', async () => {
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await chooseAction(inChannel(page, 'Pump 3'), 'Copy link')
+    await expect(page.getByText('Link copied')).toBeVisible()
+    const copied = await page.evaluate(() => navigator.clipboard.readText())
+    await write(page, channel.name, copied)
+    const before = await ben.page.evaluate(() => performance.timeOrigin)
+    await ben.page.getByRole('link', { name: copied }).click()
+    await expect(inChannel(ben.page, 'Pump 3')).toBeFocused()
+    expect(await ben.page.evaluate(() => performance.timeOrigin)).toBe(before)
+    return copied
+  })
+
+  await test.step('a non-member gets the forwarded text and file, and nothing about the channel', async () => {
+    await cy.page.goto(link)
+    await expect(cy.page.getByText('You are not in this channel')).toBeVisible()
+    await chooseAction(inChannel(ben.page, 'Pump 3'), 'Forward')
+    const dialog = ben.page.getByRole('dialog', { name: 'Forward message' })
+    await dialog.getByRole('textbox', { name: 'Search for a channel or person' }).fill(cy.name)
+    await dialog.getByRole('radio', { name: 'Cy Nakamura' }).check()
+    await dialog.getByRole('textbox', { name: 'Comment' }).fill('Can you look?')
+    await expectAccessible(ben.page)
+    //SHOT forward ben.page
+    await dialog.getByRole('button', { name: 'Forward' }).click()
+    await cy.page.getByRole('button', { name: /Ben Osei/ }).click()
+    const forwarded = inChannel(cy.page, 'Can you look?')
+    await expect(forwarded.getByRole('blockquote')).toHaveText(/^Forwarded from Ana Keller.*Pump 3 is hot$/)
+    //SHOT forwarded cy.page
+    await forwarded.getByRole('button', { name: /^log.txt/ }).click()
+    await expect(cy.page.getByText('91 °C')).toBeVisible()
+    await expect(cy.page.locator('body')).not.toContainText(channel.name)
+  })
+  expect([...ana.faults, ...ben.faults, ...cy.faults]).toEqual([])
+})
+
+test('a thread pages, and takes queued replies and voice notes during an outage', async ({ page, context }) => {
+  await using core = await startNode()
+  const ana = await addPerson(core, { displayName: 'Ana Keller' })
+  const quay = await addChannel(core, { members: [ana.id] })
+  await asOwner(core, async (call) => {
+    await call('messages.post', { channel: quay.id, text: 'Count the crates' })
+    for (let n = 1; n <= 52; n++) await call('messages.post', { channel: quay.id, text: `Crate ${n}`, reply: n })
+  })
+  const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  await signIn(context, pier, ana)
+  await openChannel(page, pier, quay)
+  await expect(inChannel(page, 'Count the crates')).toContainText('52 replies')
+  await core.stop()
+  await expect(page.getByText('Link to the core is down').first()).toBeVisible()
+
+  await use(inChannel(page, 'Crate 52'), 'Reply in thread')
+  await panel(page).getByRole('button', { name: 'Show earlier replies' }).click()
+  await expect(panel(page).locator('article')).toHaveCount(53)
+  await reply(page, 'All counted')
+  await panel(page).getByRole('button', { name: 'Record a voice note' }).press('Enter')
+  await expect(page.getByRole('timer')).toHaveText(/^0:(?!00)/)
+  await page.getByRole('region', { name: 'New voice note' }).getByRole('button', { name: 'Send' }).click()
+  await expect(panel(page).locator('[data-queued]')).toHaveCount(2)
+  await expect(panel(page).getByRole('button', { name: 'Play voice note' })).toBeVisible()
+  await expect(inChannel(page, 'Count the crates')).toContainText('54 replies')
+  //SHOT outage
+})
