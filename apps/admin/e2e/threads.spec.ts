@@ -5,7 +5,8 @@ import { runHoldfast, startNode } from './node.ts'
 import { addChannel, addTalker, chooseAction, openChannel, write } from './talk.ts'
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Thread', exact: true })
-const inChannel = (page: Page, text: string) => page.locator('article[id^=message-]', { hasText: text }).first()
+const inChannel = (page: Page, text: string) =>
+  page.locator('article[id^=message-]', { hasText: text }).first()
 const inThread = (page: Page, text: string) => panel(page).locator('article', { hasText: text }).first()
 
 async function use(target: Locator, tool: string) {
@@ -26,7 +27,10 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   const { page } = ana
   for (const each of [page, ben.page]) await openChannel(each, node, channel)
-  await page.locator('input[type=file]').first().setInputFiles({ name: 'log.txt', mimeType: 'text/plain', buffer: Buffer.from('91 °C') })
+  await page
+    .locator('input[type=file]')
+    .first()
+    .setInputFiles({ name: 'log.txt', mimeType: 'text/plain', buffer: Buffer.from('91 °C') })
   await write(page, channel.name, 'Pump 3 is hot')
 
   await test.step('a thread is live in the panel and in the count', async () => {
@@ -76,14 +80,18 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     //SHOT recording
     await page.keyboard.press('Enter')
     await bar.getByRole('button', { name: 'Play voice note' }).click()
-    await expect.poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length)).toBe(1)
+    await expect
+      .poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length))
+      .toBe(1)
     await expectAccessible(page)
     //SHOT recorded
     await bar.getByRole('button', { name: 'Send' }).click()
     await expect(notes).toHaveCount(2)
     await notes.first().click()
     const played = ben.page.locator('audio').first()
-    await expect.poll(() => played.evaluate((audio: HTMLAudioElement) => audio.currentTime)).toBeGreaterThan(0)
+    await expect
+      .poll(() => played.evaluate((audio: HTMLAudioElement) => audio.currentTime))
+      .toBeGreaterThan(0)
 
     // The fake device is always granted.
     await page.evaluate(() => {
@@ -128,13 +136,17 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
   expect([...ana.faults, ...ben.faults, ...cy.faults]).toEqual([])
 })
 
-test('a thread pages, and takes queued replies and voice notes during an outage', async ({ page, context }) => {
+test('a thread pages, and takes queued replies and voice notes during an outage', async ({
+  page,
+  context,
+}) => {
   await using core = await startNode()
   const ana = await addPerson(core, { displayName: 'Ana Keller' })
   const quay = await addChannel(core, { members: [ana.id] })
   await asOwner(core, async (call) => {
     await call('messages.post', { channel: quay.id, text: 'Count the crates' })
-    for (let n = 1; n <= 52; n++) await call('messages.post', { channel: quay.id, text: `Crate ${n}`, reply: n })
+    for (let n = 1; n <= 52; n++)
+      await call('messages.post', { channel: quay.id, text: `Crate ${n}`, reply: n })
   })
   const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
   const dataDir = test.info().outputPath('pier')

@@ -25,8 +25,8 @@ export type ComposerMode =
 interface ComposerProps {
   /** ID of the channel, whose members can be mentioned. */
   channel: string
-  /** Name of the channel, for the label. */
-  title: string
+  /** The field's name and placeholder. */
+  label: string
   text: string
   mode: ComposerMode
   inputRef: RefObject<HTMLTextAreaElement | null>
@@ -173,8 +173,8 @@ export function Composer(props: ComposerProps) {
           dir="auto"
           rows={1}
           value={text}
-          placeholder={t`Message ${{ channel: props.title }}`}
-          aria-label={t`Message ${{ channel: props.title }}`}
+          placeholder={props.label}
+          aria-label={props.label}
           aria-invalid={isTooLong}
           onChange={(event) => onChange(event.target.value)}
           onKeyDown={onKeyDown}

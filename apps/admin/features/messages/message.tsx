@@ -1,10 +1,11 @@
 'use client'
 import { fileNames } from '@holdfast/api/contract/file-name'
+import { parseForward } from '@holdfast/api/contract/forwarding'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
-import { memo } from 'react'
+import { memo, useContext } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
@@ -15,6 +16,7 @@ import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
 import { ReceiptMark } from './receipt-mark.tsx'
 import { type MemberMark, receipts } from './receipts.ts'
+import { ThreadLink, ThreadRoot } from './threads/thread-links.tsx'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
 import { Tag } from './ui/tag.tsx'
 import { useLongPressFocus } from './use-long-press.ts'
@@ -71,7 +73,12 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
       <PriorityLabel priority={entry.priority} />
       {body !== fileNames(files) && <MessageBody text={body} data={entry.data} />}
       {files.length > 0 && (
-        <MessageFiles files={files} tabIndex={active ? 0 : -1} mayRemove={mayChange} onOpen={actions.open} />
+        <MessageFiles
+          files={files}
+          tabIndex={active ? 0 : -1}
+          mayRemove={mayChange && parseForward(body) === null}
+          onOpen={actions.open}
+        />
       )}
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       <QueuedMarks message={entry} />
@@ -89,6 +96,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
 export const Message = memo(function Message(stored: MessageProps) {
   const props = { ...stored, entry: useRevised(stored.entry) }
   const { entry, author, opensGroup, mine, active, highlighted, marks } = props
+  const isInThread = useContext(ThreadRoot) !== null
   const longPress = useLongPressFocus()
   const receipt = marks !== null && entry.deleted !== true && (
     <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
@@ -101,7 +109,7 @@ export const Message = memo(function Message(stored: MessageProps) {
   ]
   return (
     <article
-      id={`message-${entry.seq}`}
+      id={`${isInThread ? 'thread-message' : 'message'}-${entry.seq}`}
       data-seq={entry.seq}
       className={classes.join(' ')}
       tabIndex={active ? 0 : -1}
@@ -133,6 +141,7 @@ export const Message = memo(function Message(stored: MessageProps) {
         )}
         <Content {...props} />
         {!opensGroup && receipt}
+        <ThreadLink entry={entry} tabIndex={active ? 0 : -1} />
       </div>
       {entry.deleted !== true && <MessageTools {...props} />}
     </article>

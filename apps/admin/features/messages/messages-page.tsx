@@ -11,6 +11,7 @@ import { paths } from '../../lib/paths.ts'
 import { channelTitle } from './channel-looks.tsx'
 import { ConnectionBanner } from './connection-banner.tsx'
 import { ConversationView } from './conversation-view.tsx'
+import { useMessageLinks } from './forward/use-message-links.ts'
 import { Loading, NothingOpen } from './frame/nothing-open.tsx'
 import { Sidebar } from './frame/sidebar.tsx'
 import { LostBanner } from './lost-banner.tsx'
@@ -85,6 +86,7 @@ function Chat() {
   const [entered, setEntered] = useState<string | null>(null)
   useDirectFromAddress(person)
   useOnlyChannel()
+  useMessageLinks()
   const onJump = useCallback(
     (next: number | null) => {
       if (id !== null && next !== seq) showMessage(id, next)

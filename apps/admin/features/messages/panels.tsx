@@ -9,6 +9,7 @@ const panels: Record<string, ComponentType<{ channel: ChannelState | undefined }
   // name: lazy(async () => ({ default: (await import('./folder/name-panel.tsx')).NamePanel })),
   mentions: lazy(async () => ({ default: (await import('./writing/mentions-panel.tsx')).MentionsPanel })),
   saved: lazy(async () => ({ default: (await import('./preferences/saved-panel.tsx')).SavedPanel })),
+  thread: lazy(async () => ({ default: (await import('./threads/thread-panel.tsx')).ThreadPanel })),
   search: lazy(async () => ({ default: (await import('./find/search-panel.tsx')).SearchPanel })),
 }
 

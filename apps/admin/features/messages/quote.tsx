@@ -5,6 +5,7 @@ import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import css from './messages.module.css'
 import { type AnyMessage, useRevised } from './queued.tsx'
+import { useIsThreadRoot } from './threads/thread-links.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
 import { usePlainText } from './writing/use-tree.ts'
@@ -49,6 +50,7 @@ interface ReplyQuoteProps {
 export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuoteProps) {
   const messaging = useMessaging()
   const authorOf = useAuthorOf()
+  const isThreadRoot = useIsThreadRoot(message)
   const seq = typeof message === 'number' ? message : undefined
   const isQuoted = (each: AnyMessage) =>
     typeof message === 'number' ? each.seq === message : isSameMessage(each, message)
@@ -59,10 +61,11 @@ export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuo
   const far = useQuery({
     queryKey: ['entry', channel, seq],
     queryFn: () => messaging.entry(channel, seq ?? 0),
-    enabled: near === undefined && seq !== undefined,
+    enabled: near === undefined && seq !== undefined && !isThreadRoot,
     staleTime: Number.POSITIVE_INFINITY,
   })
   const entry = useRevised(near ?? (seq === undefined ? null : far.data))
+  if (isThreadRoot) return null
   if (entry === undefined)
     return (
       <Quote

@@ -12,6 +12,7 @@ import { MessageMenuItems } from './message-menu.tsx'
 import css from './messages.module.css'
 import { PinsButton } from './pins.tsx'
 import { ReactTool } from './reactions.tsx'
+import { ThreadTool } from './threads/thread-links.tsx'
 import { IconButton } from './ui/icon-button.tsx'
 import { Menu } from './ui/menu.tsx'
 
@@ -35,6 +36,7 @@ export function MessageTools(props: MessageMenuProps & { active: boolean }) {
           onClick={() => actions.reply(entry)}
         />
       )}
+      <ThreadTool entry={entry} mayReply={mayReply} tabIndex={tabIndex} />
       <Menu
         label={t`More actions`}
         trigger={(button) => (

@@ -153,6 +153,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       />
       {mayWrite ? (
         <Composer
+          channel={id}
           label={thread ? t`Reply in thread` : t`Message ${{ channel: title }}`}
           text={mode.kind === 'edit' ? changed : draft}
           mode={mode}
@@ -161,7 +162,9 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           attached={
             attached.length === 0 ? null : <UploadList uploads={messaging.uploads} place={place} isDraft />
           }
-          tools={(insert) => <ComposerTools channel={channel} insert={insert} attach={attach} sendFile={sendFile} />}
+          tools={(insert) => (
+            <ComposerTools channel={channel} insert={insert} attach={attach} sendFile={sendFile} />
+          )}
           onText={mode.kind === 'edit' ? setChanged : onDraft}
           onSend={send}
           onCancelMode={() => setMode({ kind: 'new' })}

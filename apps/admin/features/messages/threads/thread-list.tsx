@@ -53,14 +53,23 @@ function useUnsentReplies(channel: string, me: string, { rootRef, root, replies,
   return useMemo(() => {
     const listed: Identified[] = [...(root ? [root] : []), ...replies, ...queued]
     const isListed = (message: MessageRef) =>
-      listed.some((each) => (typeof message === 'number' ? each.seq === message : isSameMessage(each, message)))
+      listed.some((each) =>
+        typeof message === 'number' ? each.seq === message : isSameMessage(each, message),
+      )
     return sends.filter(
-      ({ id, reply }) => reply !== null && (reply === rootRef || isListed(reply)) && !isListed({ from: me, id }),
+      ({ id, reply }) =>
+        reply !== null && (reply === rootRef || isListed(reply)) && !isListed({ from: me, id }),
     )
   }, [sends, me, rootRef, root, replies, queued])
 }
 
-export const ThreadList = memo(function ThreadList({ channel, messages, mayPost, actions, onOlder }: ThreadListProps) {
+export const ThreadList = memo(function ThreadList({
+  channel,
+  messages,
+  mayPost,
+  actions,
+  onOlder,
+}: ThreadListProps) {
   const { root, replies, queued, hasOlder, olderCount } = messages
   const messaging = useMessaging()
   const authorOf = useAuthorOf()

@@ -34,7 +34,10 @@ const Unavailable = () => <p className={css.note}>{t`This thread is not availabl
 
 function Frame({ channel, children }: { channel?: ChannelState; children: ReactNode }) {
   return (
-    <SidePanel title={t`Thread`} actions={channel && <bdi className={css.channel}>{channelTitle(channel)}</bdi>}>
+    <SidePanel
+      title={t`Thread`}
+      actions={channel && <bdi className={css.channel}>{channelTitle(channel)}</bdi>}
+    >
       <div className={css.thread} data-thread>
         {children}
       </div>
@@ -58,7 +61,8 @@ function LoadedThread({ channel, message }: { channel: ChannelState; message: Me
   const seq = useStoredSeq(channel.id, message)
   const { thread, failure, retry, loadOlder } = useThread(channel.id, seq)
   const waiting = useLive((state) => state.waiting.get(channel.id) ?? noneWaiting)
-  const queuedRoot = typeof message === 'number' ? undefined : waiting.find((each) => isSameMessage(each, message))
+  const queuedRoot =
+    typeof message === 'number' ? undefined : waiting.find((each) => isSameMessage(each, message))
   const messages = useMemo((): ThreadMessages | null => {
     if (thread === null)
       return queuedRoot === undefined
@@ -107,7 +111,13 @@ function Conversation({ channel, messages, onOlder }: ConversationProps) {
   })
   return (
     <ThreadRoot value={rootRef}>
-      <ThreadList channel={channel.id} messages={messages} mayPost={mayWrite} actions={actions} onOlder={onOlder} />
+      <ThreadList
+        channel={channel.id}
+        messages={messages}
+        mayPost={mayWrite}
+        actions={actions}
+        onOlder={onOlder}
+      />
       {composer}
     </ThreadRoot>
   )
