@@ -33,7 +33,7 @@ function openThread({ waiting }: LiveState, entry: AnyMessage): void {
   for (const queued of (waiting.get(entry.channel) ?? noneWaiting).toReversed())
     if (typeof message !== 'number' && isSameMessage(queued, message))
       message = queued.queued ?? queued.target ?? message
-  const named =
+  const named: Record<string, string> =
     typeof message === 'number' ? { thread: String(message) } : { sender: message.from, queued: message.id }
   openPanel('thread', { in: entry.channel, ...named })
 }
