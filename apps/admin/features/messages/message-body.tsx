@@ -1,9 +1,11 @@
 'use client'
 import { linkParts } from '@holdfast/api/client/markdown/links'
+import { parseForward } from '@holdfast/api/contract/forwarding'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { plural, t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useState } from 'react'
+import { ForwardedQuote } from './forward/forwarded-quote.tsx'
 import css from './messages.module.css'
 import { TextNodes } from './writing/text-nodes.tsx'
 import { useTree } from './writing/use-tree.ts'
@@ -25,8 +27,28 @@ function fold(text: string): string {
   return text
 }
 
+interface BodyProps {
+  text: string
+  data?: MessageData | undefined
+}
+
 /** A message's text as React elements, never as HTML. Each line has its own direction. */
-export function MessageBody({ text, data }: { text: string; data?: MessageData | undefined }) {
+export function MessageBody({ text, data }: BodyProps) {
+  const forward = parseForward(text)
+  if (forward === null) return <FoldedText text={text} data={data} />
+  return (
+    <>
+      {forward.comment !== '' && <FoldedText text={forward.comment} data={data} />}
+      <ForwardedQuote quote={forward}>
+        {forward.text !== '' && (
+          <FoldedText text={forward.text} data={data?.format && { format: data.format }} />
+        )}
+      </ForwardedQuote>
+    </>
+  )
+}
+
+function FoldedText({ text, data }: BodyProps) {
   const [open, setOpen] = useState(false)
   const folded = fold(text)
   const isLong = folded.length < text.length
