@@ -15,6 +15,9 @@ export function useMessageLinks(): void {
         link && linkedMessage(link.href, location.origin, (id) => messaging.state.channels.has(id))
       if (!found) return
       event.preventDefault()
+      // The address may name the message already, although it has been scrolled away.
+      if (new URLSearchParams(location.search).get('id') === found.channel)
+        document.getElementById(`message-${found.seq}`)?.focus()
       showMessage(found.channel, found.seq)
     }
     document.addEventListener('click', onClick)

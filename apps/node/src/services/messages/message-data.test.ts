@@ -1,3 +1,4 @@
+import { forwardBody } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../state/machine-fixture.ts'
@@ -39,4 +40,18 @@ test('a message stores a limited number of names, whatever the size of its group
   expect(operationText(withMessageData(directory, send('@team1'))).length).toBeLessThan(200)
   const { data } = withMessageData(directory, send(names.map((name) => `@${name}`).join(' ')))
   expect(data?.mentions).toHaveProperty('groups.length', limits.messageMentions)
+})
+
+test('a forward mentions people only in its comment, also after an edit', () => {
+  using core = new TestMachine().setUp().populate()
+  const body = forwardBody({
+    comment: '@ben see this',
+    author: '@cara',
+    at: 0,
+    text: '@channel\n\n@cara @ops',
+  })
+  for (const name of ['send', 'edit'] as const)
+    expect(withMessageData(core.machine.directory, { ...send(body), name }).data).toEqual({
+      mentions: { people: [idOf('p', 3)], names: { ben: idOf('p', 3) } },
+    })
 })
