@@ -4,14 +4,14 @@ import type { ChannelKind } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
 import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-icon'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
+import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
 import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
-import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import type { ComponentType } from 'react'
 import css from './messages.module.css'
 
 export const kindIcons: Record<ChannelKind, ComponentType> = {
   direct: UserIcon,
-  group: UsersIcon,
+  group: LockIcon,
   open: HashtagIcon,
   announcement: BullhornIcon,
 }

@@ -1,9 +1,9 @@
 'use client'
 import { roleTitles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
-import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { BookIcon } from '@patternfly/react-icons/dist/esm/icons/book-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
+import { InboxIcon } from '@patternfly/react-icons/dist/esm/icons/inbox-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
@@ -115,7 +115,12 @@ function InboxButton() {
   const inbox = useInbox()
   return (
     <>
-      <IconButton label={inbox.label} icon={<BellIcon />} aria-expanded={inbox.isOpen} onClick={inbox.toggle}>
+      <IconButton
+        label={inbox.label}
+        icon={<InboxIcon />}
+        aria-expanded={inbox.isOpen}
+        onClick={inbox.toggle}
+      >
         {inbox.count > 0 && (
           <span className={css.count} data-tone={inbox.isSevere ? 'trouble' : undefined}>
             {inbox.count}
