@@ -50,7 +50,7 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   const box = ben.page.getByRole('textbox', { name: `Message ${channel.name}` })
   await box.press('ArrowUp')
   await box.fill('I am there in ten minutes.')
-  await ben.page.getByRole('button', { name: 'Save' }).click()
+  await ben.page.getByRole('button', { name: 'Save', exact: true }).click()
   await expect(message(ana.page, 'I am there in ten minutes.')).toContainText('(edited)')
 
   await chooseAction(message(ben.page, 'in ten minutes'), 'Delete')
