@@ -4,7 +4,7 @@ import { matchQuery, type QueryCacheNotifyEvent } from '@tanstack/react-query'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { failureOf, signedOutCodes } from '../../../lib/errors.ts'
 import { paths } from '../../../lib/paths.ts'
-import { onRecovery, reachability } from '../../../lib/reachability.ts'
+import { reachability } from '../../../lib/reachability.ts'
 import { onSessionEnd, reportSessionEnd } from '../../../lib/session-end.ts'
 import { forgetUploads } from '../../files/upload-shelf.ts'
 import { forgetUnsent } from '../unsent.ts'
@@ -15,6 +15,7 @@ import { mayStore, readItem, sessionKey, signOutKey, storedSession, writeItem } 
 /** A network that drops packets gives no error, so the stored chat opens after this time. */
 const restoreAfterMs = 3_000
 const expiryCheckMs = 30_000
+/** Limits an attempt to end the session, and is the interval between attempts. */
 const signOutTimeoutMs = 5_000
 /** The `dataUpdatedAt` of restored query results: they are stale, and recognizable. */
 const restoredAt = 1
@@ -59,7 +60,9 @@ async function endSession(): Promise<void> {
 async function finishSignOut(): Promise<void> {
   if (readItem(signOutKey) === null) return
   try {
-    const { sessionId } = await api.auth.me.query()
+    const { sessionId } = await api.auth.me.query(undefined, {
+      signal: AbortSignal.timeout(signOutTimeoutMs),
+    })
     if (sessionId === readItem(signOutKey)) await endSession()
     else writeItem(signOutKey, null)
   } catch (error) {
@@ -125,15 +128,13 @@ export function followSession(): () => void {
   void finishSignOut()
   const restoring = setTimeout(restoreSession, restoreAfterMs)
   const expiring = setInterval(checkExpiry, expiryCheckMs)
+  const signingOut = setInterval(finishSignOut, signOutTimeoutMs)
   window.addEventListener('storage', onOtherTab)
-  const endings = [
-    queryClient.getQueryCache().subscribe(onQueryEvent),
-    onSessionEnd(onSessionRefused),
-    onRecovery(() => void finishSignOut()),
-  ]
+  const endings = [queryClient.getQueryCache().subscribe(onQueryEvent), onSessionEnd(onSessionRefused)]
   return () => {
     clearTimeout(restoring)
     clearInterval(expiring)
+    clearInterval(signingOut)
     window.removeEventListener('storage', onOtherTab)
     for (const end of endings) end()
   }
