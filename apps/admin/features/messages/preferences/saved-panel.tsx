@@ -11,6 +11,7 @@ import { showMessage } from '../ui/panel-address.ts'
 import { SidePanel } from '../ui/side-panel.tsx'
 import { useAuthorOf } from '../use-authors.tsx'
 import { useLive, useMessaging } from '../use-messaging.tsx'
+import { usePlainText } from '../writing/use-tree.ts'
 import { preferencesOf } from './preferences.ts'
 import css from './saved.module.css'
 import { useSetPreferences } from './use-preferences.ts'
@@ -18,6 +19,7 @@ import { useSetPreferences } from './use-preferences.ts'
 /** Each message costs one request. */
 const pageMessages = 30
 const shownCharacters = 400
+const noText = { body: '' }
 
 /** The user's saved messages by channel, newest first. */
 export function SavedPanel() {
@@ -67,6 +69,7 @@ function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) 
     gcTime: 0,
   })
   const entry = near ?? far.data
+  const text = usePlainText(entry ?? noText)
   const isGone = entry === null || entry?.deleted === true
   const absent = isGone
     ? t`This message is no longer available.`
@@ -82,7 +85,7 @@ function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) 
         </small>
         {entry && <bdi className={css.author}>{authorOf(entry.from).displayName}</bdi>}
         <span dir="auto" className={css.text}>
-          {entry && !isGone ? entry.body.slice(0, shownCharacters).toWellFormed() : <i>{absent}</i>}
+          {entry && !isGone ? text.slice(0, shownCharacters).toWellFormed() : <i>{absent}</i>}
         </span>
       </button>
       <IconButton
