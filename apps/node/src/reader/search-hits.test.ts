@@ -82,3 +82,24 @@ test('a time range includes its start, excludes its end and never reaches unread
     expect(index.find({ text, since: until + 5000 })).toEqual([])
   }
 })
+
+test('the beginning of a word is found however many words have it', () => {
+  using facility = new ErasureFacility()
+  using index = indexOf(facility.db, facility.file)
+  facility.send(owner, 'tag999')
+  expect(index.find({ text: 'tag' })).toEqual(['tag999'])
+  facility.send(owner, Array.from({ length: 150 }, (_, n) => `tag${n}`).join(' '))
+  expect(index.find({ text: 'tag', offset: 1 })).toEqual(['tag999'])
+})
+
+test('matches in other channels are skipped, and end no search early', async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  using index = indexOf(log.db, log.databaseFile)
+  for (const no of [1, 2, 3, 4, 5]) {
+    await log.populate(null, { id: `c_${no}`, name: `deck-${no}` })
+    await log.send(no, 1, `${no === 2 || no === 5 ? 'valve' : 'pump'} ${no}`)
+  }
+  const channels = [1, 5, 2, 4].map((no) => ({ no, id: `c_${no}`, from: 1 }))
+  expect(index.find({ text: 'pump', channels })).toEqual(['pump 4', 'pump 1'])
+  expect(index.find({ channels, limit: 9 })).toEqual(['valve 5', 'pump 4', 'valve 2', 'pump 1'])
+})

@@ -10,6 +10,8 @@ import { hasAll, pairsOf, snippetOf, type Wanted, wantedIn } from './search-word
 
 /** A word matches inside at most this many longer words, the oldest of the facility first. */
 const maxCompounds = 200
+/** The beginning of more terms than this is searched as an FTS5 prefix. */
+const maxCompletions = 100
 
 interface Databases {
   cluster: Database.Database
@@ -53,16 +55,11 @@ export function searchHits(databases: Databases, question: SearchQuestion): Omit
 function newest({ cluster, index }: Databases, question: SearchQuestion, match: string): Found[] {
   const wanted = question.offset + question.limit + 1
   const rangeOf = keyRanges(cluster, question)
-  const indexed = index
-    .prepare<[string, bigint, bigint], number>(
-      'SELECT rowid FROM entry WHERE entry MATCH ? AND rowid >= ? AND rowid < ? ORDER BY rowid DESC',
-    )
-    .pluck()
-  const stored = cluster
-    .prepare<[bigint, bigint], number>(
-      'SELECT key FROM message WHERE key >= ? AND key < ? AND kind = 0 ORDER BY key DESC',
-    )
-    .pluck()
+  const keysBelow = (
+    match === ''
+      ? cluster.prepare('SELECT key FROM message WHERE key < @end AND kind = 0 ORDER BY key DESC')
+      : index.prepare('SELECT rowid FROM entry WHERE entry MATCH @match AND rowid < @end ORDER BY rowid DESC')
+  ).pluck()
   // A large offset skips many hits, so their text is not read here.
   const timeOf = cluster
     .prepare<[number], number>(
@@ -70,14 +67,18 @@ function newest({ cluster, index }: Databases, question: SearchQuestion, match: 
     )
     .pluck()
   let found: Found[] = []
-  for (const channel of question.channels) {
+  // FTS5 looks for the next match regardless of a lower bound. Remembering that match keeps it from scanning the gap once per channel.
+  let nextKey = Number.POSITIVE_INFINITY
+  for (const channel of question.channels.toSorted((a, b) => b.no - a.no)) {
     const [first, end] = rangeOf(channel)
-    if (first >= end) continue
-    // FTS5 seeks only to integer bounds, and better-sqlite3 binds a number as a float.
-    const range = [BigInt(first), BigInt(end)] as const
+    if (first >= end || first > nextKey) continue
     const oldestAt = found[wanted - 1]?.at ?? Number.NEGATIVE_INFINITY
     const added: Found[] = []
-    for (const key of match === '' ? stored.iterate(...range) : indexed.iterate(match, ...range)) {
+    nextKey = 0
+    // FTS5 seeks only to an integer, and better-sqlite3 binds a number as a float.
+    for (const key of keysBelow.iterate({ match, end: BigInt(end) }) as Iterable<number>) {
+      nextKey = key
+      if (key < first) break
       const at = timeOf.get(key)
       if (at === undefined) continue
       if (at < oldestAt || added.push({ key, at, channelId: channel.id }) === wanted) break
@@ -107,12 +108,24 @@ function keyRanges(cluster: Database.Database, { since, until }: SearchQuestion)
 /** Everything is quoted, so that no input is FTS5 syntax. */
 function expression(index: Database.Database, { terms, isWord, begins, inside }: Wanted): string {
   const [first = ''] = terms
-  if (!isWord) return terms.length === 1 ? `"${first}"*` : `"${pairsOf(terms).join(' ')}"`
+  if (!isWord && terms.length > 1) return `"${pairsOf(terms).join(' ')}"`
   const longer = inside
-    ? (index
-        .prepare('SELECT word FROM inside WHERE word LIKE ? LIMIT ?')
+    ? index
+        .prepare<[string, number], string>('SELECT word FROM inside WHERE word LIKE ? LIMIT ?')
         .pluck()
-        .all(`%${first}%`, maxCompounds) as string[])
+        .all(`%${first}%`, maxCompounds)
     : []
-  return `(${[begins ? `"${first}"*` : `"${first}"`, ...longer.map((word) => `"${word}"`)].join(' OR ')})`
+  // FTS5 evaluates a prefix over the whole index, and would do so for each channel. Whole terms can seek.
+  const completed =
+    begins || !isWord
+      ? index
+          .prepare<[string, string, number], string>(
+            'SELECT term FROM vocabulary WHERE term >= ? AND term < ? LIMIT ?',
+          )
+          .pluck()
+          .all(first, `${first}\u{10ffff}`, maxCompletions + 1)
+      : []
+  const quoted = (term: string) => `"${term}"`
+  const own = completed.length > maxCompletions ? [`${quoted(first)}*`] : [first, ...completed].map(quoted)
+  return `(${[...new Set([...own, ...longer.map(quoted)])].join(' OR ')})`
 }

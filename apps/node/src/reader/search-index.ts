@@ -56,6 +56,7 @@ export class SearchIndex {
     if (!isEmpty && made !== format) throw new OutdatedIndexError()
     this.index.exec(`
       CREATE VIRTUAL TABLE IF NOT EXISTS entry USING fts5(terms, content='', contentless_delete=1, tokenize='ascii');
+      CREATE VIRTUAL TABLE IF NOT EXISTS vocabulary USING fts5vocab(entry, row);
       CREATE TABLE IF NOT EXISTS position (channelNo INTEGER PRIMARY KEY, seq INTEGER NOT NULL, floor INTEGER NOT NULL) STRICT;
       CREATE TABLE IF NOT EXISTS branch (one INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
       CREATE TABLE IF NOT EXISTS compound (id INTEGER PRIMARY KEY, word TEXT NOT NULL UNIQUE) STRICT;

@@ -34,6 +34,8 @@ beforeAll(async () => {
   await channels.create.mutate({ name: 'board', kind: 'group', members: [ben.id] })
   const direct = await anna.api.channels.direct.mutate({ person: ben.id })
   const files = [await upload(node, ben, Buffer.from('wires'), { name: 'wiring.pdf' })]
+  const group = await anna.api.channels.directGroup.mutate({ people: ['ben', 'ida'] })
+  await ben.api.messages.post.mutate({ channel: group.id, text: 'lunch?' })
   await anna.api.messages.post.mutate({ channel: ops, text: 'pump is in:ops' })
   await ben.api.messages.post.mutate({ channel: ops, text: 'pump plan', files })
   await ben.api.messages.post.mutate({ channel: 'board', text: 'pump budget' })
@@ -52,6 +54,7 @@ test.for<[string, string[]]>([
   ['from:me from:ben in:ops', ['pump plan', 'pump is in:ops']],
   ['in:@ben', ['pump for you']],
   ['in:@ida', []],
+  ['in:@ida,@ben', ['lunch?']],
   ['has:file', ['pump plan']],
   ['wiring after:2020-01-01 before:2999-01-01', ['pump plan']],
   ['pump before:yesterday', []],
@@ -120,7 +123,8 @@ test('during an outage an edge node applies the filters to stored and queued mes
   const client = await edge.node.connect(benThere)
   edge.line.cut()
   await client.next('notice', ({ code }) => code === 'home')
-  await benThere.api.messages.post.mutate({ channel: ops, text: 'valve queued' })
+  client.send({ t: 'send', channel: ops, id: 'queued', body: 'valve queued' })
+  await eventually('the message is queued', async () => (await find('valve', annaThere)).length === 1)
   expect(await find('from:ben in:ops after:2020-01-01', annaThere)).toEqual(['valve queued', 'pump plan'])
   expect(await find('has:file', annaThere)).toEqual(['pump plan'])
   expect(await find('from:me', annaThere)).toEqual(['pump is in:ops'])

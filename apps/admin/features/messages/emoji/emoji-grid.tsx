@@ -25,9 +25,14 @@ const components: EmojiPickerListComponents = {
       {category.label}
     </div>
   ),
-  Row: (props) => <div {...props} />,
+  // frimousse counts rows and columns from 0, and ARIA from 1.
+  Row: (props) => (
+    // biome-ignore lint/a11y/useAriaPropsSupportedByRole: the role is in `props`
+    <div {...props} aria-rowindex={props.role && (props['aria-rowindex'] ?? 0) + 1} className={css.row} />
+  ),
   Emoji: ({ emoji, ...props }) => (
-    <button type="button" {...props} className={css.emoji}>
+    // biome-ignore lint/a11y/useAriaPropsSupportedByRole: the role is in `props`
+    <button type="button" {...props} aria-colindex={(props['aria-colindex'] ?? 0) + 1} className={css.emoji}>
       {emoji.emoji}
     </button>
   ),

@@ -19,7 +19,7 @@ export function typedFilter(text: string): QueryToken | undefined {
   return last?.filter && last.end === text.length ? last : undefined
 }
 
-/** A conversation of several people has no name, so its id stands for it. */
+/** The value of `from:` or `in:`. The `person` of a group conversation has the name `anna,@ben`. */
 const referenceOf = ({ id, name, person }: Pick<Destination, 'id' | 'name' | 'person'>): string =>
   person ? `@${person.name}` : name === null ? id : `#${name}`
 

@@ -6,7 +6,7 @@ import { PaperclipIcon } from '@patternfly/react-icons/dist/esm/icons/paperclip-
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
 import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
-import { formatDateTime } from '../../../lib/format.ts'
+import { formatDate, formatTime } from '../../../lib/format.ts'
 import { usePageQuery } from '../../../lib/page-query.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { snippetParts } from '../text-parts.ts'
@@ -112,7 +112,9 @@ function Hit({ hit }: { hit: SearchHit }) {
         </span>
         <span className={css.byline}>
           <bdi>{hit.fromName}</bdi>
-          <time dateTime={new Date(hit.at).toISOString()}>{formatDateTime(hit.at)}</time>
+          <time dateTime={new Date(hit.at).toISOString()}>
+            {formatDate(hit.at)} {formatTime(hit.at)}
+          </time>
           {hit.files !== undefined && <PaperclipIcon title={t`With an attached file`} />}
         </span>
         <span className={css.snippet} dir="auto">

@@ -57,6 +57,7 @@ class Names {
 
   /** Only the user's own channels are consulted, so the answer is the same whether or not another channel has the name. */
   channels(typed: string): ChannelRecord[] {
+    if (typed.includes(',@')) return this.#group(typed.split(',').map((name) => this.sender(name)))
     if (typed.startsWith('@')) return this.#direct(this.sender(typed))
     const name = typed.replace(/^#/, '')
     const channel = this.#own.find(({ id }) => id === name) ?? findByName(this.#own, name)
@@ -69,6 +70,14 @@ class Names {
   #direct(peer: PersonRecord): ChannelRecord[] {
     const channel = findDirect(this.#directory, this.#me.id, peer.id)
     return channel === undefined ? [] : [channel]
+  }
+
+  #group(others: readonly PersonRecord[]): ChannelRecord[] {
+    const nos = [...new Set([this.#me, ...others].map(({ no }) => no))]
+    return this.#own.filter(
+      ({ kind, members }) =>
+        kind === 'direct' && members.size === nos.length && nos.every((no) => members.has(no)),
+    )
   }
 
   /** By login name, then by the whole display name, then by some of its words. */
