@@ -199,7 +199,7 @@ test('a direct conversation started during an outage continues when the link ret
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
   await page.getByRole('button', { name: 'New conversation' }).click()
   await page.getByRole('menuitem', { name: 'Send a direct message…' }).click()
-  await page.getByRole('combobox', { name: 'Person' }).fill(zoe)
+  await page.getByRole('combobox', { name: 'People' }).fill(zoe)
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('option', { name: new RegExp(zoe) }).click()
   await dialog.getByRole('button', { name: 'Open', exact: true }).click()

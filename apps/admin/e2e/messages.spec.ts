@@ -195,7 +195,7 @@ test('a direct conversation begins from the menu and from Presence, an open chan
   await ana.page.goto(`${node.url}/messages`)
   await ana.page.getByRole('button', { name: 'New conversation' }).click()
   await ana.page.getByRole('menuitem', { name: 'Send a direct message…' }).click()
-  await ana.page.getByRole('combobox', { name: 'Person' }).fill(zoe.displayName)
+  await ana.page.getByRole('combobox', { name: 'People' }).fill(zoe.displayName)
   // Inside the dialog, which hides everything else from screen readers.
   await ana.page
     .getByRole('dialog')

@@ -39,6 +39,7 @@ import { TargetHistory } from '../audit/target-history.tsx'
 import { kindTexts } from '../messages/channel-looks.tsx'
 import { useAllowed } from '../session/use-session.ts'
 import { ChannelArchive } from './channel-archive.tsx'
+import { ChannelDefault, DefaultLabel } from './channel-default.tsx'
 import { ChannelCreate, ChannelEdit } from './channel-dialogs.tsx'
 import { ChannelExport } from './channel-export.tsx'
 import { ChannelMembers } from './channel-members.tsx'
@@ -70,7 +71,7 @@ const columns: Column<ChannelView>[] = [
     title: t`Kind`,
     cell: (row) => (
       <>
-        <KindLabel kind={row.kind} /> {row.archived && <StatusLabel status="archived" />}
+        <KindLabel kind={row.kind} /> <DefaultLabel channel={row} /> {row.archived && <StatusLabel status="archived" />}
       </>
     ),
     sort: (row) => row.kind,
@@ -106,6 +107,7 @@ export function ChannelsPage() {
   const [isCreating, setIsCreating] = useState(false)
   const [editing, setEditing] = useState<ChannelView | null>(null)
   const [archiving, setArchiving] = useState<ChannelView | null>(null)
+  const [defaulting, setDefaulting] = useState<ChannelView | null>(null)
   const [exporting, setExporting] = useState<ChannelView | null>(null)
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', kind: '' })
   const wanted = {
@@ -132,6 +134,9 @@ export function ChannelsPage() {
   const channel = detail.data
   const act = (row: ChannelView) => [
     ...(may('channels.update') && !row.archived ? [{ title: t`Edit…`, onClick: () => setEditing(row) }] : []),
+    ...(may('channels.setDefault') && row.kind !== 'group' && (!row.archived || row.isDefault)
+      ? [{ title: row.isDefault ? t`Remove default…` : t`Make default…`, onClick: () => setDefaulting(row) }]
+      : []),
     ...(may('channels.archive') && !row.archived
       ? [{ title: t`Archive…`, onClick: () => setArchiving(row) }]
       : []),
@@ -155,7 +160,7 @@ export function ChannelsPage() {
       status={
         channel && (
           <>
-            <KindLabel kind={channel.kind} /> {channel.archived && <StatusLabel status="archived" />}
+            <KindLabel kind={channel.kind} /> <DefaultLabel channel={channel} /> {channel.archived && <StatusLabel status="archived" />}
           </>
         )
       }
@@ -295,6 +300,7 @@ export function ChannelsPage() {
         />
       )}
       {editing !== null && <ChannelEdit channel={editing} onClose={() => setEditing(null)} />}
+      {defaulting !== null && <ChannelDefault channel={defaulting} onClose={() => setDefaulting(null)} />}
       {exporting !== null && <ChannelExport channel={exporting} onClose={() => setExporting(null)} />}
       {archiving !== null && <ChannelArchive channel={archiving} onClose={() => setArchiving(null)} />}
     </DetailDrawer>

@@ -1,10 +1,11 @@
 'use client'
 import type { ComponentType } from 'react'
 import { NotificationsItem } from './notifications/notifications-item.tsx'
+import { ProfileItem } from './profile/profile-item.tsx'
 
 /** The chat's items of the account menu, in their order. Each renders a `MenuItem` or nothing. */
 const items: Record<string, ComponentType> = {
-  // name: Component,
+  profile: ProfileItem,
   notifications: NotificationsItem,
 }
 

@@ -1,5 +1,7 @@
 'use client'
+import { useState } from 'react'
 import css from './author.module.css'
+import { pictureUrl, useProfile } from './profile/profiles.ts'
 
 export interface Author {
   id: string
@@ -26,14 +28,30 @@ function hue(id: string): number {
   return sum % hues
 }
 
-/** A disc with initials, in a colour that stays the same for the same person. Decoration: the name stands beside it. */
-export function AuthorDisc({ author, small = false }: { author: Author; small?: boolean }) {
+interface DiscProps {
+  author: Author
+  small?: boolean
+  large?: boolean
+}
+
+/** An image, or initials in a colour that stays the same for the same person. Decoration: the name stands beside it. */
+export function Disc({ author, url, small = false, large = false }: DiscProps & { url: string | null }) {
+  const [failedUrl, setFailedUrl] = useState<string | null>(null)
+  const size = small ? css.discSmall : large ? css.discLarge : ''
   return (
-    <span
-      aria-hidden="true"
-      className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${small ? css.discSmall : ''}`}
-    >
-      {initials(author.displayName)}
+    <span aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
+      {url === null || url === failedUrl ? (
+        initials(author.displayName)
+      ) : (
+        // biome-ignore lint/performance/noImgElement: the static export has no image optimizer
+        <img src={url} alt="" loading="lazy" onError={() => setFailedUrl(url)} />
+      )}
     </span>
   )
+}
+
+/** A person's profile picture, or their initials. */
+export function AuthorDisc(props: DiscProps) {
+  const digest = useProfile(props.author.id)?.picture
+  return <Disc {...props} url={digest ? pictureUrl(digest) : null} />
 }

@@ -18,7 +18,7 @@ export const kindIcons: Record<ChannelKind, ComponentType> = {
 
 /** What each kind of channel is for, in one sentence. */
 export const kindTexts: Record<ChannelKind, { title: string; text: string }> = {
-  direct: { title: t`Direct`, text: t`A conversation between 2 people.` },
+  direct: { title: t`Direct`, text: t`A private conversation of up to 8 people.` },
   group: { title: t`Private`, text: t`Only its members can see it. Managers add people and groups.` },
   open: { title: t({ message: 'Open', context: 'channel kind' }), text: t`Anyone can find and join it.` },
   announcement: {
@@ -51,6 +51,7 @@ export function ChannelMark({
   channel: ChannelState
   presence: PresenceState['state']
 }) {
+  if (channel.peers) return <UsersIcon />
   if (channel.kind === 'direct') return <PresenceDot state={presence} />
   const Icon = kindIcons[channel.kind]
   return <Icon />

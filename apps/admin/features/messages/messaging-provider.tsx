@@ -87,6 +87,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const endings = [
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
+      followProfiles(client),
       connectStore({ person: personId, client, messaging: made, outbox }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
       client.on('state', ({ state, error }) => {

@@ -20,21 +20,23 @@ interface StartProps {
   onOpen: (channel: string) => void
 }
 
-const directSchema = z.object({ person: pickedPeople.pipe(z.array(z.string()).min(1)) })
+const maxOthers = limits.directPeople - 1
+const tooMany = t`A direct conversation can have at most ${{ max: limits.directPeople }} people, including you. Use a private channel for more.`
+const directSchema = z.object({ people: pickedPeople.pipe(z.array(z.string()).min(1).max(maxOthers, tooMany)) })
 
 export function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
   const { personId } = useSession()
   const form = useSchemaForm({
     schema: directSchema,
-    values: { person: nobody },
-    send: async ({ person: [person = ''] }) => {
-      const channel = await api.channels.direct.mutate({ person })
+    values: { people: nobody },
+    send: async ({ people }) => {
+      const channel = await api.channels.directGroup.mutate({ people })
       onOpen(channel.id)
     },
   })
   return (
     <FormDialog form={form} title={t`Send a direct message`} confirm={t`Open`} onClose={onClose}>
-      <PeopleField field={form.field('person')} label={t`Person`} isSingle without={[{ id: personId }]} />
+      <PeopleField field={form.field('people')} label={t`People`} help={t`Choose up to ${{ max: maxOthers }} people.`} closesOnPick without={[{ id: personId }]} />
     </FormDialog>
   )
 }

@@ -16,6 +16,7 @@ import { describeUserAgent } from '../../lib/user-agent.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
 import { factorTitles } from '../factors/factor-titles.ts'
 import { useAllowed } from '../session/use-session.ts'
+import { PersonProfile } from './person-profile.tsx'
 import { ClosedPast } from './closed-past.tsx'
 
 function Session({ session }: { session: SessionView }) {
@@ -78,6 +79,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           },
         ]}
       />
+      <PersonProfile person={person} />
       <DetailPart title={t`Groups`} isEmpty={person.groups.length === 0 ? t`No groups.` : null}>
         <LabelGroup aria-label={t`Groups`} numLabels={12}>
           {person.groups.map((group) => (

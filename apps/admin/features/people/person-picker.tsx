@@ -37,6 +37,8 @@ interface PersonPickerProps {
   onChange: (picked: Picked[]) => void
   /** One person at most. */
   isSingle?: boolean
+  /** For fields where one person is the usual case: the open list would cover the dialog's buttons. */
+  closesOnPick?: boolean
   /** Ids that are not offered, because they are in already. */
   without?: ReadonlySet<string>
 }
@@ -48,6 +50,7 @@ export function PersonPicker({
   picked,
   onChange,
   isSingle = false,
+  closesOnPick = isSingle,
   without,
 }: PersonPickerProps) {
   const id = useId()
@@ -73,7 +76,7 @@ export function PersonPicker({
     onChange(isSingle ? [one] : [...picked, one])
     setText('')
     setActive(0)
-    if (isSingle) setIsOpen(false)
+    if (closesOnPick) setIsOpen(false)
   }
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {

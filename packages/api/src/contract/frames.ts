@@ -163,7 +163,6 @@ export interface ChannelState extends ChannelFacts {
   shared?: number
   /** Only in `ready`, if `auth` asked for `previews`: the newest message that this person may read. */
   last?: LastMessage
-  /** direct: the other person. */
   /**
    * direct: the other person. With `peers`, a stand-in for clients before 0.3.0: the channel's id, and the joined names of the others.
    * In both cases, `@` followed by `name` refers to the channel.

@@ -7,6 +7,7 @@ import { AuthorDisc } from '../author.tsx'
 import { ChannelMark, channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { PreferenceBadges } from '../preferences/preference-badges.tsx'
+import { StatusMark } from '../profile/status-mark.tsx'
 import { UrgentMark } from '../urgent/urgent-mark.tsx'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useAuthorOf } from '../use-authors.tsx'
@@ -24,7 +25,8 @@ interface ChannelRowProps {
 }
 
 export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, onOpen }: ChannelRowProps) {
-  const { id, peer, last } = channel
+  const { id, last } = channel
+  const peer = channel.peers ? undefined : channel.peer
   const presence = useLive((state) => state.presence.get(peer?.id ?? '')?.state ?? 'offline')
   const hasUrgent = useUrgentCount((other) => other === id) > 0
   const previewId = useId()
@@ -46,7 +48,7 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
           <ChannelMark channel={channel} presence={presence} />
         </span>
         <span className={css.name} title={title}>
-          <bdi>{title}</bdi>
+          <bdi>{title}</bdi> {peer && <StatusMark person={peer.id} />}
         </span>
         {last && (
           <>

@@ -1,0 +1,158 @@
+/** Default channels, profiles and group conversations, at the core and at edge nodes of this and the previous release. */
+import { randomBytes } from 'node:crypto'
+import { limits } from '@holdfast/api/contract/limits'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { previousRelease, runBy, useRelease } from '../compat/built-releases.ts'
+import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
+import { nextId } from '../raw-client.ts'
+
+const previous = useRelease(previousRelease)
+const jpeg = (bytes = 2000) => Buffer.concat([Buffer.from([0xff, 0xd8, 0xff]), randomBytes(bytes - 3)]).toString('base64')
+const status = { emoji: '☕', text: 'On a break', until: null }
+
+let core: TestNode
+let ann: Person
+let bo: Person
+let cy: Person
+
+beforeAll(async () => {
+  core = await startNode()
+  ann = await core.newPerson({ name: 'ann' })
+  bo = await core.newPerson({ name: 'bo' })
+  cy = await core.newPerson({ name: 'cy' })
+})
+afterAll(() => core[Symbol.asyncDispose]())
+
+const getPicture = (node: TestNode, digest: string | null, { token }: Person) =>
+  node.http().call(`/pictures/${digest}`, { headers: { authorization: `Bearer ${token}` } })
+const profileOf = async (reader: Person, { id }: Person) =>
+  (await reader.api.profiles.list.query()).rows.find(({ person }) => person === id)
+
+test('set-up creates the channel everyone on request, and init does not by itself', async () => {
+  expect((await core.owner.api.channels.listAll.query()).total).toBe(0)
+  await using node = await startNode({ setUp: false })
+  const { login } = await node.api().setup.complete.mutate({
+    ...{ code: await SETUPCODE, facility: 'Pier', nodeName: 'node1' },
+    ...{ owner: 'olga', password: testPassword, everyoneChannel: true },
+  })
+  expect(login.person.name).toBe('olga')
+})
+
+test('new people who can chat join the default channels, and read no earlier announcements', async () => {
+  const { channels, people } = core.owner.api
+  const [open, news, closed] = [await core.newChannel([], 'open'), await core.newChannel([], 'announcement'), await core.newChannel([])]
+  const owner = await core.connect(core.owner)
+  for (const id of [open, news]) await owner.say(id, 'earlier')
+  await expect(ann.api.channels.setDefault.mutate({ id: open, isDefault: true })).rejects.toThrow(/role/)
+  await expect(channels.setDefault.mutate({ id: closed, isDefault: true })).rejects.toThrow(/private channel/)
+  expect(await channels.setDefault.mutate({ id: open, isDefault: true, addEveryone: true })).toMatchObject({ isDefault: true, memberCount: 4 })
+  await channels.setDefault.mutate({ id: news, isDefault: true })
+
+  const dee = await core.newPerson({ name: 'dee' })
+  await people.importCsv.mutate({ csv: 'name,displayName\neve,Eve\n' })
+  await people.add.mutate({ name: 'audit', role: 'auditor' })
+  await people.add.mutate({ name: 'pump', kind: 'service' })
+  const namesIn = async (id: string) => (await channels.get.query({ id })).members.map(({ name }) => name)
+  expect(await namesIn(open)).toEqual(['ann', 'bo', 'cy', 'dee', 'eve', 'olga'])
+  await owner.say(news, 'later')
+  expect([await bodiesAt(core, dee, open), await bodiesAt(core, dee, news)]).toEqual([['1 earlier'], ['2 later']])
+
+  for (const id of [open, news]) await channels.setDefault.mutate({ id, isDefault: false })
+  await people.add.mutate({ name: 'fay' })
+  expect(await namesIn(news)).toEqual(['dee', 'eve', 'olga'])
+})
+
+test('a picture and a status reach others live, and administrators and erasure remove them', async () => {
+  const gus = await core.newPerson({ name: 'gus' })
+  const watcher = await core.connect(bo)
+  watcher.send({ t: 'watch', presence: true })
+  await watcher.next('presence')
+  for (const picture of [jpeg(limits.profilePictureBytes + 1), btoa('<svg onload="alert(1)"/>'), '%%%'])
+    await expect(gus.api.profiles.update.mutate({ picture })).rejects.toThrow(/16 KB|JPEG, PNG or WebP|base64/)
+  await expect(gus.api.profiles.update.mutate({ status: { emoji: 'x' } })).rejects.toThrow(/one emoji/)
+
+  const { picture } = await gus.api.profiles.update.mutate({ picture: jpeg(limits.profilePictureBytes), status })
+  expect(await watcher.next('profile')).toEqual({ t: 'profile', person: gus.id, picture, status })
+  expect((await getPicture(core, picture, bo)).headers).toMatchObject({
+    'content-type': 'image/jpeg',
+    'content-length': String(limits.profilePictureBytes),
+    'cache-control': 'private, max-age=31536000, immutable',
+  })
+  expect((await core.http().call(`/pictures/${picture}`)).status).toBe(401)
+
+  await gus.api.profiles.update.mutate({ status: { ...status, until: 1 } })
+  expect(await profileOf(bo, gus)).toEqual({ person: gus.id, picture, status: null })
+  await core.owner.api.profiles.clear.mutate({ id: gus.id, field: 'picture' })
+  expect([await profileOf(bo, gus), (await getPicture(core, picture, bo)).status]).toEqual([undefined, 404])
+
+  const again = await gus.api.profiles.update.mutate({ picture: jpeg(), status })
+  await core.owner.api.people.erase.mutate({ id: gus.id })
+  expect([await profileOf(bo, gus), (await getPicture(core, again.picture, bo)).status]).toEqual([undefined, 404])
+})
+
+test('the same people share one private conversation, and a ninth is refused', async () => {
+  const group = await ann.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })
+  expect(group).toMatchObject({ kind: 'direct', name: null, title: 'bo, cy', memberCount: 3 })
+  expect(await cy.api.channels.directGroup.mutate({ people: ['ann', 'cy', bo.id, 'bo'] })).toMatchObject({ id: group.id, title: 'ann, bo' })
+  const pair = await ann.api.channels.direct.mutate({ person: 'bo' })
+  expect((await ann.api.channels.directGroup.mutate({ people: ['bo', 'ann'] })).id).toBe(pair.id)
+  const { channels } = await (await core.raw()).authenticate(ann.token)
+  expect(channels.find(({ id }) => id === group.id)).toMatchObject({
+    peer: { id: group.id, name: 'bo,@cy', displayName: 'bo, cy' },
+    peers: [{ id: bo.id }, { id: cy.id }],
+  })
+
+  const { api, id: ownerId } = core.owner
+  await expect(api.channels.get.query({ id: group.id })).rejects.toThrow(/no such channel/)
+  await expect(api.channels.addMembers.mutate({ id: group.id, members: [ownerId] })).rejects.toThrow(/no such channel/)
+  expect((await api.channels.listAll.query()).rows.map(({ id }) => id)).not.toContain(group.id)
+
+  const eight = Array.from({ length: 8 }, (_, i) => `crew${i}`)
+  for (const name of eight) await api.people.add.mutate({ name })
+  expect((await ann.api.channels.directGroup.mutate({ people: eight.slice(1) })).memberCount).toBe(8)
+  await expect(ann.api.channels.directGroup.mutate({ people: eight })).rejects.toThrow(/at most 8 people/)
+})
+
+test('an edge node gets both after its update from the previous release, and keeps them during an outage', { timeout: 120_000 }, async () => {
+  const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
+  const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
+  await using site = await startEdge(core, { channels: [], ...runBy(previous()) })
+  const there = await site.node.signIn('ann')
+  const shown = () =>
+    eventually('the conversation is at the site', async () => {
+      const client = await site.node.raw()
+      const { channels } = await client.authenticate(there.token)
+      await client.close()
+      return channels.find((channel) => channel.id === id)
+    })
+  const old = await shown()
+  expect([old.kind, old.name, old.peer]).toEqual(['direct', 'ann,bo,cy', undefined])
+  await cy.api.profiles.update.mutate({ status })
+  await (await site.node.connect(there)).say(id, 'from the previous release')
+
+  site.node.program = undefined
+  await site.node.restart()
+  expect(await shown()).toMatchObject({ name: null, peers: [{ name: 'bo' }, { name: 'cy' }] })
+  const arrives = (digest: string | null, code: number) =>
+    eventually('the picture is replicated', async () => (await getPicture(site.node, digest, there)).status === code)
+  await arrives(before.picture, 200)
+  const after = await bo.api.profiles.update.mutate({ picture: jpeg() })
+  await arrives(after.picture, 200)
+  await arrives(before.picture, 404)
+
+  site.line.cut()
+  const client = await site.node.connect(there)
+  await client.next('notice', ({ home }) => home?.isConnected === false)
+  expect([await profileOf(there, bo), (await profileOf(there, cy))?.status]).toEqual([after, status])
+  expect((await getPicture(site.node, after.picture, there)).status).toBe(200)
+  expect((await there.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })).id).toBe(id)
+  await expect(there.api.channels.directGroup.mutate({ people: ['bo', 'olga'] })).rejects.toThrow(/link to the core is down/)
+  client.send({ t: 'send', channel: id, id: nextId(), body: 'during the outage' })
+  await client.next('pending')
+  await bo.api.profiles.update.mutate({ picture: null })
+  site.line.repair()
+  await client.next('ack')
+  expect(await bodiesAt(core, cy, id)).toEqual(['1 from the previous release', '2 during the outage'])
+  await arrives(after.picture, 404)
+})
