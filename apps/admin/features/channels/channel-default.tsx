@@ -10,7 +10,9 @@ import { api } from '../../lib/api.ts'
 import { refreshChannels } from './refresh.ts'
 
 export const DefaultLabel = ({ channel }: { channel: ChannelView }) =>
-  channel.isDefault && <Label isCompact>{t({ message: 'Default', context: 'channel that new people join' })}</Label>
+  channel.isDefault && (
+    <Label isCompact>{t({ message: 'Default', context: 'channel that new people join' })}</Label>
+  )
 
 /** Makes a channel a default channel, or an ordinary one again. */
 export function ChannelDefault({ channel, onClose }: { channel: ChannelView; onClose: () => void }) {

@@ -71,7 +71,8 @@ const columns: Column<ChannelView>[] = [
     title: t`Kind`,
     cell: (row) => (
       <>
-        <KindLabel kind={row.kind} /> <DefaultLabel channel={row} /> {row.archived && <StatusLabel status="archived" />}
+        <KindLabel kind={row.kind} /> <DefaultLabel channel={row} />{' '}
+        {row.archived && <StatusLabel status="archived" />}
       </>
     ),
     sort: (row) => row.kind,
@@ -160,7 +161,8 @@ export function ChannelsPage() {
       status={
         channel && (
           <>
-            <KindLabel kind={channel.kind} /> <DefaultLabel channel={channel} /> {channel.archived && <StatusLabel status="archived" />}
+            <KindLabel kind={channel.kind} /> <DefaultLabel channel={channel} />{' '}
+            {channel.archived && <StatusLabel status="archived" />}
           </>
         )
       }

@@ -22,7 +22,9 @@ interface StartProps {
 
 const maxOthers = limits.directPeople - 1
 const tooMany = t`A direct conversation can have at most ${{ max: limits.directPeople }} people, including you. Use a private channel for more.`
-const directSchema = z.object({ people: pickedPeople.pipe(z.array(z.string()).min(1).max(maxOthers, tooMany)) })
+const directSchema = z.object({
+  people: pickedPeople.pipe(z.array(z.string()).min(1).max(maxOthers, tooMany)),
+})
 
 export function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => void }) {
   const { personId } = useSession()
@@ -36,7 +38,13 @@ export function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => 
   })
   return (
     <FormDialog form={form} title={t`Send a direct message`} confirm={t`Open`} onClose={onClose}>
-      <PeopleField field={form.field('people')} label={t`People`} help={t`Choose up to ${{ max: maxOthers }} people.`} closesOnPick without={[{ id: personId }]} />
+      <PeopleField
+        field={form.field('people')}
+        label={t`People`}
+        help={t`Choose up to ${{ max: maxOthers }} people.`}
+        closesOnPick
+        without={[{ id: personId }]}
+      />
     </FormDialog>
   )
 }

@@ -16,8 +16,8 @@ import { describeUserAgent } from '../../lib/user-agent.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
 import { factorTitles } from '../factors/factor-titles.ts'
 import { useAllowed } from '../session/use-session.ts'
-import { PersonProfile } from './person-profile.tsx'
 import { ClosedPast } from './closed-past.tsx'
+import { PersonProfile } from './person-profile.tsx'
 
 function Session({ session }: { session: SessionView }) {
   return (

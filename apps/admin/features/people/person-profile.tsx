@@ -30,7 +30,9 @@ export function PersonProfile({ person }: { person: PersonView }) {
       {profile.picture !== null && (
         <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapSm' }}>
           <Disc author={person} url={pictureUrl(profile.picture)} large />
-          {mayClear && <Button variant="link" onClick={() => setField('picture')}>{t`Remove picture…`}</Button>}
+          {mayClear && (
+            <Button variant="link" onClick={() => setField('picture')}>{t`Remove picture…`}</Button>
+          )}
         </Flex>
       )}
       {profile.status !== null && (

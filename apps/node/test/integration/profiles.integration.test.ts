@@ -1,14 +1,19 @@
 /** Default channels, profiles and group conversations, at the core and at edge nodes of this and the previous release. */
 import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { limits } from '@holdfast/api/contract/limits'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { runCommand } from '../command.ts'
 import { previousRelease, runBy, useRelease } from '../compat/built-releases.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 
 const previous = useRelease(previousRelease)
-const jpeg = (bytes = 2000) => Buffer.concat([Buffer.from([0xff, 0xd8, 0xff]), randomBytes(bytes - 3)]).toString('base64')
+const jpeg = (bytes = 2000) =>
+  Buffer.concat([Buffer.from([0xff, 0xd8, 0xff]), randomBytes(bytes - 3)]).toString('base64')
 const status = { emoji: '☕', text: 'On a break', until: null }
 
 let core: TestNode
@@ -32,21 +37,32 @@ const profileOf = async (reader: Person, { id }: Person) =>
 test('set-up creates the channel everyone on request, and init does not by itself', async () => {
   expect((await core.owner.api.channels.listAll.query()).total).toBe(0)
   await using node = await startNode({ setUp: false })
-  const { login } = await node.api().setup.complete.mutate({
-    ...{ code: await SETUPCODE, facility: 'Pier', nodeName: 'node1' },
+  await node.api().setup.complete.mutate({
+    ...{ code: node.setupCode ?? '', facility: 'Pier', nodeName: 'node1' },
     ...{ owner: 'olga', password: testPassword, everyoneChannel: true },
   })
-  expect(login.person.name).toBe('olga')
+  const { api } = await node.signIn('olga')
+  await api.people.add.mutate({ name: 'ann' })
+  expect((await api.channels.list.query()).rows).toMatchObject([
+    { name: 'everyone', kind: 'open', isDefault: true, memberCount: 2 },
+  ])
 })
 
 test('new people who can chat join the default channels, and read no earlier announcements', async () => {
   const { channels, people } = core.owner.api
-  const [open, news, closed] = [await core.newChannel([], 'open'), await core.newChannel([], 'announcement'), await core.newChannel([])]
+  const [open, news, closed] = [
+    await core.newChannel([], 'open'),
+    await core.newChannel([], 'announcement'),
+    await core.newChannel([]),
+  ]
   const owner = await core.connect(core.owner)
   for (const id of [open, news]) await owner.say(id, 'earlier')
   await expect(ann.api.channels.setDefault.mutate({ id: open, isDefault: true })).rejects.toThrow(/role/)
   await expect(channels.setDefault.mutate({ id: closed, isDefault: true })).rejects.toThrow(/private channel/)
-  expect(await channels.setDefault.mutate({ id: open, isDefault: true, addEveryone: true })).toMatchObject({ isDefault: true, memberCount: 4 })
+  expect(await channels.setDefault.mutate({ id: open, isDefault: true, addEveryone: true })).toMatchObject({
+    isDefault: true,
+    memberCount: 4,
+  })
   await channels.setDefault.mutate({ id: news, isDefault: true })
 
   const dee = await core.newPerson({ name: 'dee' })
@@ -56,7 +72,10 @@ test('new people who can chat join the default channels, and read no earlier ann
   const namesIn = async (id: string) => (await channels.get.query({ id })).members.map(({ name }) => name)
   expect(await namesIn(open)).toEqual(['ann', 'bo', 'cy', 'dee', 'eve', 'olga'])
   await owner.say(news, 'later')
-  expect([await bodiesAt(core, dee, open), await bodiesAt(core, dee, news)]).toEqual([['1 earlier'], ['2 later']])
+  expect([await bodiesAt(core, dee, open), await bodiesAt(core, dee, news)]).toEqual([
+    ['1 earlier'],
+    ['2 later'],
+  ])
 
   for (const id of [open, news]) await channels.setDefault.mutate({ id, isDefault: false })
   await people.add.mutate({ name: 'fay' })
@@ -69,10 +88,15 @@ test('a picture and a status reach others live, and administrators and erasure r
   watcher.send({ t: 'watch', presence: true })
   await watcher.next('presence')
   for (const picture of [jpeg(limits.profilePictureBytes + 1), btoa('<svg onload="alert(1)"/>'), '%%%'])
-    await expect(gus.api.profiles.update.mutate({ picture })).rejects.toThrow(/16 KB|JPEG, PNG or WebP|base64/)
+    await expect(gus.api.profiles.update.mutate({ picture })).rejects.toThrow(
+      /16 KB|JPEG, PNG or WebP|wrong format/,
+    )
   await expect(gus.api.profiles.update.mutate({ status: { emoji: 'x' } })).rejects.toThrow(/one emoji/)
 
-  const { picture } = await gus.api.profiles.update.mutate({ picture: jpeg(limits.profilePictureBytes), status })
+  const { picture } = await gus.api.profiles.update.mutate({
+    picture: jpeg(limits.profilePictureBytes),
+    status,
+  })
   expect(await watcher.next('profile')).toEqual({ t: 'profile', person: gus.id, picture, status })
   expect((await getPicture(core, picture, bo)).headers).toMatchObject({
     'content-type': 'image/jpeg',
@@ -88,13 +112,19 @@ test('a picture and a status reach others live, and administrators and erasure r
 
   const again = await gus.api.profiles.update.mutate({ picture: jpeg(), status })
   await core.owner.api.people.erase.mutate({ id: gus.id })
-  expect([await profileOf(bo, gus), (await getPicture(core, again.picture, bo)).status]).toEqual([undefined, 404])
+  expect([await profileOf(bo, gus), (await getPicture(core, again.picture, bo)).status]).toEqual([
+    undefined,
+    404,
+  ])
 })
 
 test('the same people share one private conversation, and a ninth is refused', async () => {
   const group = await ann.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })
   expect(group).toMatchObject({ kind: 'direct', name: null, title: 'bo, cy', memberCount: 3 })
-  expect(await cy.api.channels.directGroup.mutate({ people: ['ann', 'cy', bo.id, 'bo'] })).toMatchObject({ id: group.id, title: 'ann, bo' })
+  expect(await cy.api.channels.directGroup.mutate({ people: ['ann', 'cy', bo.id, 'bo'] })).toMatchObject({
+    id: group.id,
+    title: 'ann, bo',
+  })
   const pair = await ann.api.channels.direct.mutate({ person: 'bo' })
   expect((await ann.api.channels.directGroup.mutate({ people: ['bo', 'ann'] })).id).toBe(pair.id)
   const { channels } = await (await core.raw()).authenticate(ann.token)
@@ -105,7 +135,9 @@ test('the same people share one private conversation, and a ninth is refused', a
 
   const { api, id: ownerId } = core.owner
   await expect(api.channels.get.query({ id: group.id })).rejects.toThrow(/no such channel/)
-  await expect(api.channels.addMembers.mutate({ id: group.id, members: [ownerId] })).rejects.toThrow(/no such channel/)
+  await expect(api.channels.addMembers.mutate({ id: group.id, members: [ownerId] })).rejects.toThrow(
+    /no such channel/,
+  )
   expect((await api.channels.listAll.query()).rows.map(({ id }) => id)).not.toContain(group.id)
 
   const eight = Array.from({ length: 8 }, (_, i) => `crew${i}`)
@@ -114,10 +146,49 @@ test('the same people share one private conversation, and a ninth is refused', a
   await expect(ann.api.channels.directGroup.mutate({ people: eight })).rejects.toThrow(/at most 8 people/)
 })
 
-test('an edge node gets both after its update from the previous release, and keeps them during an outage', { timeout: 120_000 }, async () => {
+test('the command line names a group conversation in any order, and sets default channels', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-profiles-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const run = async (...args: string[]) => {
+    const { out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
+    return out + err
+  }
+  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
+  writeFileSync(password, testPassword, { mode: 0o600 })
+  writeFileSync(ca, core.ca)
+  await run(
+    'login',
+    '--url',
+    core.url,
+    '--ca',
+    ca,
+    '--user',
+    'olga',
+    '--password-file',
+    password,
+    '--no-device',
+  )
+
+  expect(await run('send', '@cy,@ann', 'first')).toBe('1\n')
+  expect(await run('send', '@ann,@cy', 'second')).toBe('2\n')
+  expect(await run('send', '@ann', 'private')).toBe('1\n')
+  const shown = await run('tail', '@cy,olga,@ann', '--no-follow')
+  expect(shown).toMatch(/first\n.*second\n$/)
+  expect(await run('channel', 'show', '@cy,@ann')).toContain('ann, cy')
+  expect(await run('send', '@ann,@nobody', 'lost')).toContain('There is no person nobody')
+
+  await run('channel', 'create', 'lobby', '--kind', 'open')
+  expect(await run('channel', 'default', 'lobby', '--add-everyone')).toMatch(/^New people join lobby/)
+  expect(await run('channel', 'show', 'lobby')).toMatch(/open, default.*\bann\b/s)
+  expect(await run('channel', 'default', 'lobby', '--undo')).toBe('New people no longer join lobby.\n')
+})
+
+test('an edge node gets both after its update from the previous release, and keeps them during an outage', {
+  timeout: 120_000,
+}, async () => {
   const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
   const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
-  await using site = await startEdge(core, { channels: [], ...runBy(previous()) })
+  await using site = await startEdge(core, { channels: [await core.newChannel([])], ...runBy(previous()) })
   const there = await site.node.signIn('ann')
   const shown = () =>
     eventually('the conversation is at the site', async () => {
@@ -135,7 +206,10 @@ test('an edge node gets both after its update from the previous release, and kee
   await site.node.restart()
   expect(await shown()).toMatchObject({ name: null, peers: [{ name: 'bo' }, { name: 'cy' }] })
   const arrives = (digest: string | null, code: number) =>
-    eventually('the picture is replicated', async () => (await getPicture(site.node, digest, there)).status === code)
+    eventually(
+      'the picture is replicated',
+      async () => (await getPicture(site.node, digest, there)).status === code,
+    )
   await arrives(before.picture, 200)
   const after = await bo.api.profiles.update.mutate({ picture: jpeg() })
   await arrives(after.picture, 200)
@@ -147,7 +221,9 @@ test('an edge node gets both after its update from the previous release, and kee
   expect([await profileOf(there, bo), (await profileOf(there, cy))?.status]).toEqual([after, status])
   expect((await getPicture(site.node, after.picture, there)).status).toBe(200)
   expect((await there.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })).id).toBe(id)
-  await expect(there.api.channels.directGroup.mutate({ people: ['bo', 'olga'] })).rejects.toThrow(/link to the core is down/)
+  await expect(there.api.channels.directGroup.mutate({ people: ['bo', 'olga'] })).rejects.toThrow(
+    /link to the core is down/,
+  )
   client.send({ t: 'send', channel: id, id: nextId(), body: 'during the outage' })
   await client.next('pending')
   await bo.api.profiles.update.mutate({ picture: null })

@@ -19,7 +19,9 @@ export function MemberList({ members }: { members: ChannelDetail['members'] }) {
   const presence = useLive((state) => state.presence)
   const [text, setText] = useState('')
   const wanted = text.trim().toLowerCase()
-  const found = members.filter(({ name, displayName }) => name.includes(wanted) || displayName.toLowerCase().includes(wanted))
+  const found = members.filter(
+    ({ name, displayName }) => name.includes(wanted) || displayName.toLowerCase().includes(wanted),
+  )
   const hidden = found.length - maxShown
   return (
     <div className={css.members}>

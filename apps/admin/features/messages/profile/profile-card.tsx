@@ -51,7 +51,9 @@ export function ProfileCard({ author, onClose }: { author: Author; onClose: () =
       )}
       {person?.status === 'active' && (
         <Button variant="secondary" onClick={act}>
-          {isSelf ? t`Edit profile` : t({ message: 'Message', context: 'button that opens a direct conversation' })}
+          {isSelf
+            ? t`Edit profile`
+            : t({ message: 'Message', context: 'button that opens a direct conversation' })}
         </Button>
       )}
     </>

@@ -71,7 +71,9 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
   })
   const storedUrl = stored?.picture ? pictureUrl(stored.picture) : null
   const url = picture === undefined ? storedUrl : picture && `data:image/jpeg;base64,${picture}`
-  const current = stored?.status ? { ...stored.status, expiry: stored.status.until ?? ('never' as const) } : noStatus
+  const current = stored?.status
+    ? { ...stored.status, expiry: stored.status.until ?? ('never' as const) }
+    : noStatus
   return (
     <ActionDialog
       title={t`Profile and status`}
@@ -120,7 +122,13 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
   )
 }
 
-function StatusFields({ status, onChange }: { status: StatusDraft; onChange: (status: StatusDraft) => void }) {
+function StatusFields({
+  status,
+  onChange,
+}: {
+  status: StatusDraft
+  onChange: (status: StatusDraft) => void
+}) {
   const id = useId()
   const isSet = status.emoji !== null || status.text !== ''
   return (
@@ -130,7 +138,9 @@ function StatusFields({ status, onChange }: { status: StatusDraft; onChange: (st
           <Popup
             label={t`Status emoji`}
             align="start"
-            trigger={(props) => <IconButton label={t`Status emoji`} icon={status.emoji ?? defaultEmoji} {...props} />}
+            trigger={(props) => (
+              <IconButton label={t`Status emoji`} icon={status.emoji ?? defaultEmoji} {...props} />
+            )}
           >
             {(close) => (
               <div className={css.emojiGrid}>
@@ -157,7 +167,9 @@ function StatusFields({ status, onChange }: { status: StatusDraft; onChange: (st
             value={status.text}
             onChange={(_event, text) => onChange({ ...status, text })}
           />
-          {isSet && <IconButton label={t`Clear status`} icon={<TimesIcon />} onClick={() => onChange(noStatus)} />}
+          {isSet && (
+            <IconButton label={t`Clear status`} icon={<TimesIcon />} onClick={() => onChange(noStatus)} />
+          )}
         </div>
       </FormGroup>
       {isSet ? (

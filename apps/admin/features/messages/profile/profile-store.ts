@@ -60,7 +60,8 @@ export class ProfileStore {
       else next = Math.min(next, until)
     }
     clearTimeout(this.#timer)
-    if (Number.isFinite(next)) this.#timer = setTimeout(() => this.#changed(), Math.min(next - now, maxDelayMs))
+    if (Number.isFinite(next))
+      this.#timer = setTimeout(() => this.#changed(), Math.min(next - now, maxDelayMs))
     for (const listener of this.#listeners) listener()
   }
 }

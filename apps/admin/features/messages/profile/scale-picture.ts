@@ -11,7 +11,10 @@ const qualities = [0.85, 0.7, 0.5, 0.3]
  * @throws HoldfastError if the browser cannot read the file
  */
 export async function scalePicture(file: Blob): Promise<string> {
-  const unusable = new HoldfastError('bad-request', t`This file cannot be used as a picture. Choose a JPEG, PNG or WebP image.`)
+  const unusable = new HoldfastError(
+    'bad-request',
+    t`This file cannot be used as a picture. Choose a JPEG, PNG or WebP image.`,
+  )
   const image = await createImageBitmap(file).catch(() => Promise.reject(unusable))
   const canvas = Object.assign(document.createElement('canvas'), { width: sidePx, height: sidePx })
   const context = canvas.getContext('2d')
@@ -21,7 +24,17 @@ export async function scalePicture(file: Blob): Promise<string> {
   context.fillStyle = '#fff'
   context.fillRect(0, 0, sidePx, sidePx)
   context.imageSmoothingQuality = 'high'
-  context.drawImage(image, (image.width - side) / 2, (image.height - side) / 2, side, side, 0, 0, sidePx, sidePx)
+  context.drawImage(
+    image,
+    (image.width - side) / 2,
+    (image.height - side) / 2,
+    side,
+    side,
+    0,
+    0,
+    sidePx,
+    sidePx,
+  )
   image.close()
   for (const quality of qualities) {
     const [, base64 = ''] = canvas.toDataURL('image/jpeg', quality).split(',')

@@ -1,0 +1,126 @@
+import { addPerson, signIn } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { addChannel, addTalker, message, openChannel, write } from './talk.ts'
+
+async function shots(page, name) {
+  // SHOT
+  for (const [w, h, colorScheme] of [
+    [1280, 720, 'light'],
+    [390, 780, 'dark'],
+  ]) {
+    await page.setViewportSize({ width: w, height: h })
+    await page.emulateMedia({ colorScheme })
+    await page.waitForTimeout(500)
+    await page.screenshot({ path: `/tmp/people-${name}-${w}.png` })
+    await expectAccessible(page)
+  } // SHOT
+  await page.setViewportSize({ width: 1280, height: 720 })
+  await page.emulateMedia({ colorScheme: 'light' })
+  await page.waitForTimeout(400) // SHOT
+} // SHOT
+
+test('a picture and a status reach others live, and an administrator removes them', async ({
+  browser,
+  node,
+  context,
+  page: owner,
+}) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Ben Osei')
+  const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  await openChannel(ana.page, node, channel)
+  await openChannel(ben.page, node, channel)
+  await write(ana.page, channel.name, 'The gate is open.')
+
+  await ana.page.getByRole('button', { name: 'Account menu for Ana Keller' }).click()
+  await ana.page.getByRole('menuitem', { name: 'Profile and status…' }).click()
+  const dialog = ana.page.getByRole('dialog', { name: 'Profile and status' })
+  const choose = (buffer: Buffer) =>
+    dialog.locator('input[type=file]').setInputFiles({ name: 'me.png', mimeType: 'image/png', buffer })
+  await choose(Buffer.from('not an image'))
+  await expect(dialog.getByText('This file cannot be used as a picture.')).toBeVisible()
+  await shots(ana.page, 'empty') // SHOT
+  await choose(await ana.page.screenshot())
+  await dialog.getByRole('button', { name: 'In a meeting' }).click()
+  await expect(dialog.getByLabel('Clear after')).toHaveValue('hour')
+  await expect(dialog.getByRole('button', { name: 'Remove picture' })).toBeVisible()
+  await expectAccessible(ana.page)
+  await shots(ana.page, 'dialog') // SHOT
+  await dialog.getByRole('button', { name: 'Save' }).click()
+
+  const seen = message(ben.page, 'The gate is open.')
+  await expect(seen.getByRole('img', { name: 'In a meeting' })).toBeVisible()
+  await expect(seen.locator('img')).toHaveJSProperty('naturalWidth', 144)
+  await ben.page.reload()
+  await ben.page.getByRole('button', { name: 'Show 3 members' }).click()
+  await expect(
+    ben.page.getByRole('list', { name: 'Members' }).getByRole('img', { name: 'In a meeting' }),
+  ).toBeVisible()
+  await expectAccessible(ben.page)
+  await shots(ben.page, 'members') // SHOT
+  await ben.page.keyboard.press('Escape')
+  await seen.getByRole('button', { name: 'Ana Keller', exact: true }).click()
+  const card = ben.page.getByRole('dialog', { name: 'Profile of Ana Keller' })
+  await expect(card).toContainText('In a meeting')
+  await expectAccessible(ben.page)
+  await shots(ben.page, 'card') // SHOT
+  await card.getByRole('button', { name: 'Message' }).click()
+  await write(ben.page, 'Ana Keller', 'Call me afterwards.')
+  const row = ben.page.getByRole('region', { name: 'Direct messages' })
+  await expect(row.getByRole('img', { name: 'In a meeting' })).toBeVisible()
+  await shots(ben.page, 'direct') // SHOT
+
+  await signIn(context, node)
+  await owner.goto(`${node.url}/people?id=${ana.id}`)
+  await owner.getByRole('button', { name: 'Remove picture…' }).waitFor()
+  await shots(owner, 'console') // SHOT
+  await owner.getByRole('button', { name: 'Remove picture…' }).click()
+  await owner.getByRole('button', { name: 'Remove', exact: true }).click()
+  await expect(row.locator('img')).toHaveCount(0)
+  expect([...ana.faults, ...ben.faults]).toEqual([])
+})
+
+test('a direct conversation takes up to 8 people', async ({ browser, node }) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const names = ['Ada', 'Bea', 'Cem', 'Dov', 'Eli', 'Fia', 'Gil', 'Hal'].map(
+    (name) => `${name} Crew${process.pid}`,
+  )
+  for (const displayName of names) await addPerson(node, { displayName })
+  const { page } = ana
+  await page.goto(`${node.url}/messages`)
+  await page.getByRole('button', { name: 'New conversation' }).click()
+  await page.getByRole('menuitem', { name: 'Send a direct message…' }).click()
+  for (const name of names) {
+    await page.getByRole('combobox', { name: 'People' }).fill(name)
+    await page.getByRole('option', { name }).click()
+  }
+  await page.getByRole('button', { name: 'Open', exact: true }).click()
+  await expect(page.getByText('at most 8 people, including you')).toBeVisible()
+  await expectAccessible(page)
+  await shots(page, 'ninth') // SHOT
+  await page.getByRole('button', { name: `Remove ${names[7]}` }).click()
+  await page.getByRole('button', { name: 'Open', exact: true }).click()
+  await write(page, '', 'Hello, crew.')
+  await expect(page.getByRole('region', { name: 'Direct messages' })).toContainText(names[6] ?? '')
+  await expect(page.getByRole('button', { name: 'Show 8 members' })).toBeVisible()
+  await shots(page, 'group') // SHOT
+  expect(ana.faults).toEqual([])
+})
+
+test('an administrator makes a channel a default channel, and undoes it', async ({
+  node,
+  context,
+  page: owner,
+}) => {
+  const channel = await addChannel(node, { kind: 'open', members: [] })
+  await signIn(context, node)
+  await owner.goto(`${node.url}/channels?id=${channel.id}`)
+  await owner.getByRole('button', { name: 'Make default…' }).click()
+  await expect(owner.getByRole('checkbox', { name: 'Also add all current people' })).not.toBeChecked()
+  await expectAccessible(owner)
+  await shots(owner, 'default') // SHOT
+  await owner.getByRole('button', { name: 'Make default', exact: true }).click()
+  await owner.getByRole('button', { name: 'Remove default…' }).click()
+  await owner.getByRole('button', { name: 'Remove default', exact: true }).click()
+  await expect(owner.getByRole('button', { name: 'Make default…' })).toBeVisible()
+})
