@@ -42,6 +42,13 @@ test('a picture and a status reach others live, and an administrator removes the
   await shots(ana.page, 'empty') // SHOT
   await choose(await ana.page.screenshot())
   await dialog.getByRole('button', { name: 'In a meeting' }).click()
+  const emoji = dialog.getByRole('button', { name: 'Status emoji' })
+  await emoji.click()
+  await ana.page.keyboard.press('Escape')
+  await emoji.click()
+  await dialog.getByRole('gridcell').first().waitFor(); await ana.page.screenshot({ path: '/tmp/people-emoji.png' }) // SHOT
+  await dialog.getByRole('gridcell', { name: 'Grinning face', exact: true }).click()
+  await expect(emoji).toHaveText('😀')
   await expect(dialog.getByLabel('Clear after')).toHaveValue('hour')
   await expect(dialog.getByRole('button', { name: 'Remove picture' })).toBeVisible()
   await expectAccessible(ana.page)

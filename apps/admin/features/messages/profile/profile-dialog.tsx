@@ -1,11 +1,10 @@
 'use client'
 import { limits } from '@holdfast/api/contract/limits'
-import { commonEmoji } from '@holdfast/api/contract/reactions'
 import { t } from '@lingui/core/macro'
 import { Button, FormGroup, FormSelect, FormSelectOption, TextInput } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useMutation } from '@tanstack/react-query'
-import { useId, useRef, useState } from 'react'
+import { type KeyboardEvent, useId, useRef, useState } from 'react'
 import { ActionDialog } from '../../../components/action-dialog.tsx'
 import { FailureAlert } from '../../../components/failure-alert.tsx'
 import { api } from '../../../lib/api.ts'
@@ -13,6 +12,7 @@ import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useSession } from '../../session/use-session.ts'
 import { Disc } from '../author.tsx'
+import { EmojiPicker } from '../emoji/emoji-picker.tsx'
 import { IconButton } from '../ui/icon-button.tsx'
 import { Popup } from '../ui/popup.tsx'
 import css from './profile.module.css'
@@ -122,6 +122,10 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
   )
 }
 
+function keepForm(event: KeyboardEvent) {
+  if (event.key === 'Enter' && event.target instanceof HTMLInputElement) event.preventDefault()
+}
+
 function StatusFields({
   status,
   onChange,
@@ -143,18 +147,14 @@ function StatusFields({
             )}
           >
             {(close) => (
-              <div className={css.emojiGrid}>
-                {Object.values(commonEmoji).map((emoji) => (
-                  <IconButton
-                    key={emoji}
-                    label={emoji}
-                    icon={emoji}
-                    onClick={() => {
-                      onChange({ ...status, emoji })
-                      close()
-                    }}
-                  />
-                ))}
+              // biome-ignore lint/a11y/noStaticElementInteractions: keeps the picker's controls from submitting the form
+              <div onClick={(event) => event.preventDefault()} onKeyDown={keepForm}>
+                <EmojiPicker
+                  onPick={(emoji) => {
+                    onChange({ ...status, emoji })
+                    close()
+                  }}
+                />
               </div>
             )}
           </Popup>
