@@ -46,7 +46,8 @@ test('a picture and a status reach others live, and an administrator removes the
   await emoji.click()
   await ana.page.keyboard.press('Escape')
   await emoji.click()
-  await dialog.getByRole('gridcell').first().waitFor(); await ana.page.screenshot({ path: '/tmp/people-emoji.png' }) // SHOT
+  await dialog.getByRole('gridcell').first().waitFor()
+  await ana.page.screenshot({ path: '/tmp/people-emoji.png' }) // SHOT
   await dialog.getByRole('gridcell', { name: 'Grinning face', exact: true }).click()
   await expect(emoji).toHaveText('😀')
   await expect(dialog.getByLabel('Clear after')).toHaveValue('hour')

@@ -43,7 +43,6 @@ export function Disc({ author, url, small = false, large = false }: DiscProps & 
       {url === null || url === failedUrl ? (
         initials(author.displayName)
       ) : (
-        // biome-ignore lint/performance/noImgElement: the static export has no image optimizer
         <img src={url} alt="" loading="lazy" onError={() => setFailedUrl(url)} />
       )}
     </span>
