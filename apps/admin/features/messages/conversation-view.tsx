@@ -15,6 +15,7 @@ import { LostBanner } from './lost-banner.tsx'
 import css from './messages.module.css'
 import { unreadLineOf } from './preferences/preferences.ts'
 import { useUnreadMark } from './preferences/use-preferences.ts'
+import { StatusMark } from './profile/status-mark.tsx'
 import { noSends } from './sends.ts'
 import { type TimelineHandlers, TimelineView } from './timeline-view.tsx'
 import { ChannelTools } from './tools.tsx'
@@ -167,8 +168,9 @@ export function ConversationView(props: ConversationViewProps) {
               {isSuspended
                 ? t`This person cannot sign in to read your messages.`
                 : channel.topic ||
-                  (channel.kind === 'direct' ? stateWords[presence] : kindTexts[channel.kind].text)}
+                  (channel.peer && !channel.peers ? stateWords[presence] : kindTexts[channel.kind].text)}
             </bdi>
+            <StatusMark person={channel.peer?.id} hasText />
           </div>
         </div>
         <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />

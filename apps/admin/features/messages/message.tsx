@@ -7,10 +7,11 @@ import { Trans } from '@lingui/react/macro'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { memo, useContext } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
-import { type Author, AuthorDisc } from './author.tsx'
+import type { Author } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
 import { SavedMark } from './preferences/saved-mark.tsx'
+import { AuthorName, AuthorPicture } from './profile/author-name.tsx'
 import { QueuedMarks, useRevised } from './queued.tsx'
 import { ReplyQuote } from './quote.tsx'
 import { ReactionBar } from './reactions.tsx'
@@ -119,7 +120,7 @@ export const Message = memo(function Message(stored: MessageProps) {
     >
       <div className={css.gutter}>
         {opensGroup ? (
-          <AuthorDisc author={author} />
+          <AuthorPicture author={author} />
         ) : (
           <time className={css.sideTime} title={fullTime(entry.at)}>
             {clockTime(entry.at)}
@@ -129,9 +130,7 @@ export const Message = memo(function Message(stored: MessageProps) {
       <div className={css.content}>
         {opensGroup && (
           <header className={css.heading}>
-            <strong dir="auto" title={author.name}>
-              {author.displayName}
-            </strong>
+            <AuthorName author={author} tabIndex={active ? 0 : -1} />
             {mine && <span className={css.subtle}>{t`you`}</span>}
             <time dateTime={new Date(entry.at).toISOString()} title={fullTime(entry.at)}>
               {clockTime(entry.at)}

@@ -61,7 +61,7 @@ export function ChannelTools({ channel, detail, onJump, onLeft }: ChannelToolsPr
   return (
     <>
       <PinsButton channel={channel} onJump={onJump} />
-      {detail && channel.kind !== 'direct' && <MembersButton detail={detail} />}
+      {detail && (channel.kind !== 'direct' || channel.peers) && <MembersButton detail={detail} />}
       <Menu
         label={t`Channel menu`}
         trigger={(button) => <IconButton label={t`Channel menu`} icon={<EllipsisVIcon />} {...button} />}
