@@ -2,23 +2,6 @@ import { addPerson, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, message, openChannel, write } from './talk.ts'
 
-async function shots(page, name) {
-  // SHOT
-  for (const [w, h, colorScheme] of [
-    [1280, 720, 'light'],
-    [390, 780, 'dark'],
-  ]) {
-    await page.setViewportSize({ width: w, height: h })
-    await page.emulateMedia({ colorScheme })
-    await page.waitForTimeout(500)
-    await page.screenshot({ path: `/tmp/people-${name}-${w}.png` })
-    await expectAccessible(page)
-  } // SHOT
-  await page.setViewportSize({ width: 1280, height: 720 })
-  await page.emulateMedia({ colorScheme: 'light' })
-  await page.waitForTimeout(400) // SHOT
-} // SHOT
-
 test('a picture and a status reach others live, and an administrator removes them', async ({
   browser,
   node,
@@ -39,21 +22,17 @@ test('a picture and a status reach others live, and an administrator removes the
     dialog.locator('input[type=file]').setInputFiles({ name: 'me.png', mimeType: 'image/png', buffer })
   await choose(Buffer.from('not an image'))
   await expect(dialog.getByText('This file cannot be used as a picture.')).toBeVisible()
-  await shots(ana.page, 'empty') // SHOT
   await choose(await ana.page.screenshot())
   await dialog.getByRole('button', { name: 'In a meeting' }).click()
   const emoji = dialog.getByRole('button', { name: 'Status emoji' })
   await emoji.click()
   await ana.page.keyboard.press('Escape')
   await emoji.click()
-  await dialog.getByRole('gridcell').first().waitFor()
-  await ana.page.screenshot({ path: '/tmp/people-emoji.png' }) // SHOT
   await dialog.getByRole('gridcell', { name: 'Grinning face', exact: true }).click()
   await expect(emoji).toHaveText('😀')
   await expect(dialog.getByLabel('Clear after')).toHaveValue('hour')
   await expect(dialog.getByRole('button', { name: 'Remove picture' })).toBeVisible()
   await expectAccessible(ana.page)
-  await shots(ana.page, 'dialog') // SHOT
   await dialog.getByRole('button', { name: 'Save' }).click()
 
   const seen = message(ben.page, 'The gate is open.')
@@ -65,23 +44,18 @@ test('a picture and a status reach others live, and an administrator removes the
     ben.page.getByRole('list', { name: 'Members' }).getByRole('img', { name: 'In a meeting' }),
   ).toBeVisible()
   await expectAccessible(ben.page)
-  await shots(ben.page, 'members') // SHOT
   await ben.page.keyboard.press('Escape')
   await seen.getByRole('button', { name: 'Ana Keller', exact: true }).click()
   const card = ben.page.getByRole('dialog', { name: 'Profile of Ana Keller' })
   await expect(card).toContainText('In a meeting')
   await expectAccessible(ben.page)
-  await shots(ben.page, 'card') // SHOT
   await card.getByRole('button', { name: 'Message' }).click()
   await write(ben.page, 'Ana Keller', 'Call me afterwards.')
   const row = ben.page.getByRole('region', { name: 'Direct messages' })
   await expect(row.getByRole('img', { name: 'In a meeting' })).toBeVisible()
-  await shots(ben.page, 'direct') // SHOT
 
   await signIn(context, node)
   await owner.goto(`${node.url}/people?id=${ana.id}`)
-  await owner.getByRole('button', { name: 'Remove picture…' }).waitFor()
-  await shots(owner, 'console') // SHOT
   await owner.getByRole('button', { name: 'Remove picture…' }).click()
   await owner.getByRole('button', { name: 'Remove', exact: true }).click()
   await expect(row.locator('img')).toHaveCount(0)
@@ -105,13 +79,11 @@ test('a direct conversation takes up to 8 people', async ({ browser, node }) => 
   await page.getByRole('button', { name: 'Open', exact: true }).click()
   await expect(page.getByText('at most 8 people, including you')).toBeVisible()
   await expectAccessible(page)
-  await shots(page, 'ninth') // SHOT
   await page.getByRole('button', { name: `Remove ${names[7]}` }).click()
   await page.getByRole('button', { name: 'Open', exact: true }).click()
   await write(page, '', 'Hello, crew.')
   await expect(page.getByRole('region', { name: 'Direct messages' })).toContainText(names[6] ?? '')
   await expect(page.getByRole('button', { name: 'Show 8 members' })).toBeVisible()
-  await shots(page, 'group') // SHOT
   expect(ana.faults).toEqual([])
 })
 
@@ -126,7 +98,6 @@ test('an administrator makes a channel a default channel, and undoes it', async 
   await owner.getByRole('button', { name: 'Make default…' }).click()
   await expect(owner.getByRole('checkbox', { name: 'Also add all current people' })).not.toBeChecked()
   await expectAccessible(owner)
-  await shots(owner, 'default') // SHOT
   await owner.getByRole('button', { name: 'Make default', exact: true }).click()
   await owner.getByRole('button', { name: 'Remove default…' }).click()
   await owner.getByRole('button', { name: 'Remove default', exact: true }).click()
