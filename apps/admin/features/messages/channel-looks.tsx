@@ -6,6 +6,7 @@ import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-ic
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
 import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
+import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import type { ComponentType } from 'react'
 import css from './messages.module.css'
 
