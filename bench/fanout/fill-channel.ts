@@ -3,21 +3,25 @@ import { acquireLock, openDatabase } from '@holdfast/db'
 import { newId } from '../../apps/node/src/platform/random.ts'
 import { commandTypes, encodeBatch } from '../../apps/node/src/state/commands.ts'
 import { StateMachine } from '../../apps/node/src/state/machine.ts'
+import { operationText } from '../../apps/node/src/state/operations/codec.ts'
 import { newSessionToken } from '../../apps/node/src/trust/tokens.ts'
 import type { Member } from '../driver/plan.ts'
 
 const batchPeople = 100
+const batchMessages = 1000
 const dayMs = 86_400_000
 const roomAddress = 'everybody'
 
 /**
  * Puts people with an open session each into one channel of a stopped node. The commands go straight into the node's own state machine:
  * thousands of passwords would take minutes.
+ * @param messages short messages that the people have written in turn
  */
 export function fillChannel(
   dataDirectory: string,
   count: number,
-): { members: Member[]; roomAddress: string } {
+  messages = 0,
+): { members: Member[]; roomAddress: string; channelId: string } {
   using _lock = acquireLock(dataDirectory)
   const database = openDatabase(join(dataDirectory, 'cluster.db'), { role: 'writer', synchronous: 'NORMAL' })
   try {
@@ -54,8 +58,28 @@ export function fillChannel(
     const channel = { id: newId('c'), kind: 'group', name: roomAddress, topic: '', directKey: null }
     const ids = people.map(({ id }) => id)
     apply([['channel.create', { ...channel, retentionDays: null, groups: [], members: ids }]])
+    const channelNo = machine.directory.channels.get(channel.id)?.no ?? 0
+    const messageText = (n: number) => {
+      const personNo = machine.directory.people.get(ids[n % count] ?? '')?.no ?? 0
+      const body = `Pump ${n} is running at the expected pressure.`
+      return operationText({
+        name: 'send',
+        channelNo,
+        personNo,
+        clientId: `m${n}`,
+        target: null,
+        body,
+        priority: 0,
+      })
+    }
+    for (let from = 0; from < messages; from += batchMessages) {
+      const texts = Array.from({ length: Math.min(batchMessages, messages - from) }, (_, i) =>
+        messageText(from + i),
+      )
+      machine.apply(encodeBatch('bench', machine.index + 1, Date.now(), texts))
+    }
     database.pragma('wal_checkpoint(TRUNCATE)')
-    return { members, roomAddress }
+    return { members, roomAddress, channelId: channel.id }
   } finally {
     database.close()
   }
