@@ -1,0 +1,241 @@
+/** The chat without a connection: a real browser profile that is closed and reopened, and a node that is stopped. */
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type BrowserContext, chromium, type Page } from '@playwright/test'
+import { addPerson, asOwner, signIn } from './calls.ts'
+import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { startNode, type TestNode } from './node.ts'
+import { addChannel, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
+
+/** Everything in the message store, as text. */
+const stored = (page: Page) =>
+  page.evaluate(async () => {
+    const result = <T>(request: IDBRequest<T>) =>
+      new Promise<T>((resolve) => request.addEventListener('success', () => resolve(request.result)))
+    const database = await result(indexedDB.open('holdfast-messages'))
+    const rows = await result(database.transaction('rows').objectStore('rows').getAll())
+    database.close()
+    return JSON.stringify(rows)
+  })
+
+/** The builds whose chat page is cached. */
+const cachedBuilds = (page: Page) =>
+  page.evaluate(async () => {
+    const builds: string[] = []
+    for (const cacheName of await caches.keys())
+      if (await caches.match('/messages', { cacheName, ignoreVary: true }))
+        builds.push(cacheName.replace('holdfast-ui-', ''))
+    return builds
+  })
+
+const buildOf = (page: Page) => page.locator('meta[name="holdfast-build"]').getAttribute('content')
+const box = (page: Page, { name }: { name: string }) => page.getByRole('textbox', { name: `Message ${name}` })
+
+async function queue(page: Page, channel: { name: string }, text: string): Promise<void> {
+  await box(page, channel).fill(text)
+  await box(page, channel).press('Enter')
+  await expect(page.getByText(text, { exact: true })).toBeVisible()
+}
+
+/** Turns a copy of the UI into another build. */
+async function rename(folder: string, from: string, to: string): Promise<void> {
+  for (const name of await readdir(folder, { recursive: true })) {
+    if (!/(\.html|\.txt|^sw\.js)$/.test(name)) continue
+    const path = join(folder, name)
+    await writeFile(path, (await readFile(path, 'utf8')).replaceAll(from, to))
+  }
+}
+
+async function setPolicy(node: TestNode, version: number, browserStorage: boolean): Promise<void> {
+  await asOwner(node, (call) => call('settings.update', { version, browserStorage }))
+}
+
+test('the chat opens offline, sends its outbox once and in order, and follows the node’s build', async ({
+  launchOptions,
+}) => {
+  const folder = await mkdtemp(join(tmpdir(), 'holdfast-offline-'))
+  await using cleanup = new AsyncDisposableStack()
+  cleanup.defer(() => rm(folder, { recursive: true, force: true }))
+  const ui = join(folder, 'ui')
+  const filter = (path: string) => !/\.(br|gz)$|\/out\/manual/.test(path)
+  await cp(join(import.meta.dirname, '../out'), ui, { recursive: true, filter })
+  const node = cleanup.use(await startNode({ env: { HOLDFAST_UI_DIR: ui } }))
+  const faults: string[][] = []
+  const launch = async (): Promise<BrowserContext> => {
+    const context = await chromium.launchPersistentContext(join(folder, 'profile'), {
+      ...launchOptions,
+      // Stands for an installed CA: `ignoreHTTPSErrors` does not cover service workers.
+      args: [...(launchOptions.args ?? []), '--ignore-certificate-errors'],
+      serviceWorkers: 'allow',
+    })
+    faults.push(await watch(context))
+    return cleanup.use(context)
+  }
+  const ana = await addPerson(node, { displayName: 'Ana Keller' })
+  const ben = await addPerson(node, { displayName: 'Ben Osei' })
+  const pumps = await addChannel(node, { members: [ana.id, ben.id] })
+  const gate = await addChannel(node, { members: [ana.id, ben.id] })
+  await sendAll(node, { person: ben, channel: gate.id, texts: ['The gate is open.'] })
+
+  let context = await launch()
+  await signIn(context, node, ana)
+  let page = await context.newPage()
+  await openChannel(page, node, pumps)
+  await write(page, pumps.name, 'Pump 3 is down.')
+  const build = (await buildOf(page)) ?? ''
+  await expect.poll(() => cachedBuilds(page)).toEqual([build])
+  await expect.poll(() => stored(page)).toMatch(/Pump 3 is down.*Ben Osei/)
+  const devtools = await context.newCDPSession(page)
+  expect((await devtools.send('Page.getAppManifest')).errors).toEqual([])
+  // A headless browser shows no notification to click on.
+  await context.serviceWorkers()[0]?.evaluate((url) => {
+    const notification = { data: { url }, close: () => {} }
+    const waitUntil = (work: Promise<void>) => work.catch(() => {})
+    dispatchEvent(Object.assign(new Event('notificationclick'), { notification, waitUntil }))
+  }, `/messages?id=${gate.id}`)
+  await expect(box(page, gate)).toBeVisible()
+  await context.close()
+  await node.stop()
+
+  await test.step('two tabs write without a connection', async () => {
+    context = await launch()
+    page = await context.newPage()
+    await page.goto(node.url)
+    await page.getByRole('button', { name: gate.name }).click()
+    await expect(message(page, 'The gate is open.')).toContainText('Ben Osei')
+    await expect(page.getByText(/You are offline/)).toBeVisible()
+    await openChannel(page, node, pumps)
+    const second = await context.newPage()
+    await openChannel(second, node, pumps)
+    await queue(page, pumps, 'First')
+    await queue(second, pumps, 'Second')
+    await queue(page, pumps, 'Third')
+    await expect(second.getByText('Third', { exact: true })).toBeVisible()
+    await box(page, pumps).fill('Half a sentence')
+    await expect.poll(() => stored(page)).toContain('Half a sentence')
+    await expectAccessible(page)
+    await context.close()
+  })
+
+  await test.step('after a restart of the browser, an updated node receives each message once', async () => {
+    context = await launch()
+    page = await context.newPage()
+    await openChannel(page, node, pumps)
+    await expect(box(page, pumps)).toHaveValue('Half a sentence')
+    const second = await context.newPage()
+    await openChannel(second, node, pumps)
+    await rename(ui, build, 'another-build')
+    await node.start()
+    for (const tab of [page, second])
+      await expect(tab.locator('article')).toHaveText([/Pump 3/, /First/, /Second/, /Third/])
+    await second.close()
+    await expect(page.getByText('Holdfast was updated')).toBeVisible()
+    await expect.poll(() => cachedBuilds(page)).toEqual(['another-build'])
+  })
+
+  await test.step('a rollback replaces the cached UI too', async () => {
+    await node.stop()
+    await page.reload()
+    expect(await buildOf(page)).toBe('another-build')
+    await page.goto('about:blank')
+    await rename(ui, 'another-build', build)
+    await node.start()
+    await openChannel(page, node, pumps)
+    expect(await buildOf(page)).toBe(build)
+    await expect.poll(() => cachedBuilds(page)).toEqual([build])
+  })
+
+  await test.step('a sign-out without a connection deletes the messages and ends the session later', async () => {
+    await node.stop()
+    await queue(page, pumps, 'Never sent')
+    await page.getByRole('button', { name: /^Account menu for/ }).click()
+    await page.getByRole('menuitem', { name: 'Sign out' }).click()
+    const dialog = page.getByRole('dialog', { name: /Sign out and delete unsent messages/ })
+    await expect(dialog).toContainText('1 message has not been sent.')
+    await dialog.getByRole('button', { name: 'Sign out' }).click()
+    await expect(page).toHaveURL(/\/login/)
+    await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
+    expect(await stored(page)).toBe('[]')
+    await node.start()
+    await expect.poll(async () => (await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
+  })
+  expect(faults.flat()).toEqual([])
+})
+
+test('the stored copy follows deletions, membership, policy, expiry and revocation', async ({
+  page,
+  context,
+}) => {
+  await using node = await startNode()
+  const ana = await addPerson(node)
+  const pumps = await addChannel(node, { members: [ana.id] })
+  const gate = await addChannel(node, { members: [ana.id] })
+  await sendAll(node, { person: ana, channel: gate.id, texts: ['The gate is open.'] })
+  await signIn(context, node, ana)
+  await openChannel(page, node, pumps)
+  await write(page, pumps.name, 'Pump 3 is down.')
+  await write(page, pumps.name, 'The code is 4711.')
+  await expect.poll(() => stored(page)).toContain('The code is 4711.')
+  expect(await stored(page)).toContain('The gate is open.')
+
+  await chooseAction(message(page, 'The code is 4711.'), 'Delete')
+  await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+  await asOwner(node, (call) => call('channels.removeMembers', { id: gate.id, members: [ana.id] }))
+  await expect.poll(() => stored(page)).not.toMatch(/The code is|The gate is open/)
+
+  await test.step('policy', async () => {
+    await box(page, pumps).fill('Half a sentence')
+    await setPolicy(node, 1, false)
+    await page.reload()
+    await expect(box(page, pumps)).toHaveValue('Half a sentence')
+    await box(page, pumps).fill('Kept in the tab')
+    await expect.poll(() => stored(page)).toBe('[]')
+    await setPolicy(node, 2, true)
+    await page.reload()
+    await expect.poll(() => stored(page)).toContain('Pump 3 is down.')
+  })
+
+  await test.step('an expired session keeps only its unsent messages', async () => {
+    await node.stop()
+    await queue(page, pumps, 'Written before the expiry')
+    await expect.poll(() => stored(page)).toContain('Written before the expiry')
+    await page.evaluate(() => {
+      const session = JSON.parse(localStorage.getItem('holdfast-stored-session') ?? '')
+      localStorage.setItem('holdfast-stored-session', JSON.stringify({ ...session, until: Date.now() }))
+    })
+    await page.close()
+    await context.clearCookies()
+    await node.start()
+    page = await context.newPage()
+    await page.goto(`${node.url}/messages?id=${pumps.id}`)
+    await page.getByLabel('Login name').fill(ana.name)
+    await expect.poll(() => stored(page)).not.toContain('Pump 3 is down.')
+    await page.getByLabel('Password', { exact: true }).fill(ana.password)
+    await page.keyboard.press('Enter')
+    await expect(message(page, 'Written before the expiry')).toHaveCount(1)
+  })
+
+  await test.step('a full store is reported and loses nothing', async () => {
+    await page.evaluate(() => {
+      IDBObjectStore.prototype.put = () => {
+        throw new DOMException('The quota is exceeded.', 'QuotaExceededError')
+      }
+    })
+    await write(page, pumps.name, 'Sent with a full store')
+    await expect(page.getByText('This browser’s storage is full or unavailable')).toBeVisible()
+    await page.reload()
+    await expect.poll(() => stored(page)).toContain('Sent with a full store')
+  })
+
+  await test.step('another person’s sign-in, and revocation', async () => {
+    const ben = await addPerson(node, { displayName: 'Ben Osei' })
+    await signIn(context, node, ben)
+    await page.reload()
+    await expect.poll(() => stored(page)).toContain(`"me":{"id":"${ben.id}"`)
+    expect(await stored(page)).not.toContain('Pump 3 is down.')
+    await asOwner(node, (call) => call('people.endSessions', { id: ben.id }))
+    await expect(page.getByText('Your session has ended')).toBeVisible()
+    await expect.poll(() => stored(page)).toBe('[]')
+  })
+})
