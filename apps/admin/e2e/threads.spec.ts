@@ -51,7 +51,6 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await page.reload()
     await expect(panel(page).locator('article')).toHaveCount(4)
     await expectAccessible(page)
-    //SHOT thread
     await panel(page).getByRole('button', { name: 'Close panel' }).click()
   })
 
@@ -77,14 +76,12 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await expect(notes).toHaveCount(1)
     await microphone.press('Enter')
     await recorded()
-    //SHOT recording
     await page.keyboard.press('Enter')
     await bar.getByRole('button', { name: 'Play voice note' }).click()
     await expect
       .poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length))
       .toBe(1)
     await expectAccessible(page)
-    //SHOT recorded
     await bar.getByRole('button', { name: 'Send' }).click()
     await expect(notes).toHaveCount(2)
     await notes.first().click()
@@ -123,12 +120,10 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     await dialog.getByRole('radio', { name: 'Cy Nakamura' }).check()
     await dialog.getByRole('textbox', { name: 'Comment' }).fill('Can you look?')
     await expectAccessible(ben.page)
-    //SHOT forward ben.page
     await dialog.getByRole('button', { name: 'Forward' }).click()
     await cy.page.getByRole('button', { name: /Ben Osei/ }).click()
     const forwarded = inChannel(cy.page, 'Can you look?')
     await expect(forwarded.getByRole('blockquote')).toHaveText(/^Forwarded from Ana Keller.*Pump 3 is hot$/)
-    //SHOT forwarded cy.page
     await forwarded.getByRole('button', { name: /^log.txt/ }).click()
     await expect(cy.page.getByText('91 °C')).toBeVisible()
     await expect(cy.page.locator('body')).not.toContainText(channel.name)
@@ -168,5 +163,4 @@ test('a thread pages, and takes queued replies and voice notes during an outage'
   await expect(panel(page).locator('[data-queued]')).toHaveCount(2)
   await expect(panel(page).getByRole('button', { name: 'Play voice note' })).toBeVisible()
   await expect(inChannel(page, 'Count the crates')).toContainText('54 replies')
-  //SHOT outage
 })
