@@ -78,21 +78,26 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
   await chooseAccountItem(page, 'My account')
   await expect(page).toHaveTitle('Settings · Holdfast')
   await sigrid.page.goto(`${node.url}/messages?person=${ingrid.id}`)
+  // The test's browser always has the focus, so the page is told otherwise.
+  const setFocus = (hasFocus: boolean) =>
+    page.evaluate((has) => {
+      Object.assign(document, { hasFocus: () => has })
+      window.dispatchEvent(new Event(has ? 'focus' : 'blur'))
+    }, hasFocus)
+  await setFocus(false)
   await write(sigrid.page, 'Ingrid Holm', 'Call me now.')
   await expect(page).toHaveTitle('(1) Settings · Holdfast')
   await expect(page.getByRole('link', { name: /Messages\s*1 unread message/ })).toBeVisible()
-  await expect(page.getByText('From Sigrid Berg')).toBeVisible()
-
-  // Somebody who looks at another program: the browser of the tests says otherwise.
-  await page.evaluate(() => void Object.assign(document, { hasFocus: () => false }))
-  await write(sigrid.page, 'Ingrid Holm', 'Where are you?')
-  await expect(page).toHaveTitle('(2) Settings · Holdfast')
   await expect
     .poll(() => page.evaluate(() => (window as unknown as { shown: string[] }).shown))
     .toEqual(['New message: From Sigrid Berg'])
 
+  await setFocus(true)
+  await write(sigrid.page, 'Ingrid Holm', 'Where are you?')
+  await expect(page).toHaveTitle('(2) Settings · Holdfast')
+  await expect(page.getByText('From Sigrid Berg')).toBeVisible()
+
   await page.setViewportSize({ width: 400, height: 800 })
-  await page.evaluate(() => void Object.assign(document, { hasFocus: () => true }))
   await page.getByRole('link', { name: '2 unread messages' }).click()
   await page.getByRole('button', { name: /Sigrid Berg/ }).click()
   await expect(message(page, 'Where are you?')).toBeVisible()

@@ -84,6 +84,7 @@ function Chat() {
   const channel = useLive((state) => (id === null ? undefined : state.channels.get(id)))
   /** Opened by the keyboard, which then writes there. */
   const [entered, setEntered] = useState<string | null>(null)
+  const conversation = useRef<HTMLElement>(null)
   useDirectFromAddress(person)
   useOnlyChannel()
   useMessageLinks()
@@ -96,6 +97,8 @@ function Chat() {
   const enter = (next: string) => {
     setEntered(next)
     open(next)
+    // An open conversation is not mounted again, so its autofocus does not apply.
+    if (next === id) conversation.current?.querySelector('textarea')?.focus()
   }
 
   return (
@@ -106,7 +109,11 @@ function Chat() {
           <Trans>Messages</Trans>
         </h1>
         <Sidebar className={css.sidebar} selectedId={id} onOpen={open} onEnter={enter} />
-        <section className={css.conversation} aria-label={channel ? channelTitle(channel) : t`Conversation`}>
+        <section
+          ref={conversation}
+          className={css.conversation}
+          aria-label={channel ? channelTitle(channel) : t`Conversation`}
+        >
           {channel !== undefined ? (
             <ConversationView
               key={channel.id}
