@@ -49,10 +49,11 @@ export async function announceMessage(notification: SystemNotification): Promise
   const hasSound = isOn('sound')
   // A tab whose sound is blocked waits here, so a tab that can play it claims first.
   const chimes = hasSound && hasOwnSound() && (await enableSound())
-  if (!(await claim(`notification ${notification.tag}`, claimMs))) return
+  const shows = isOn('notifications') && !(await isAnyTabFocused())
+  // Separate claims, so that a chime just before the user left the window does not suppress the next notification.
+  if (!(await claim(`${shows ? 'notification' : 'chime'} ${notification.tag}`, claimMs))) return
   if (chimes) playChime()
-  if (isOn('notifications') && !(await isAnyTabFocused()))
-    await showNotification(notification, chimes || !hasSound)
+  if (shows) await showNotification(notification, chimes || !hasSound)
 }
 
 /** An urgent message has its own alarm, and ignores the sound setting. */
