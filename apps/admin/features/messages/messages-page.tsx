@@ -33,7 +33,13 @@ export function MessagesPage() {
     messaging?.watchPresence(true)
     return () => messaging?.watchPresence(false)
   }, [messaging])
-  return messaging === null ? <Loading label={t`Connecting`} /> : <Chat />
+  return (
+    <>
+      {messaging === null ? <Loading label={t`Connecting`} /> : <Chat />}
+      {/* Outside the chat, which is mounted again when enrolling this browser replaces the connection. */}
+      <DialogHost />
+    </>
+  )
 }
 
 /** Where the address points: a channel, and a message in it. */
@@ -132,7 +138,6 @@ function Chat() {
           )}
         </section>
         {isPanel(panel) && <Panel name={panel} channel={channel} />}
-        <DialogHost />
         <NewsAnnouncer openChannel={id} />
       </div>
     </>

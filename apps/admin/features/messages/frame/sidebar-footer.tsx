@@ -14,6 +14,7 @@ import { OnDemand } from '../../../components/on-demand.tsx'
 import { paths } from '../../../lib/paths.ts'
 import { currentTheme, setTheme, subscribeTheme, themes } from '../../../lib/theme.ts'
 import { useInbox } from '../../notices/use-inbox.ts'
+import { useNodeName } from '../../session/use-node-name.ts'
 import { useAllowed, useSession } from '../../session/use-session.ts'
 import { useSignOut } from '../../session/use-sign-out.ts'
 import { AccountMenuItems } from '../account-menu.tsx'
@@ -56,6 +57,7 @@ export function SidebarFooter() {
 function AccountMenu() {
   const router = useRouter()
   const signOut = useSignOut()
+  const nodeName = useNodeName()
   const { personId, name: login, displayName: name, role } = useSession()
   const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
   const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dark theme` }
@@ -70,7 +72,7 @@ function AccountMenu() {
         </button>
       )}
     >
-      <MenuGroup label={`${login} · ${roleTitles[role]}`}>
+      <MenuGroup label={[login, roleTitles[role], nodeName].filter(Boolean).join(' · ')}>
         <AccountMenuItems />
         <MenuItem icon={<CogIcon />} onSelect={() => router.push(paths.settings('account'))}>
           {t`My account`}
