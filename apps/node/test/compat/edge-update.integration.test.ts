@@ -25,6 +25,8 @@ test.each([
       kind: 'group',
       members: [name],
     })
+    // The previous release knows neither groups at an edge node, nor a message's format and mentions.
+    await atCore.api.groups.create.mutate({ name: 'crew', members: [name] })
     await using site = await startEdge(core, runBy(previous()))
     const nodes = { core, edge: site.node }
     const atEdge = await site.node.signIn(name)
@@ -38,7 +40,7 @@ test.each([
     const sendAtEdge = async (body: string) => {
       const client = await site.node.connect(atEdge)
       const id = nextId()
-      client.send({ t: 'send', channel, id, body })
+      client.send({ t: 'send', channel, id, body, format: 'markdown' })
       await eventually('the edge node stores the message', async () =>
         [...client.all('pending'), ...client.all('ack')].some((frame) => frame.id === id),
       )
@@ -54,7 +56,7 @@ test.each([
       expect(await bodiesAt(core, atCore, channel)).toEqual(expected)
     }
     const exchangeMessages = async (when: string) => {
-      await sendAtCore(`core, ${when}`)
+      await sendAtCore(`@crew core, ${when}`)
       await sendAtEdge(`edge, ${when}`)
       await expectReplicated()
     }

@@ -1,16 +1,25 @@
+import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../../test/command.ts'
 import { startEdge } from '../../../test/edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+import { repoRoot } from '../../../test/source-files.ts'
+
+function tempFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-mentions-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
 
 /** A terminal that is signed in at a node. A command that exits with an error rejects. */
 async function terminal(node: TestNode, user: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-mentions-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const folder = tempFolder()
   const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
   writeFileSync(password, testPassword, { mode: 0o600 })
   writeFileSync(ca, node.ca)
@@ -84,4 +93,40 @@ test('mentions reach members only, at the core and at an edge node during an out
   const merged = ['7 @night _pump_3_a_', '3 @night', '2 **now** @bo']
   for (const person of [bo, boAtSite])
     await eventually('the queue is delivered', async () => String(await inboxOf(person)) === String(merged))
+})
+
+test('programs send Markdown and read their mentions with both SDKs', async () => {
+  await using node = await startNode()
+  const anna = await node.newPerson({ name: 'anna' })
+  const channel = await node.newChannel([anna])
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: 'bot',
+    channels: [channel],
+    can: ['read', 'post'],
+  })
+  await anna.api.messages.post.mutate({ channel, text: '@bot *status*', format: 'markdown' })
+  const bot = await connect({ url: node.url, ca: node.ca, token })
+  onTestFinished(() => bot.close())
+  expect(await bot.mentions()).toMatchObject([
+    { text: '@bot *status*', format: 'markdown', mentionsMe: true },
+  ])
+  await bot.send(channel, '@anna *fine*', { format: 'markdown' })
+  await bot.close()
+
+  const program = `import holdfast, os
+client = holdfast.Client("${node.url}", token=os.environ["TOKEN"], ca=os.environ["CA"], begin="oldest")
+first = next(each for each in client.messages() if each.text.startswith("@bot"))
+print(first.mentions_me, [each.format for each in client.mentions()])
+client.mentions()[0].reply("@anna *too*", format="markdown")`
+  const env = {
+    TOKEN: token,
+    CA: join(tempFolder(), 'ca.pem'),
+    PYTHONPATH: join(repoRoot, 'packages/api/src/sdk'),
+  }
+  writeFileSync(env.CA, node.ca)
+  const { stdout } = await promisify(execFile)('/usr/bin/python3', ['-B', '-c', program], { env })
+  expect(stdout).toBe("True ['markdown']\n")
+  expect((await anna.api.messages.mentions.query({})).mentions).toMatchObject(
+    ['@anna *too*', '@anna *fine*'].map((body) => ({ body, data: { format: 'markdown' } })),
+  )
 })
