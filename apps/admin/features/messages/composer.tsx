@@ -1,6 +1,7 @@
 'use client'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { limits } from '@holdfast/api/contract/limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
@@ -19,7 +20,7 @@ import { WritingAids } from './writing/writing-aids.tsx'
 
 export type ComposerMode =
   | { kind: 'new' }
-  | { kind: 'reply'; message: MessageRef; author: string; text: string }
+  | { kind: 'reply'; message: MessageRef; author: string; text: string; data: MessageData | undefined }
   | { kind: 'edit'; message: MessageRef; text: string }
 
 interface ComposerProps {
@@ -95,7 +96,7 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
   if (mode.kind === 'new') return null
   const quoted =
     mode.kind === 'reply'
-      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text }
+      ? { author: t`Reply to ${{ author: mode.author }}`, text: mode.text, data: mode.data }
       : { author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>

@@ -69,6 +69,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           message: refOf(entry),
           author: authorOf(entry.from).displayName,
           text: entry.body,
+          data: entry.data,
         }),
       edit: (entry: AnyMessage) => {
         setMode({ kind: 'edit', message: refOf(entry), text: entry.body })

@@ -1,0 +1,52 @@
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { addChannel, addTalker, message, openChannel, sendAll } from './talk.ts'
+
+test('people format text, mention each other, and find their mentions', async ({ browser, node }) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Quentin Osei')
+  const cy = await addTalker(browser, node, 'Quinn Outside')
+  const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  const other = await addChannel(node, { members: [ben.id] })
+  await sendAll(node, { person: ben, channel: channel.id, texts: ['plain **stays** as typed'] })
+  await openChannel(ana.page, node, channel)
+  await openChannel(ben.page, node, other)
+  const box = ana.page.getByRole('textbox', { name: `Message ${channel.name}` })
+
+  await box.fill(
+    'Steps for pump_3_a, 2*3*4:\n1. open `valve 2`\n2. read [the manual](https://wiki.example/pump)\n\n> ~~old~~ _new_\n\n```\nls -l <b>\n```\n\n- صمام **مفتوح**',
+  )
+  await box.press('Enter')
+  const steps = message(ana.page, 'Steps for pump_3_a, 2*3*4:')
+  await expect(steps.locator('ol li')).toHaveText(['open valve 2', 'read the manual (wiki.example)'])
+  await expect(steps.locator('pre')).toHaveText('ls -l <b>')
+  await expect(message(ana.page, 'plain **stays** as typed')).toBeVisible()
+
+  await box.pressSequentially('@qu')
+  const options = ana.page.getByRole('listbox').getByRole('option')
+  await expect(options).toHaveText([/Quentin Osei/, /Quinn Outside.*Not in this channel/])
+  await expectAccessible(ana.page)
+  await box.press('ArrowDown')
+  await expect(options.last()).toHaveAttribute('aria-selected', 'true')
+  await box.press('Enter')
+  await expect(ana.page.getByText('Quinn Outside is not in this channel')).toBeVisible()
+  await box.pressSequentially('@que')
+  await expect(options).toHaveCount(1)
+  await box.press('Tab')
+  await box.press('Control+b')
+  await box.pressSequentially('look')
+  await expect(box).toHaveValue(`@${cy.name} @${ben.name} **look**`)
+  await box.press('Enter')
+  await expect(message(ana.page, 'look').locator('p strong')).toHaveText('look')
+
+  const row = ben.page.getByRole('button', { name: new RegExp(`${channel.name}.*1 unread mention`) })
+  await expect(row).toBeVisible()
+  await ben.page.getByRole('button', { name: /^Mentions/ }).click()
+  const item = ben.page.getByRole('region', { name: 'Mentions' }).getByRole('listitem')
+  await expect(item).toHaveText([new RegExp(`Ana KellerUnread.*@${ben.name} look$`)])
+  await expectAccessible(ben.page)
+  await item.getByRole('button').click()
+  await expect(message(ben.page, 'look').locator('mark')).toHaveText([`@${ben.name}`])
+  await expect(row).toHaveCount(0)
+  await expectAccessible(ben.page)
+  expect([...ana.faults, ...ben.faults]).toEqual([])
+})
