@@ -58,9 +58,13 @@ function rendered(node: TextNode, context: Context): ReactNode {
     case 'paragraph':
       return <p className={css.paragraph}>{children}</p>
     case 'quote':
-      return <blockquote className={css.quote}>{children}</blockquote>
+      return (
+        <blockquote className={css.quote} dir="auto">
+          {children}
+        </blockquote>
+      )
     case 'list':
-      return createElement(node.isOrdered ? 'ol' : 'ul', { className: css.list }, children)
+      return createElement(node.isOrdered ? 'ol' : 'ul', { className: css.list, dir: 'auto' }, children)
     case 'item':
       return <li value={node.number}>{children}</li>
     case 'bold':
