@@ -122,7 +122,11 @@ function Surface({ label, role, align = 'end', anchor, children, onClose, onLeav
     event.stopPropagation()
     items.at(next)?.focus()
   }
-  const attributes = { role, 'aria-label': label, onKeyDown }
+  // A modal dialog listens on the body, and would close before the bubbling event reaches React.
+  const onKeyDownCapture = (event: KeyboardEvent<HTMLElement>) => {
+    if (event.key === 'Escape' && anchor.closest('[aria-modal="true"]')) onKeyDown(event)
+  }
+  const attributes = { role, 'aria-label': label, onKeyDown, onKeyDownCapture }
   return (
     <div ref={surface} popover="manual" tabIndex={-1} className={css.popup} {...attributes}>
       {children}
