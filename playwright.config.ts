@@ -39,6 +39,8 @@ export default defineConfig({
   reporter: process.env.PLAYWRIGHT_JSON_OUTPUT_FILE ? [['list'], ['json']] : [['list']],
   use: {
     headless: true,
+    // The UI takes its language and date format from the browser.
+    locale: 'en-GB',
     viewport: { width: 1280, height: 720 },
     // Each node of a test makes its own CA, which no browser knows.
     ignoreHTTPSErrors: true,

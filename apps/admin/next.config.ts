@@ -1,4 +1,5 @@
 import type { NextConfig } from 'next'
+import { labelledFiles } from './locales/patternfly.ts'
 
 /** A static export: the daemon serves the files, so that there is no second process and no server-side rendering. */
 const config: NextConfig = {
@@ -14,6 +15,10 @@ const config: NextConfig = {
       '*.{ts,tsx}': {
         condition: { all: [{ not: 'foreign' }, { content: /@lingui\/(core|react)\/macro/ }] },
         loaders: ['./locales/macros.ts'],
+      },
+      '*.js': {
+        condition: { path: labelledFiles },
+        loaders: ['./locales/patternfly.ts'],
       },
     },
   },

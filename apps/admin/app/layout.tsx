@@ -1,10 +1,13 @@
 import '@patternfly/react-core/dist/styles/base.css'
 import './globals.css'
+import './languages.css'
 import './tables.css'
 import './patternfly.css'
+import { readFileSync } from 'node:fs'
 import { t } from '@lingui/core/macro'
 import type { Metadata, Viewport } from 'next'
 import type { ReactNode } from 'react'
+import { languageScript } from '../lib/languages.ts'
 import { themeScript } from '../lib/theme.ts'
 import { Providers } from './providers.tsx'
 
@@ -21,12 +24,17 @@ export const metadata: Metadata = {
 
 export const viewport: Viewport = { width: 'device-width', initialScale: 1, colorScheme: 'light dark' }
 
+/** Written by locales/compile.ts, the first step of the build. */
+const catalogues = JSON.parse(readFileSync('generated/catalogues.json', 'utf8'))
+
 export default function RootLayout({ children }: { children: ReactNode }) {
   return (
     <html lang="en" suppressHydrationWarning>
       <head>
         {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this program, allowed by its hash */}
         <script dangerouslySetInnerHTML={{ __html: themeScript }} />
+        {/* biome-ignore lint/security/noDangerouslySetInnerHtml: a constant of this build, allowed by its hash */}
+        <script dangerouslySetInnerHTML={{ __html: languageScript(catalogues) }} />
       </head>
       <body>
         <Providers>{children}</Providers>

@@ -7,6 +7,7 @@ import { TranslationProvider } from '../components/trans.tsx'
 import { useIsDark } from '../components/use-is-dark.ts'
 import { followSession } from '../features/messages/offline/offline-session.ts'
 import { queryClient } from '../lib/api.ts'
+import { LanguageBoundary } from './language-boundary.tsx'
 
 /** What every page stands in, signed in or not. */
 export function Providers({ children }: { children: ReactNode }) {
@@ -16,7 +17,9 @@ export function Providers({ children }: { children: ReactNode }) {
   return (
     <TranslationProvider>
       <QueryClientProvider client={queryClient}>
-        <ToastProvider>{children}</ToastProvider>
+        <LanguageBoundary>
+          <ToastProvider>{children}</ToastProvider>
+        </LanguageBoundary>
       </QueryClientProvider>
     </TranslationProvider>
   )

@@ -22,6 +22,7 @@ import {
   Tr,
 } from '@patternfly/react-table'
 import { type ComponentType, type ReactNode, useId, useState } from 'react'
+import { i18n } from '../lib/i18n.ts'
 import type { Bulk } from './bulk/bulk.ts'
 import { BulkBar } from './bulk/bulk-bar.tsx'
 import { SelectBox } from './bulk/select-box.tsx'
@@ -73,7 +74,7 @@ export interface DataTableProps<Row> {
 }
 
 const skeletonRows = 5
-const compare = new Intl.Collator('en', { numeric: true, sensitivity: 'base' })
+const compare = new Intl.Collator(i18n.locale, { numeric: true, sensitivity: 'base' })
 
 function order(
   left: string | number | null,

@@ -3,6 +3,7 @@
 import { Card, CardBody, CardTitle, Title } from '@patternfly/react-core'
 import { type ReactNode, useEffect } from 'react'
 import { BrandName } from './brand.tsx'
+import { LanguageButton } from './language/language-button.tsx'
 import { ThemeToggle } from './theme-toggle.tsx'
 import { UnreachableBanner } from './unreachable-banner.tsx'
 
@@ -37,7 +38,10 @@ export function EntryFrame({
       <div className="hf-entry">
         <header className={isWide ? 'hf-entry-head hf-entry-wide' : 'hf-entry-head'}>
           <BrandName size={32} />
-          <ThemeToggle />
+          <div className="hf-entry-tools">
+            <LanguageButton />
+            <ThemeToggle />
+          </div>
         </header>
         <main className={isWide ? 'hf-entry-main hf-entry-wide' : 'hf-entry-main'}>
           {progress}

@@ -3,6 +3,7 @@
 import { t } from '@lingui/core/macro'
 import { SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
+import { midSentence } from '../lib/format.ts'
 import { DataTable, type DataTableProps } from './data-table.tsx'
 import { offsetWithin } from './offset-within.ts'
 import { usePaging } from './table-pagination.tsx'
@@ -40,7 +41,7 @@ export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProp
       toolbar={
         rows.length >= searchFrom && (
           <SearchInput
-            aria-label={t`Search ${{ items: props.label.toLowerCase() }}`}
+            aria-label={t`Search ${{ items: midSentence(props.label) }}`}
             placeholder={t`Name`}
             value={text}
             onChange={(_event, value) => setText(value)}

@@ -3,6 +3,7 @@
 import { t } from '@lingui/core/macro'
 import { Pagination } from '@patternfly/react-core'
 import { useState } from 'react'
+import { midSentence } from '../lib/format.ts'
 
 /** A page of a longer list, as the API takes it. */
 export interface Paging {
@@ -27,7 +28,7 @@ export function TablePagination({ label, paging }: { label: string; paging: Pagi
       perPageOptions={pageSizes}
       onSetPage={(_event, page) => paging.onChange((page - 1) * paging.limit, paging.limit)}
       onPerPageSelect={(_event, limit) => paging.onChange(0, limit)}
-      titles={{ paginationAriaLabel: t`Pages of ${{ items: label.toLowerCase() }}` }}
+      titles={{ paginationAriaLabel: t`Pages of ${{ items: midSentence(label) }}` }}
     />
   )
 }

@@ -23,7 +23,7 @@ test('a sign-in from another browser is told, until it was read', async ({
   await expect(notices).toContainText('New sign-in')
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Sessions and password' }).click()
-  await expect(page.getByRole('tab', { name: 'My account' })).toHaveAttribute('aria-selected', 'true')
+  await expect(page.getByRole('heading', { name: 'My account' })).toBeVisible()
   await expect(page.getByRole('button', { name: 'Notifications', exact: true })).toBeVisible()
 })
 

@@ -109,7 +109,7 @@ test('members never see the console’s navigation, and staff switch without rec
   await member.getByRole('button', { name: 'Presence' }).click()
   await expect(member.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
   await chooseAccountItem(member, 'My account')
-  await expect(member.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
+  await expect(member.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible()
   await expect(member.getByRole('navigation', { name: 'Pages' })).toHaveCount(0)
   await member.getByRole('link', { name: 'Messages' }).click()
   await member.getByRole('button', { name: 'Notifications', exact: true }).click()

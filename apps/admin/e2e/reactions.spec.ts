@@ -22,7 +22,7 @@ test('people add and remove reactions, which are live and survive a reload', asy
   await expectAccessible(ana.page)
   await reaction(ana, '👍 1').click()
   await reaction(ben, '👍 2').hover()
-  await expect(ben.page.getByRole('tooltip')).toHaveText('Ben Osei, Ana Keller')
+  await expect(ben.page.getByRole('tooltip')).toHaveText('Ben Osei and Ana Keller')
 
   await ben.page.reload()
   await reaction(ben, '👍 2').click()

@@ -1,6 +1,7 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
 import { TRPCClientError } from '@trpc/client'
+import { errorText, messageOf } from './error-text.ts'
 import { isStaleBuild, staleBuildText } from './stale-build.ts'
 
 /** What the UI shows when a call fails. */
@@ -68,7 +69,7 @@ export function failureOf(error: unknown): Failure {
     return {
       code: error.code,
       title: errorTitles[error.code],
-      text: error.message,
+      text: errorText(error.code, error.message),
       retryAfterMs: error.retryAfterMs,
     }
   const lacking = error instanceof TRPCClientError ? error.cause : error
@@ -78,7 +79,12 @@ export function failureOf(error: unknown): Failure {
     if (typeof data === 'object' && data !== null && 'holdfast' in data && isErrorCode(data.holdfast)) {
       const retryAfterMs =
         'retryAfterMs' in data && typeof data.retryAfterMs === 'number' ? data.retryAfterMs : null
-      return { code: data.holdfast, title: errorTitles[data.holdfast], text: error.message, retryAfterMs }
+      return {
+        code: data.holdfast,
+        title: errorTitles[data.holdfast],
+        text: errorText(data.holdfast, error.message),
+        retryAfterMs,
+      }
     }
     return {
       code: 'unreachable',
@@ -90,7 +96,7 @@ export function failureOf(error: unknown): Failure {
   return {
     code: 'internal',
     title: t`Something went wrong on this page`,
-    text: error instanceof Error ? error.message : String(error),
+    text: messageOf(error),
     retryAfterMs: null,
   }
 }

@@ -1,13 +1,15 @@
-/** Numbers, sizes, ages and dates as people read them. Times are milliseconds since 1970. */
+/** Numbers, sizes, ages and dates in the page's locale. Times are milliseconds since 1970. */
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
+import { i18n, language } from './i18n.ts'
 
-const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
-const decimal = new Intl.NumberFormat('en', { maximumFractionDigits: 1 })
-const dateAndTime = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' })
-const dateOnly = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' })
-const timeOnly = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' })
-const timeWithSeconds = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })
+const { locale } = i18n
+const integer = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 })
+const decimal = new Intl.NumberFormat(locale, { maximumFractionDigits: 1 })
+const dateAndTime = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium' })
+const dateOnly = new Intl.DateTimeFormat(locale, { dateStyle: 'medium' })
+const timeOnly = new Intl.DateTimeFormat(locale, { timeStyle: 'short' })
+const timeWithSeconds = new Intl.DateTimeFormat(locale, { timeStyle: 'medium' })
 
 const secondMs = 1000
 const minuteMs = 60 * secondMs
@@ -22,25 +24,57 @@ export const formatRate = (value: number) => (value < 10 ? decimal.format(value)
 export const formatPercent = (value: number) =>
   `${value < 10 ? decimal.format(value) : integer.format(value)} %`
 
-export const formatBytes = sizeText
+const sizeUnits = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'] as const
+const englishUnits = { millisecond: 'ms', second: 's', minute: 'min', hour: 'h', day: 'd' } as const
+const unitFormats = new Map<string, Intl.NumberFormat>()
+
+function formatUnit(value: number, unit: string): string {
+  const format =
+    unitFormats.get(unit) ?? new Intl.NumberFormat(locale, { style: 'unit', unit, maximumFractionDigits: 1 })
+  unitFormats.set(unit, format)
+  return format.format(value)
+}
+
+/** English uses the same symbols as the command line. */
+const timeUnit = (value: number, unit: keyof typeof englishUnits) =>
+  language === 'en' ? `${decimal.format(value)} ${englishUnits[unit]}` : formatUnit(value, unit)
+
+/** 1.5 KB, 128 MB. A kilobyte has 1,024 bytes. */
+export function formatBytes(bytes: number): string {
+  if (language === 'en') return sizeText(bytes)
+  const power = Math.max(
+    0,
+    sizeUnits.findLastIndex((_, index) => bytes >= 1024 ** index),
+  )
+  const value = bytes / 1024 ** power
+  return formatUnit(value < 10 && power > 0 ? value : Math.round(value), sizeUnits[power] ?? 'byte')
+}
+
+const list = new Intl.ListFormat(locale, { type: 'conjunction' })
+
+/** Ana, Ben and Cem. */
+export const formatList = (items: readonly string[]) => list.format(items)
+
+/** A title inside a sentence. German nouns keep their capital letter. */
+export const midSentence = (title: string) => (language === 'de' ? title : title.toLowerCase())
 
 /** Milliseconds with a unit: 0.8 ms, 42 ms, 1.2 s. */
 export function formatMs(ms: number): string {
-  if (ms >= secondMs) return `${decimal.format(ms / secondMs)} s`
-  return `${ms < 10 ? decimal.format(ms) : integer.format(ms)} ms`
+  if (ms >= secondMs) return timeUnit(ms / secondMs, 'second')
+  return timeUnit(ms < 10 ? ms : Math.round(ms), 'millisecond')
 }
 
 /** A span of time in its two largest units: 4 s, 12 min, 3 h 5 min, 9 d 2 h. */
 export function formatDuration(ms: number): string {
   const span = Math.max(0, ms)
-  if (span < minuteMs) return `${Math.floor(span / secondMs)} s`
-  if (span < hourMs) return `${Math.floor(span / minuteMs)} min`
+  if (span < minuteMs) return timeUnit(Math.floor(span / secondMs), 'second')
+  if (span < hourMs) return timeUnit(Math.floor(span / minuteMs), 'minute')
   if (span < dayMs) {
     const minutes = Math.floor((span % hourMs) / minuteMs)
-    return `${Math.floor(span / hourMs)} h${minutes > 0 ? ` ${minutes} min` : ''}`
+    return `${timeUnit(Math.floor(span / hourMs), 'hour')}${minutes > 0 ? ` ${timeUnit(minutes, 'minute')}` : ''}`
   }
   const hours = Math.floor((span % dayMs) / hourMs)
-  return `${Math.floor(span / dayMs)} d${hours > 0 ? ` ${hours} h` : ''}`
+  return `${timeUnit(Math.floor(span / dayMs), 'day')}${hours > 0 ? ` ${timeUnit(hours, 'hour')}` : ''}`
 }
 
 /** `at` as seen from `now`: just now, 4 min ago, in 3 d. */

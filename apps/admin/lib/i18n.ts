@@ -1,11 +1,22 @@
 /** The Lingui instance behind the `t` macro. It is active on import, so module-level constants can hold messages. */
 import { setupI18n } from '@lingui/core'
 import { compileMessage } from '@lingui/message-utils/compileMessage'
+import { type Language, regionalLocale } from './languages.ts'
 
 /** Compiled messages by their source text. Its size is limited by the number of messages in the code. */
 const compiled = new Map<string, ReturnType<typeof compileMessage>>()
 
-export const i18n = setupI18n({ locale: 'en', messages: { en: {} } }).setMessagesCompiler((message) => {
+const catalogue = globalThis.holdfastCatalogue
+
+/** The language of this page. It is fixed until the page is loaded again. */
+export const language: Language = catalogue?.language ?? 'en'
+const locale = regionalLocale(language, typeof document === 'undefined' ? [] : navigator.languages)
+
+/** `i18n.locale` includes the browser's region. A message without a translation falls back to the English in the code. */
+export const i18n = setupI18n({
+  locale,
+  messages: { [locale]: catalogue?.messages ?? {} },
+}).setMessagesCompiler((message) => {
   const tokens = compiled.get(message) ?? compileMessage(message)
   compiled.set(message, tokens)
   return tokens

@@ -2,8 +2,10 @@
  * A rough measure of how hard a password is to guess, for the meter below the field. What the node refuses is never called
  * good. Length counts most, as NIST SP 800-63B, section 5.1.1.2 recommends.
  */
+
 import { type PasswordRules, passwordFault } from '@holdfast/api/contract/password-faults'
 import { plural, t } from '@lingui/core/macro'
+import { translateText } from './translate-text.ts'
 
 interface Strength {
   /** 0 (nothing typed) to 4. */
@@ -50,7 +52,7 @@ export function passwordStrength(password: string, rules: PasswordRules): Streng
     }
   }
   const fault = passwordFault(password, rules)
-  if (fault !== null) return { score: 1, word: 'weak', advice: fault }
+  if (fault !== null) return { score: 1, word: 'weak', advice: translateText(fault) }
   const bits = bitsOf(password, rules.notEqualTo)
   if (bits < fairBits) return { score: 1, word: 'weak', advice: t`Easy to guess. Try 4 random words.` }
   if (bits < strongBits) return { score: 2, word: 'fair', advice: t`A few more characters would help.` }

@@ -1,13 +1,108 @@
 import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { runInNewContext } from 'node:vm'
 import { plural, t } from '@lingui/core/macro'
 import { createElement } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { Trans, TranslationProvider } from '../components/trans.tsx'
-import { cataloguePath, renderCatalogue } from './catalogue.ts'
+import { type Catalogue, languages, translations } from '../lib/languages.ts'
+import { renderCatalogues } from './catalogue.ts'
+import { catalogueScript } from './compile.ts'
+import { extractMessages, readSource, uiFiles } from './extract.ts'
+import { translationFaults } from './faults.ts'
+import { hardCodedText } from './hard-coded.ts'
+import { fileOf, patternflyLabels, translateLabels } from './patternfly.ts'
+import { readPo } from './po.ts'
+import { chatFiles, messagesFor } from './scope.ts'
 
-test('en.po lists the messages in the code; `npm run docs` updates it', async () => {
-  expect(readFileSync(cataloguePath, 'utf8')).toBe(await renderCatalogue())
+const source = extractMessages()
+
+test('the PO files and the manual match the code; `npm run docs` updates them', async () => {
+  for (const [path, content] of await renderCatalogues(source))
+    expect(readFileSync(path, 'utf8') === content, path).toBe(true)
+})
+
+describe.each(translations)('%s', (language) => {
+  test(`has every message of the scope "${languages[language].scope}"`, async () => {
+    const translated = await readPo(language)
+    const missing = Object.entries(messagesFor(language, source)).filter(
+      ([id]) => !translated[id]?.translation,
+    )
+    expect(missing.map(([, { message }]) => message)).toEqual([])
+  })
+
+  test('keeps the placeholders and tags, and has the plural forms of the language', async () => {
+    const faults = Object.values(await readPo(language)).flatMap((entry) =>
+      translationFaults(language, entry).map((fault) => `${entry.translation}: ${fault}`),
+    )
+    expect(faults).toEqual([])
+  })
+
+  test('compiles into a script that sets the language, direction and page titles', async () => {
+    const page = { self: {} as { holdfastCatalogue: Catalogue }, document: { documentElement: {} } }
+    runInNewContext(catalogueScript(language, await readPo(language), source), page)
+    expect(page.document.documentElement).toEqual({ lang: language, dir: languages[language].dir })
+    expect(page.self.holdfastCatalogue.texts['Sign in']).toMatch(/^(?!Sign in)\p{L}/u)
+  })
+})
+
+test.each([
+  ['de', 'Remove {name}?', '{person} entfernen?', 'placeholders'],
+  ['de', '<0>Remove</0>', '<0>Entfernen', 'placeholders'],
+  ['de', 'Remove {name}?', '{name entfernen?', 'compile'],
+  ['fr', 'Message from {name}', "Message de '{name}'", 'placeholders'],
+  ['ar', '{n, plural, one {# day} other {# days}}', '{n, plural, one {يوم} other {# يوم}}', 'plural form'],
+  ['de', '{n, plural, one {# day} other {# days}}', '{n, plural, one {Tag} other {Tage}}', 'placeholders'],
+] as const)('a faulty translation into %s of "%s" is found: %s', (language, message, translation, fault) =>
+  expect(translationFaults(language, { message, translation }).join()).toContain(fault),
+)
+
+test('the scope "chat" has the chat, sign-in, the account and their imports, but no console page', () => {
+  const files = chatFiles()
+  expect(uiFiles().filter((path) => path.startsWith('features/messages/') && !files.has(path))).toEqual([])
+  expect(files).toContain('features/settings/change-password-form.tsx')
+  expect(files).toContain('components/failure-alert.tsx')
+  expect(files).not.toContain('features/audit/audit-page.tsx')
+})
+
+/** Commands, example values and product names, which are the same in every language. */
+const literalText = new Set([
+  'holdfast edge join --data DIR --node …',
+  "curl --cacert ca.pem -d 'Pump 3 is hot' …",
+  'https://wall.kaldvik.internal',
+  'https://pager.internal/alarms',
+  'chat.example.org, 192.0.2.7',
+  'server-room-1',
+  'exe bat js',
+  'holdfast-VERSION.raucb',
+  'FACILITY-NODE-TIME.hfbackup',
+  'mDNS (Bonjour, Avahi)',
+  'Fedora, Red Hat',
+])
+
+test('no UI text bypasses the catalogue', () => {
+  const found = uiFiles().flatMap((path) => {
+    const code = readSource(path)
+    const usesEnglishRoles = /import \{[^}]*\broleTitles\b[^}]*\} from '@holdfast/.test(code)
+    return [...hardCodedText(code, path), ...(usesEnglishRoles ? ['roleTitles of packages/api'] : [])]
+      .filter((text) => !literalText.has(text))
+      .map((text) => `${path}: ${text}`)
+  })
+  expect(found).toEqual([])
+})
+
+test('the search for hard-coded text finds JSX text, attributes and labels in tables', () => {
+  const code = `import { Trans } from '@lingui/react/macro'
+    const column = { key: 'name', title: 'Full name' }
+    const a = <p className="hf-gap" title={ok ? 'Yes' : name}>Hello <Trans>Translated <b>text</b></Trans><code>ls</code></p>
+    const b = <input aria-label="Search" placeholder={name ?? 'Name'} />`
+  expect(hardCodedText(code, 'sample.tsx')).toEqual(['Full name', 'Hello', 'Yes', 'Search', 'Name'])
+})
+
+test.each(Object.keys(patternflyLabels))('the labels of %s are still in PatternFly', (component) => {
+  const path = createRequire(import.meta.url).resolve(fileOf(component))
+  expect(translateLabels(readFileSync(path, 'utf8'), path)).toContain('holdfastCatalogue')
 })
 
 test('plurals follow the number, with digit grouping', () => {

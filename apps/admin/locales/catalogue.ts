@@ -1,42 +1,54 @@
-/** Collects the UI's messages into `en.po`, the template for translations. `npm run docs` runs this file. */
-import { globSync, readFileSync, writeFileSync } from 'node:fs'
+/** Keeps the PO files and the manual's table of languages in step with the code. `npm run docs` runs this file. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import extractPlugin, { type ExtractedMessage } from '@lingui/babel-plugin-extract-messages'
 import type { CatalogType } from '@lingui/conf'
-import { formatter } from '@lingui/format-po'
-import { expandMacros, linguiConfig } from './macros.ts'
+import { languages, type Translation, translations } from '../lib/languages.ts'
+import { extractMessages, uiFolder } from './extract.ts'
+import { isMachineMade, poPath, readPo, renderPo } from './po.ts'
+import { messagesFor } from './scope.ts'
 
-const uiFolder = join(import.meta.dirname, '..')
-export const cataloguePath = join(import.meta.dirname, 'en.po')
+const manualPath = join(uiFolder, '../../docs/using/languages.md')
 
-function extractMessages(): CatalogType {
-  const messages: CatalogType = {}
-  const paths = globSync('{app,components,features,lib}/**/*.{ts,tsx}', { cwd: uiFolder })
-  for (const path of paths.filter((each) => !each.includes('.test.')).toSorted()) {
-    const onMessageExtracted = ({ id, message, context, comment }: ExtractedMessage): void => {
-      messages[id] ??= { message, context, translation: message ?? '', comments: [], origin: [] }
-      const { comments, origin } = messages[id]
-      if (comment && !comments?.includes(comment)) comments?.push(comment)
-      if (!origin?.some(([file]) => file === path)) origin?.push([path])
-    }
-    const source = readFileSync(join(uiFolder, path), 'utf8')
-    expandMacros(source, path, [extractPlugin, { onMessageExtracted, linguiConfig }])
+/** The messages that `language` needs, with the translations and review marks of its PO file. */
+async function updated(language: Translation, source: CatalogType): Promise<CatalogType> {
+  const previous = existsSync(poPath(language)) ? await readPo(language) : {}
+  return Object.fromEntries(
+    Object.entries(messagesFor(language, source)).map(([id, entry]) => [
+      id,
+      { ...entry, translation: previous[id]?.translation ?? '', extra: previous[id]?.extra },
+    ]),
+  )
+}
+
+function manualRow(language: Translation, messages: CatalogType): string {
+  const translated = Object.values(messages).filter((entry) => entry.translation)
+  const unreviewed = translated.filter(isMachineMade).length
+  const review = unreviewed === translated.length ? 'not reviewed' : 'partly reviewed'
+  const cells = [
+    `${new Intl.DisplayNames('en', { type: 'language' }).of(language)} (${languages[language].name})`,
+    languages[language].scope === 'all' ? 'all' : 'sign-in, chat and account',
+    unreviewed === 0 ? 'reviewed' : `machine-translated, ${review}`,
+  ]
+  return `| ${cells.join(' | ')} |\n`
+}
+
+/** The content of every generated file, by its path. */
+export async function renderCatalogues(source = extractMessages()): Promise<Map<string, string>> {
+  const files = new Map([[poPath('en'), await renderPo('en', source)]])
+  let table = '| Language | Pages | Translation |\n|---|---|---|\n| English | all | original |\n'
+  for (const language of translations) {
+    const messages = await updated(language, source)
+    files.set(poPath(language), await renderPo(language, messages))
+    table += manualRow(language, messages)
   }
-  return messages
+  return files.set(
+    manualPath,
+    readFileSync(manualPath, 'utf8').replace(/^\| Language \|.*\n(\|.*\n)*/m, table),
+  )
 }
 
-export async function renderCatalogue(): Promise<string> {
-  const text = await formatter({ lineNumbers: false }).serialize(extractMessages(), {
-    locale: 'en',
-    sourceLocale: 'en',
-    filename: cataloguePath,
-    existing: undefined,
-  })
-  // Without the date, the file changes only when a message does.
-  return text.replace(/^"POT-Creation-Date:.*\n/m, '')
-}
-
-if (import.meta.main) {
-  writeFileSync(cataloguePath, await renderCatalogue())
-  console.log(`Wrote ${cataloguePath}`)
-}
+if (import.meta.main)
+  for (const [path, content] of await renderCatalogues()) {
+    writeFileSync(path, content)
+    console.log(`Wrote ${path}`)
+  }

@@ -29,7 +29,7 @@ export function strategyOf(
     return files.pages.includes(pageKey(pathname)) ? 'page' : 'bypass'
   }
   // These names contain a hash of the content, so a cached copy is right for every build.
-  if (pathname.startsWith('/_next/static/')) return 'cache-first'
+  if (/^\/(_next\/static|locales)\//.test(pathname)) return 'cache-first'
   return files.assets.includes(pathname) || files.optional.includes(pathname) ? 'network-first' : 'bypass'
 }
 

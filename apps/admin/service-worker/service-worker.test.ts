@@ -50,10 +50,11 @@ test.each([
   ['/healthz', 'cors', 'bypass'],
   ['/_next/static/chunks/a.js', 'no-cors', 'cache-first'],
   ['/_next/static/chunks/other-build.js', 'no-cors', 'cache-first'],
-  ['/locales/de.js?v=2', 'no-cors', 'network-first'],
+  ['/locales/de.js', 'no-cors', 'cache-first'],
+  ['/icon.svg?v=2', 'no-cors', 'network-first'],
   ['https://other.internal/locales/de.js', 'no-cors', 'bypass'],
 ] as const)('%s (%s) is handled as %s', (path, mode, strategy) => {
-  const assets = ['/_next/static/chunks/a.js', '/locales/de.js']
+  const assets = ['/_next/static/chunks/a.js', '/locales/de.js', '/icon.svg']
   const files = { build: 'b1', pages: ['/messages'], assets, optional: [] }
   const url = new URL(path, origin).href
   expect(strategyOf({ method: 'GET', mode, url }, { origin, files })).toBe(strategy)

@@ -6,6 +6,7 @@ import { Button } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { failureOf } from '../../lib/errors.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { allRows } from '../all-rows.ts'
 import { BusyButton } from '../busy-button.tsx'
 import { useToasts } from '../toasts.tsx'
@@ -38,7 +39,7 @@ export function BulkBar<Row>({ bulk, selection, page, total, rowKey }: BulkBarPr
     <>
       {count > 0 && (
         <section className="hf-bulk-bar" aria-label={t`Selection`}>
-          <strong aria-live="polite">{t`${{ count: count.toLocaleString() }} selected`}</strong>
+          <strong aria-live="polite">{t`${{ count: formatNumber(count) }} selected`}</strong>
           {count < total && (loadPage !== undefined || total === page.length) && (
             <BusyButton
               variant="link"
@@ -46,7 +47,7 @@ export function BulkBar<Row>({ bulk, selection, page, total, rowKey }: BulkBarPr
               isBusy={selectAll.isPending}
               onClick={() => selectAll.mutate()}
             >
-              {t`Select all ${{ total: total.toLocaleString() }}`}
+              {t`Select all ${{ total: formatNumber(total) }}`}
             </BusyButton>
           )}
           <Button variant="link" size="sm" onClick={() => selection.replace([])}>

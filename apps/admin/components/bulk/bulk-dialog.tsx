@@ -5,6 +5,7 @@ import { Trans } from '@lingui/react/macro'
 import { Button, Form, ModalBody, ModalFooter, ModalHeader, Progress } from '@patternfly/react-core'
 import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
 import { noteFailure } from '../../lib/api.ts'
+import { formatNumber } from '../../lib/format.ts'
 import { Dialog } from '../dialog.tsx'
 import { useUnsavedChanges } from '../unsaved-changes.ts'
 import type { BulkAction } from './bulk.ts'
@@ -62,7 +63,7 @@ export function BulkDialog<Row>({ action, rows, nameOf, rowKey, onFinished, onCl
           <Form id={`${id}-form`} onSubmit={(event) => void start(event)} noValidate>
             <p className="hf-code-wrap">
               {total > namesShown
-                ? t`${names} and ${{ more: (total - namesShown).toLocaleString() }} more`
+                ? t`${names} and ${{ more: formatNumber(total - namesShown) }} more`
                 : names}
             </p>
             {action.details?.(targets)}

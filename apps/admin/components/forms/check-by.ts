@@ -1,6 +1,7 @@
 import { t } from '@lingui/core/macro'
 import type { FieldErrors, FieldValues, Resolver } from 'react-hook-form'
 import type { ZodType } from 'zod'
+import { translateText } from '../../lib/translate-text.ts'
 
 const capital = (text: string) => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 
@@ -29,8 +30,9 @@ export function checkBy<Values extends FieldValues, Checked>(
     const result = schema.safeParse(values)
     if (result.success) return { values: result.data, errors: {} }
     const errors: Record<string, { type: string; message: string }> = {}
-    for (const { path, message } of result.error.issues) {
-      const [name, entry] = path
+    for (const issue of result.error.issues) {
+      const [name, entry] = issue.path
+      const message = translateText(issue.message)
       errors[String(name)] ??= {
         type: 'schema',
         message:

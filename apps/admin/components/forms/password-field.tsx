@@ -7,6 +7,7 @@ import { Button, InputGroup, InputGroupItem, TextInput } from '@patternfly/react
 import { EyeIcon } from '@patternfly/react-icons/dist/esm/icons/eye-icon'
 import { EyeSlashIcon } from '@patternfly/react-icons/dist/esm/icons/eye-slash-icon'
 import { useState } from 'react'
+import { midSentence } from '../../lib/format.ts'
 import { passwordStrength } from '../../lib/password-strength.ts'
 import { CustomField, type FieldProps, type Input } from './custom-field.tsx'
 
@@ -27,7 +28,7 @@ export function PasswordInput({
   autoComplete = rules === undefined ? 'current-password' : 'new-password',
 }: Input<string> & PasswordOptions) {
   const [isShown, setIsShown] = useState(false)
-  const fieldName = label.toLowerCase()
+  const fieldName = midSentence(label)
   return (
     <>
       <InputGroup>

@@ -1,6 +1,8 @@
 /** Time ranges of the audit search. Milliseconds since 1970. */
+
 import { impossibleDate, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { t } from '@lingui/core/macro'
+import { translateText } from '../../lib/translate-text.ts'
 
 export const ranges = ['hour', 'day', 'week', 'month', 'custom'] as const
 type RangeName = (typeof ranges)[number]
@@ -56,9 +58,9 @@ export function rangeFault(range: ChosenRange): string | null {
     return range.isFromInvalid
       ? t`The start of the range is incomplete or does not exist.`
       : t`The end of the range is incomplete or does not exist.`
-  return (
+  const fault =
     impossibleDate(range.from) ?? impossibleDate(range.to) ?? (isBackwards(range) ? reversedRangeText : null)
-  )
+  return fault && translateText(fault)
 }
 
 /** Whether a chosen range cannot match anything. */

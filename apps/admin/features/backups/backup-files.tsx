@@ -15,6 +15,7 @@ import { api, queryClient, trpc } from '../../lib/api.ts'
 import { downloadFrom } from '../../lib/download.ts'
 import { formatBytes, formatNumber } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 
 const columns: Column<BackupFile>[] = [
@@ -39,7 +40,9 @@ const columns: Column<BackupFile>[] = [
     cell: (row) => (
       <>
         {formatBytes(row.bytes)}
-        {row.problem === null && <div className="hf-subtle">{contentText(row.files, formatBytes)}</div>}
+        {row.problem === null && (
+          <div className="hf-subtle">{translateText(contentText(row.files, formatBytes))}</div>
+        )}
       </>
     ),
     sort: (row) => row.bytes,

@@ -10,6 +10,7 @@ import { useState } from 'react'
 import { ConfirmDialog } from '../../components/confirm-dialog.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { doneBy, refreshCluster } from './refresh.ts'
 
@@ -36,7 +37,7 @@ export function FormerKeysAlert({ view }: { view: ClusterView }) {
           ),
         })}
       >
-        {text}
+        {translateText(text)}
       </Alert>
       {isAsking && (
         <ConfirmDialog

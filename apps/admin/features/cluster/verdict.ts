@@ -2,7 +2,10 @@ import type { ClusterMember, ClusterView, MemberState } from '@holdfast/api/cont
 import { missingContact } from '@holdfast/api/contract/contact'
 import { spareVoters } from '@holdfast/api/contract/quorum'
 import { plural, t } from '@lingui/core/macro'
+import { sentence } from '../../components/forms/check-by.ts'
 import { formatMs } from '../../lib/format.ts'
+import { i18n } from '../../lib/i18n.ts'
+import { translateText } from '../../lib/translate-text.ts'
 
 type Look = 'success' | 'warning' | 'danger'
 
@@ -145,7 +148,7 @@ export function faultsOf(view: ClusterView, member: ClusterMember): string[] {
   if (member.state === 'unreachable')
     faults.push(t`No heartbeat. Check its power and network, or replace it.`)
   const missing = missingContact(member)
-  if (missing !== null) faults.push(`${missing.charAt(0).toUpperCase()}${missing.slice(1)}.`)
+  if (missing !== null) faults.push(sentence(translateText(missing)))
   if (member.state === 'diverged')
     faults.push(
       t`Its state differs from the other nodes’. It serves no clients and is restored automatically.`,
@@ -176,6 +179,10 @@ export function faultsOf(view: ClusterView, member: ClusterMember): string[] {
 /** Clock difference as on a watch: +0.4 s. */
 export function formatSkew(ms: number): string {
   const seconds = Math.abs(ms) / 1000
-  const text = seconds < 10 ? seconds.toFixed(1) : String(Math.round(seconds))
-  return `${ms < 0 && text !== '0.0' ? '−' : '+'}${text} s`
+  const digits = seconds < 10 ? 1 : 0
+  const text = seconds.toLocaleString(i18n.locale, {
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+  })
+  return `${ms < 0 && seconds >= 0.05 ? '−' : '+'}${text} s`
 }

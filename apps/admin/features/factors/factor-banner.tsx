@@ -32,7 +32,7 @@ export function FactorBanner() {
 }
 
 const AddLink = () => (
-  <Link prefetch={false} href={paths.settings('account')}>
+  <Link prefetch={false} href={paths.account()}>
     <Trans>Add it now</Trans>
   </Link>
 )

@@ -2,11 +2,13 @@
  * Files on their way to the node, by place: a channel, whose next message gets them, or a message that waits for them.
  * They are uploaded in the order in which they were attached, a few at a time. A page that is loaded again goes on with them.
  */
+
 import { Speed } from '@holdfast/api/client/speed'
 import { plainFileName, plainMediaType } from '@holdfast/api/contract/file-name'
 import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
+import { messageOf } from '../../lib/error-text.ts'
 import { type FileUpload, type SendFile, type SendOptions, viewOf } from './file-upload.ts'
 import type { KeptUpload, UploadShelf } from './upload-shelf.ts'
 
@@ -214,7 +216,7 @@ export class Uploads {
       if (content === null) throw new Error(t`The browser no longer has this file. Attach it again.`)
       change({ id: await this.#send(content, options), sent: size, rate: null })
     } catch (error) {
-      change({ failure: error instanceof Error ? error.message : String(error), rate: null })
+      change({ failure: messageOf(error), rate: null })
     } finally {
       if (this.#running.get(key) === running) this.#running.delete(key)
       this.#pump()

@@ -4,6 +4,7 @@ import { retentionDaysSchema } from '@holdfast/api/contract/names'
 import { setRoleInput } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { translateText } from '../../lib/translate-text.ts'
 import { nobody } from '../people/people-field.tsx'
 import type { Picked } from '../people/person-picker.tsx'
 
@@ -59,7 +60,7 @@ export const grantForm = fields
     if (action === 'scope.settings' && keys.length === 0) miss('keys', t`choose at least 1 setting`)
     if (action === 'scope.staff' && roles.length === 0) miss('roles', t`choose at least 1 role`)
     const fault = action === 'scope.retention' && retentionDaysSchema.safeParse(minDays).error?.issues[0]
-    if (fault) miss('minDays', fault.message)
+    if (fault) miss('minDays', translateText(fault.message))
   })
   .transform((form): GrantCreate => ({ call: callOf(form), uses: form.uses, days: form.days }))
 

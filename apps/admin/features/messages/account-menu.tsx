@@ -1,5 +1,6 @@
 'use client'
 import type { ComponentType } from 'react'
+import { LanguageItem } from './language-item.tsx'
 import { NotificationsItem } from './notifications/notifications-item.tsx'
 import { ProfileItem } from './profile/profile-item.tsx'
 
@@ -7,6 +8,7 @@ import { ProfileItem } from './profile/profile-item.tsx'
 const items: Record<string, ComponentType> = {
   profile: ProfileItem,
   notifications: NotificationsItem,
+  language: LanguageItem,
 }
 
 export const AccountMenuItems = () => Object.entries(items).map(([name, Item]) => <Item key={name} />)

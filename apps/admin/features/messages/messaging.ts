@@ -12,6 +12,7 @@ import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
+import { messageOf } from '../../lib/error-text.ts'
 import { noteReadOnly } from '../../lib/read-only.ts'
 import type { Uploads } from '../files/uploads.ts'
 import {
@@ -138,7 +139,7 @@ export class Messaging {
         const reason =
           error === undefined
             ? null
-            : { code: error instanceof HoldfastError ? error.code : '', message: error.message }
+            : { code: error instanceof HoldfastError ? error.code : '', message: messageOf(error) }
         if (isAuthenticated(state)) {
           const { person, channels } = client
           if (person !== null)
@@ -405,7 +406,7 @@ export class Messaging {
     } catch (error) {
       // The session ended, not the message: it stays queued for the next sign-in.
       if (error instanceof ConnectionStoppedError) return
-      const failure = error instanceof Error ? error.message : String(error)
+      const failure = messageOf(error)
       this.#update((state) => ({ ...state, sends: fail(state.sends, channel, { id, failure }) }))
     } finally {
       this.#cancels.delete(id)

@@ -6,6 +6,7 @@ import { Tooltip } from '@patternfly/react-core'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
+import { formatList } from '../../lib/format.ts'
 import { EmojiPicker } from './emoji/emoji-picker.tsx'
 import type { AnyMessage } from './queued.tsx'
 import css from './reactions.module.css'
@@ -106,5 +107,5 @@ function People({ people }: Reaction) {
   const authorOf = useAuthorOf()
   const names = people.slice(0, namedPeople).map((id) => authorOf(id).displayName)
   const more = people.length - names.length
-  return [...names, ...(more > 0 ? [plural(more, { one: '# other', other: '# others' })] : [])].join(', ')
+  return formatList([...names, ...(more > 0 ? [plural(more, { one: '# other', other: '# others' })] : [])])
 }

@@ -1,9 +1,11 @@
 /** Times as the talk shows them, in the reader's own zone. */
+
 import { t } from '@lingui/core/macro'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
+import { i18n } from '../../lib/i18n.ts'
 import { dayKey } from './timeline.ts'
 
-const date = new Intl.DateTimeFormat('en-GB', {
+const date = new Intl.DateTimeFormat(i18n.locale, {
   weekday: 'long',
   day: 'numeric',
   month: 'long',

@@ -1,7 +1,6 @@
 'use client'
 
 import type { OfflineObstacle, OfflineUser, SiteSignIn } from '@holdfast/api/contract/offline-sign-in'
-import { roleTitles } from '@holdfast/api/contract/policy'
 import { plural, t } from '@lingui/core/macro'
 import { Alert, Content, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
@@ -10,6 +9,7 @@ import { StatusLabel } from '../../components/status-label.tsx'
 import { useNow } from '../../components/use-now.ts'
 import { trpc } from '../../lib/api.ts'
 import { formatDateTime } from '../../lib/format.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
 
 const refreshMs = 15_000
 

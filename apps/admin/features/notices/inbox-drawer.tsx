@@ -32,7 +32,7 @@ export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {
               <Trans>All alerts</Trans>
             </Button>
           )}
-          <Button variant="link" isInline onClick={() => open(paths.settings('account'))}>
+          <Button variant="link" isInline onClick={() => open(paths.account())}>
             <Trans>Sessions and password</Trans>
           </Button>
         </Flex>

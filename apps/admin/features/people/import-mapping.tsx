@@ -7,6 +7,7 @@ import { cellOf } from '@holdfast/api/client/people-import/table'
 import { t } from '@lingui/core/macro'
 import { FormGroup, FormSelect, FormSelectOption, Grid } from '@patternfly/react-core'
 import { useId } from 'react'
+import { translateText } from '../../lib/translate-text.ts'
 
 interface MappingProps {
   file: PeopleFile
@@ -66,7 +67,7 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
           {fields.map((field) => (
             <Select
               key={field}
-              label={fieldTitles[field]}
+              label={translateText(fieldTitles[field])}
               value={chosenFor(field)}
               choices={
                 field === 'name'

@@ -11,6 +11,7 @@ import { DataTable } from '../../components/data-table.tsx'
 import { OnceDialog } from '../../components/dialog.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { downloadText } from '../../lib/download.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { PrintInvitations } from './invitation/print-invitations.tsx'
 
 export const csvType = 'text/csv;charset=utf-8'
@@ -38,7 +39,10 @@ export function ImportOutcome({
       mustChange,
     }))
   const paging = usePaging(20)
-  const rows = [...refused, ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${why}` }))]
+  const rows = [
+    ...refused,
+    ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${{ why: translateText(why) }}` })),
+  ]
   return (
     <OnceDialog variant="medium" isOpen aria-labelledby="imported-title">
       <ModalHeader title={t`Import people`} labelId="imported-title" />
@@ -77,7 +81,7 @@ export function ImportOutcome({
             label={t`Lines not imported`}
             columns={[
               { key: 'line', title: t`Line`, cell: (row) => row.line, modifier: 'fitContent' },
-              { key: 'why', title: t`Reason`, cell: (row) => row.why, modifier: 'breakWord' },
+              { key: 'why', title: t`Reason`, cell: (row) => translateText(row.why), modifier: 'breakWord' },
             ]}
             rows={rows.slice(paging.offset, paging.offset + paging.limit)}
             paging={rows.length > 20 ? { ...paging, total: rows.length } : undefined}

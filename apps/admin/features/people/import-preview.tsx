@@ -4,13 +4,15 @@ import type { ImportResult } from '@holdfast/api/client/import-people'
 import type { PeopleFile, PersonRow } from '@holdfast/api/client/people-file'
 import { encodedSamples } from '@holdfast/api/client/people-import/person-row'
 import type { PeopleSource } from '@holdfast/api/client/people-import/source'
-import { roleTitles } from '@holdfast/api/contract/policy'
-import { plural, t } from '@lingui/core/macro'
+import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { DataTable } from '../../components/data-table.tsx'
 import { usePaging } from '../../components/table-pagination.tsx'
 import { failureOf } from '../../lib/errors.ts'
+import { midSentence } from '../../lib/format.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
+import { translateText } from '../../lib/translate-text.ts'
 
 /** The node's dry run, or its failure. */
 export interface Check {
@@ -46,7 +48,7 @@ export function ImportSummary({ file, source, check }: PreviewProps & { source: 
         {file.refused.map(({ line, why }) => (
           <p key={`${line} ${why}`}>
             <Trans>
-              Line {line}: {why}.
+              Line {line}: {ph({ why: translateText(why) })}.
             </Trans>
           </p>
         ))}
@@ -99,13 +101,17 @@ export function ImportPreview({ file, check }: PreviewProps) {
   const rows: PreviewRow[] = [
     ...[...file.refused, ...(check?.result?.refused ?? [])]
       .toSorted((a, b) => a.line - b.line)
-      .map(({ line, why }) => ({ line, person: people.get(line), result: t`Refused: ${why}` })),
+      .map(({ line, why }) => ({
+        line,
+        person: people.get(line),
+        result: t`Refused: ${{ why: translateText(why) }}`,
+      })),
     ...(check?.result?.added ?? file.people).map(({ line, person }) => ({
       line,
       person,
-      result: t`Add as ${{ role: roleTitles[person.role].toLowerCase() }}`,
+      result: t`Add as ${{ role: midSentence(roleTitles[person.role]) }}`,
     })),
-    ...file.skipped.map(({ line, why }) => ({ line, result: t`Skipped: ${why}` })),
+    ...file.skipped.map(({ line, why }) => ({ line, result: t`Skipped: ${{ why: translateText(why) }}` })),
   ]
   // Another mapping may leave fewer pages.
   const offset = paging.offset < rows.length ? paging.offset : 0

@@ -11,7 +11,6 @@ import { checkFileSize, openPeopleSource, type PeopleSource } from '@holdfast/ap
 import { UnreadableFileError } from '@holdfast/api/client/people-import/table'
 import { limits } from '@holdfast/api/contract/limits'
 import { roles } from '@holdfast/api/contract/policy'
-import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Content, FileUpload, FormGroup, Progress } from '@patternfly/react-core'
@@ -22,6 +21,8 @@ import { ActionDialog } from '../../components/action-dialog.tsx'
 import { useSettled } from '../../components/use-settled.ts'
 import { api } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
+import { formatBytes } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { ImportMapping } from './import-mapping.tsx'
 import { csvType, ImportOutcome, type Outcome } from './import-outcome.tsx'
 import { type Check, ImportPreview, ImportSummary } from './import-preview.tsx'
@@ -149,7 +150,7 @@ function Introduction() {
   return (
     <div>
       <Content component="p">
-        {t`Choose an Excel workbook (.xlsx) or CSV file of up to ${{ size: sizeText(limits.importFileBytes) }}, with a login name and optionally a display name, role (${{ roles: roles.join(', ') }}) and password. You see a preview before anyone is added.`}
+        {t`Choose an Excel workbook (.xlsx) or CSV file of up to ${{ size: formatBytes(limits.importFileBytes) }}, with a login name and optionally a display name, role (${{ roles: roles.join(', ') }}) and password. You see a preview before anyone is added.`}
       </Content>
       <Button
         variant="link"
@@ -171,7 +172,9 @@ async function open(file: File): Promise<Upload> {
     const isKnown = error instanceof UnreadableFileError
     return {
       file,
-      fault: isKnown ? error.message : t`The file could not be read. Clear it and choose it again.`,
+      fault: isKnown
+        ? translateText(error.message)
+        : t`The file could not be read. Clear it and choose it again.`,
     }
   }
 }

@@ -1,10 +1,11 @@
 'use client'
 
-import { type Role, roleTitles } from '@holdfast/api/contract/policy'
+import type { Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { useWatch } from 'react-hook-form'
 import { SelectField } from '../../components/forms/choice-field.tsx'
 import type { FormField } from '../../components/forms/use-schema-form.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
 import { useSession } from '../session/use-session.ts'
 import { grantableRoles, roleMeanings } from './person-rules.ts'
 

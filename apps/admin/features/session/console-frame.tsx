@@ -1,6 +1,6 @@
 'use client'
 
-import { allowed, type Role, roleTitles } from '@holdfast/api/contract/policy'
+import { allowed, type Role } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -20,6 +20,7 @@ import { MemberShell } from '../../components/member-shell.tsx'
 import { confirmLeave } from '../../components/unsaved-changes.ts'
 import { UserMenu } from '../../components/user-menu.tsx'
 import { paths } from '../../lib/paths.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
 import { UnreadBadge, UnreadButton } from '../messages/unread-signs.tsx'
 import { InboxDrawer } from '../notices/inbox-drawer.tsx'
 import { useInbox } from '../notices/use-inbox.ts'
@@ -62,7 +63,7 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
       <UserMenu
         name={displayName}
         detail={`${name} · ${roleTitles[role]}`}
-        onAccount={() => confirmLeave(() => router.push(paths.settings('account')))}
+        onAccount={() => confirmLeave(() => router.push(paths.account()))}
         onSignOut={signOut}
       />
     ),

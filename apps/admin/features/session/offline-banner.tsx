@@ -1,8 +1,9 @@
 'use client'
 
-import { allowed, roleTitles } from '@holdfast/api/contract/policy'
+import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { Banner } from '@patternfly/react-core'
+import { roleTitles } from '../../lib/role-titles.ts'
 import { useSession } from './use-session.ts'
 
 /** Tells staff why their administration pages are missing in an offline session. */

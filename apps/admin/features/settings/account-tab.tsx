@@ -1,10 +1,10 @@
 'use client'
 
-import { roleTitles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle, Stack, StackItem } from '@patternfly/react-core'
 import { Facts } from '../../components/facts.tsx'
+import { roleTitles } from '../../lib/role-titles.ts'
 import { FactorsCard } from '../factors/factors-card.tsx'
 import { RenewCodes } from '../recovery/renew-codes.tsx'
 import { useSession } from '../session/use-session.ts'

@@ -15,6 +15,7 @@ import {
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { trpc } from '../../lib/api.ts'
+import { translateText } from '../../lib/translate-text.ts'
 
 /** What the site's DNS has to know, to be copied into it. */
 export function DnsCard() {
@@ -38,7 +39,7 @@ export function DnsCard() {
           {dnsFormats.map((each) => (
             <ToggleGroupItem
               key={each}
-              text={dnsWriters[each].title}
+              text={translateText(dnsWriters[each].title)}
               isSelected={each === format}
               onChange={() => setFormat(each)}
             />

@@ -2,13 +2,14 @@
 
 import type { FactorDemand } from '@holdfast/api/contract/factors'
 import { limits } from '@holdfast/api/contract/limits'
-import { roles, roleTitles } from '@holdfast/api/contract/policy'
+import { roles } from '@holdfast/api/contract/policy'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import { t } from '@lingui/core/macro'
 import { FormSelect, FormSelectOption } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { CustomField, type FieldProps, type Input } from '../../components/forms/custom-field.tsx'
 import { trpc } from '../../lib/api.ts'
+import { roleTitles } from '../../lib/role-titles.ts'
 import { useAllowed } from '../session/use-session.ts'
 import css from './factor-rules-field.module.css'
 

@@ -15,6 +15,7 @@ import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { formatBytes, formatDateTime, formatNumber } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 import { uploadFile } from '../../lib/upload.ts'
 import type { StepProps } from './step-form.tsx'
 import { StickBackups } from './stick-backups.tsx'
@@ -120,7 +121,7 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
             { term: t`Created by`, value: `${backup.nodeName}, Holdfast ${backup.version}` },
             { term: t`Created`, value: formatDateTime(backup.createdAt) },
             { term: t`Size`, value: formatBytes(backup.bytes) },
-            { term: t`Attachments`, value: contentText(backup.files, formatBytes) },
+            { term: t`Attachments`, value: translateText(contentText(backup.files, formatBytes)) },
             { term: t`Log entries`, value: formatNumber(backup.index) },
           ]}
         />
@@ -161,7 +162,7 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
           </Alert>
           {!backup.signed && (
             <Alert variant="danger" isInline title={t`This backup is not signed`}>
-              <p className="hf-gap-below">{unsignedBackupText}</p>
+              <p className="hf-gap-below">{translateText(unsignedBackupText)}</p>
               <CheckboxField
                 field={form.field('allowUnsigned')}
                 label={t`I know where this backup was stored, and I trust it`}

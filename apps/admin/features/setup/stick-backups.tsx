@@ -10,6 +10,7 @@ import { BusyButton } from '../../components/busy-button.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { api } from '../../lib/api.ts'
 import { formatBytes, formatDateTime } from '../../lib/format.ts'
+import { translateText } from '../../lib/translate-text.ts'
 
 const pollMs = 1_000
 
@@ -57,7 +58,7 @@ export function StickBackups({ code, isDisabled, onTaken }: StickBackupsProps) {
         {sticks.data?.map((backup) => (
           <ListItem key={`${backup.device} ${backup.file}`}>
             {backup.facility}, {formatDateTime(backup.createdAt)}, {formatBytes(backup.bytes)},{' '}
-            {contentText(backup.files, formatBytes)}{' '}
+            {translateText(contentText(backup.files, formatBytes))}{' '}
             <BusyButton
               variant="link"
               isInline

@@ -62,9 +62,9 @@ export function StoredFilesPage() {
       </Stack>
     ),
     channels: (
-      <UsageTable label="Channels" rows={channels} limitBytes={channelBytes} pathOf={paths.channels} />
+      <UsageTable kind="Channels" rows={channels} limitBytes={channelBytes} pathOf={paths.channels} />
     ),
-    people: <UsageTable label="People" rows={people} limitBytes={personBytes} pathOf={paths.people} />,
+    people: <UsageTable kind="People" rows={people} limitBytes={personBytes} pathOf={paths.people} />,
     nodes: <NodesFiles />,
   }
   return (

@@ -8,7 +8,7 @@ import { SearchedTable } from '../../components/searched-table.tsx'
 import { formatBytes, formatNumber, formatPercent } from '../../lib/format.ts'
 
 interface UsageTableProps {
-  label: 'Channels' | 'People'
+  kind: 'Channels' | 'People'
   rows: FilesOf[]
   /** What each of them may have; null: no limit. */
   limitBytes: number | null
@@ -16,11 +16,11 @@ interface UsageTableProps {
 }
 
 /** Who or what has how much, the most first. */
-export function UsageTable({ label, rows, limitBytes, pathOf }: UsageTableProps) {
+export function UsageTable({ kind, rows, limitBytes, pathOf }: UsageTableProps) {
   const columns: Column<FilesOf>[] = [
     {
       key: 'title',
-      title: label === 'People' ? t`Person` : t`Channel`,
+      title: kind === 'People' ? t`Person` : t`Channel`,
       cell: ({ id, title }) =>
         id === null ? (
           title
@@ -54,7 +54,7 @@ export function UsageTable({ label, rows, limitBytes, pathOf }: UsageTableProps)
   ]
   return (
     <SearchedTable
-      label={label === 'People' ? t`People` : t`Channels`}
+      label={kind === 'People' ? t`People` : t`Channels`}
       columns={columns}
       rows={rows}
       rowKey={(row) => row.id ?? ''}

@@ -7,6 +7,7 @@ import { NetworkWiredIcon } from '@patternfly/react-icons/dist/esm/icons/network
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
 import { type KeyboardEvent, type PointerEvent, useLayoutEffect, useRef, useState } from 'react'
 import { useNow } from '../../components/use-now.ts'
+import { midSentence } from '../../lib/format.ts'
 import { layOut, nameMargin, type Point, type Scene } from './layout.ts'
 import { linksOf } from './links.ts'
 import { describeNode, kindTitles } from './node-text.ts'
@@ -187,7 +188,7 @@ function Card({ node, view, scene, isSelected, onSelect, onMove }: CardProps) {
       data-look={look}
       data-movable={onMove !== undefined}
       aria-pressed={isSelected}
-      aria-label={`${node.name}, ${kindTitles[node.kind].toLowerCase()}: ${text}`}
+      aria-label={`${node.name}, ${midSentence(kindTitles[node.kind])}: ${text}`}
       title={`${node.name}: ${text}`}
       style={{ left: x - card.width / 2, top: y - card.height / 2, width: card.width, height: card.height }}
       onClick={() => onSelect(node.id)}

@@ -97,9 +97,11 @@ export interface BackupContent {
 export function contentText(content: BackupContent | null, formatBytes: (bytes: number) => string): string {
   if (content === null) return 'without files'
   const { count, bytes, missing } = content
-  const files = count + missing === 1 ? 'file' : 'files'
-  if (count === 0) return missing === 0 ? 'with 0 files' : `without its ${missing} ${files}`
-  return `with ${missing === 0 ? '' : `${count} of `}${count + missing} ${files}, ${formatBytes(bytes)}`
+  const size = formatBytes(bytes)
+  if (count === 0 && missing === 0) return 'with 0 files'
+  if (count === 0) return missing === 1 ? 'without its 1 file' : `without its ${missing} files`
+  if (missing > 0) return `with ${count} of ${count + missing} files, ${size}`
+  return count === 1 ? `with 1 file, ${size}` : `with ${count} files, ${size}`
 }
 
 export interface BackupMade {

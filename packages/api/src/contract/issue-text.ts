@@ -13,13 +13,7 @@ const kinds: Record<string, string> = {
   object: 'an object',
   record: 'an object',
 }
-/** What the size of each kind of value is counted in. */
-const units: Record<string, readonly [one: string, many: string]> = {
-  string: ['character', 'characters'],
-  array: ['entry', 'entries'],
-  set: ['entry', 'entries'],
-  map: ['entry', 'entries'],
-}
+const lists = new Set(['array', 'set', 'map'])
 
 /** The text for one issue; undefined leaves it to zod. */
 export function issueText(issue: core.$ZodRawIssue): string | undefined {
@@ -27,9 +21,9 @@ export function issueText(issue: core.$ZodRawIssue): string | undefined {
     case 'invalid_type':
       return issue.input === undefined ? 'is missing' : `must be ${kinds[issue.expected] ?? issue.expected}`
     case 'too_small':
-      return sizeText(issue.origin, issue.inclusive === false ? 'more than' : 'at least', issue.minimum)
+      return tooSmallText(issue.origin, issue.minimum, issue.inclusive !== false)
     case 'too_big':
-      return sizeText(issue.origin, issue.inclusive === false ? 'less than' : 'at most', issue.maximum)
+      return tooBigText(issue.origin, issue.maximum, issue.inclusive !== false)
     case 'invalid_value':
       return issue.values.length === 1
         ? `must be ${String(issue.values[0])}`
@@ -47,11 +41,19 @@ export function issueText(issue: core.$ZodRawIssue): string | undefined {
   }
 }
 
-function sizeText(origin: string, bound: string, size: number | bigint): string {
-  const unit = units[origin]
-  if (unit === undefined) return `must be ${bound} ${size}`
-  if (bound === 'at least' && size === 1) return 'must not be empty'
-  return `must have ${bound} ${size} ${Number(size) === 1 ? unit[0] : unit[1]}`
+// Whole phrases, because the UI translates them. Only numbers have exclusive limits.
+function tooSmallText(origin: string, size: number | bigint, isInclusive: boolean): string {
+  if (origin !== 'string' && !lists.has(origin))
+    return isInclusive ? `must be at least ${size}` : `must be more than ${size}`
+  if (size === 1) return 'must not be empty'
+  return origin === 'string' ? `must have at least ${size} characters` : `must have at least ${size} entries`
+}
+
+function tooBigText(origin: string, size: number | bigint, isInclusive: boolean): string {
+  if (origin === 'string')
+    return size === 1 ? 'must have at most 1 character' : `must have at most ${size} characters`
+  if (lists.has(origin)) return size === 1 ? 'must have at most 1 entry' : `must have at most ${size} entries`
+  return isInclusive ? `must be at most ${size}` : `must be less than ${size}`
 }
 
 config({ customError: issueText })

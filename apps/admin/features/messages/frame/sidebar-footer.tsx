@@ -1,5 +1,4 @@
 'use client'
-import { roleTitles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { BookIcon } from '@patternfly/react-icons/dist/esm/icons/book-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
@@ -12,6 +11,7 @@ import { lazy, useSyncExternalStore } from 'react'
 import { createPortal } from 'react-dom'
 import { OnDemand } from '../../../components/on-demand.tsx'
 import { paths } from '../../../lib/paths.ts'
+import { roleTitles } from '../../../lib/role-titles.ts'
 import { currentTheme, setTheme, subscribeTheme, themes } from '../../../lib/theme.ts'
 import { useInbox } from '../../notices/use-inbox.ts'
 import { useNodeName } from '../../session/use-node-name.ts'
@@ -74,7 +74,7 @@ function AccountMenu() {
     >
       <MenuGroup label={[login, roleTitles[role], nodeName].filter(Boolean).join(' · ')}>
         <AccountMenuItems />
-        <MenuItem icon={<CogIcon />} onSelect={() => router.push(paths.settings('account'))}>
+        <MenuItem icon={<CogIcon />} onSelect={() => router.push(paths.account())}>
           {t`My account`}
         </MenuItem>
         <BrowserDeviceItem />

@@ -144,7 +144,7 @@ function Period({ value, onChange }: { value: QuietHours; onChange: (value: Quie
           <input type="time" {...bind('from')} />
         </label>
         <label>
-          {t`End`}
+          {t({ message: 'End', context: 'time of day' })}
           <input type="time" {...bind('to')} />
         </label>
         <label>

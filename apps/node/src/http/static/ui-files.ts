@@ -50,7 +50,7 @@ const contentTypes: Record<string, string> = {
   '.woff2': 'font/woff2',
 }
 /** Names under these paths carry a hash of their content. */
-const hashedPrefixes = ['/_next/static/', '/manual/assets/']
+const hashedPrefixes = ['/_next/static/', '/locales/', '/manual/assets/']
 /** The manual's pages are large and seldom read, so they stay on disk. */
 const manualPrefix = '/manual/'
 const serviceWorkerPath = '/sw.js'

@@ -1,0 +1,9 @@
+import { t } from '@lingui/core/macro'
+import type { Metadata } from 'next'
+import { AccountPage } from '../../../../features/settings/account-page.tsx'
+
+export const metadata: Metadata = { title: t`My account` }
+
+export default function Page() {
+  return <AccountPage />
+}

@@ -1,0 +1,66 @@
+'use client'
+
+import { usePathname } from 'next/navigation'
+import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { language } from '../lib/i18n.ts'
+import { languageAt, preferredLanguage } from '../lib/languages.ts'
+import { translateText } from '../lib/translate-text.ts'
+
+/** The unread count, page name and suffix of "(3) Messages · Holdfast". */
+const titleParts = /^(\([^)]*\) )?(.+)( · Holdfast)$/
+
+/** The router sets each page's prerendered, English title. */
+function translateTitles(): () => void {
+  const translate = () => {
+    const title = document.title.replace(
+      titleParts,
+      (_, mark = '', name, end) => mark + translateText(name) + end,
+    )
+    if (title !== document.title) document.title = title
+  }
+  translate()
+  const observer = new MutationObserver(translate)
+  observer.observe(document.head, { childList: true, subtree: true, characterData: true })
+  return () => observer.disconnect()
+}
+
+/**
+ * Keeps the page in one language. The prerendered HTML is English, so other languages replace it instead of hydrating it.
+ * A language that covers only the chat needs a reload between chat and console, because modules keep their messages.
+ */
+export function LanguageBoundary({ children }: { children: ReactNode }) {
+  const wanted = languageAt(usePathname(), preferredLanguage())
+  const needsReload = useRef(wanted).current !== wanted
+  const [isReplaced, setReplaced] = useState(false)
+  useLayoutEffect(() => {
+    if (language === 'en') return
+    setReplaced(true)
+    return translateTitles()
+  }, [])
+  useEffect(() => {
+    if (needsReload) window.location.reload()
+  }, [needsReload])
+
+  if (needsReload) return null
+  if (isReplaced)
+    return (
+      <div key="translated" className="hf-root">
+        {children}
+      </div>
+    )
+  if (language === 'en')
+    return (
+      <div className="hf-root" data-prerendered>
+        {children}
+      </div>
+    )
+  return (
+    <div
+      className="hf-root"
+      data-prerendered
+      suppressHydrationWarning
+      // biome-ignore lint/security/noDangerouslySetInnerHtml: an empty string, which makes React skip the prerendered content
+      dangerouslySetInnerHTML={{ __html: '' }}
+    />
+  )
+}

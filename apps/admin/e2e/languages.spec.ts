@@ -1,0 +1,110 @@
+import type { Browser, Page } from '@playwright/test'
+import { addPerson, type Credentials, signIn } from './calls.ts'
+import { expect, expectAccessible, test, watch } from './fixtures.ts'
+import { addChannel, message, sendAll } from './talk.ts'
+
+async function browserIn(browser: Browser, locale: string) {
+  const context = await browser.newContext({ ignoreHTTPSErrors: true, locale })
+  const faults = await watch(context)
+  return { context, faults, page: await context.newPage() }
+}
+
+async function submitSignIn(page: Page, person: Credentials, [name, password]: [string, string]) {
+  await page.getByRole('textbox', { name }).fill(person.name)
+  await page.getByLabel(password, { exact: true }).fill(person.password)
+  await page.keyboard.press('Enter')
+}
+
+test('a German browser signs in and chats in German, and can switch to English', async ({
+  browser,
+  node,
+}) => {
+  const ana = await addPerson(node, { displayName: 'Ana Keller' })
+  const channel = await addChannel(node, { members: [ana.id] })
+  const { page, faults } = await browserIn(browser, 'de-DE')
+  await page.goto(`${node.url}/messages?id=${channel.id}`)
+  await expect(page).toHaveTitle('Anmelden · Holdfast')
+  await expect(page.locator('html')).toHaveAttribute('lang', 'de')
+  await submitSignIn(page, { ...ana, password: 'not the password' }, ['Anmeldename', 'Passwort'])
+  await expect(page.getByRole('heading', { name: 'Fehler: Anmeldename oder Passwort falsch' })).toBeVisible()
+  await submitSignIn(page, ana, ['Anmeldename', 'Passwort'])
+
+  const box = page.getByLabel(`Nachricht an ${channel.name}`)
+  await box.fill('Das Tor ist offen.')
+  await box.press('Enter')
+  await expect(message(page, 'Das Tor ist offen.')).toBeVisible()
+  await expect(page).toHaveTitle(/Nachrichten · Holdfast$/)
+
+  await page.getByRole('button', { name: 'Kontomenü für Ana Keller' }).click()
+  await page.getByRole('menuitem', { name: 'Sprache…' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Sprache' })
+  await expect(dialog.getByText('Maschinell übersetzt')).toBeVisible()
+  await expect(dialog.getByRole('button', { name: 'Schließen' })).toBeVisible()
+  await expectAccessible(page)
+  await dialog.getByRole('radio', { name: 'English' }).check()
+  await dialog.getByRole('button', { name: 'Speichern' }).click()
+  await expect(page.getByLabel(`Message ${channel.name}`, { exact: true })).toBeVisible()
+  await expect(page.locator('html')).toHaveAttribute('lang', 'en')
+  expect(faults).toEqual([])
+})
+
+test('Arabic, chosen at sign-in, is right to left in the chat and on the account page', async ({
+  page,
+  node,
+}) => {
+  const omar = await addPerson(node, { displayName: 'عمر حداد' })
+  const ben = await addPerson(node, { displayName: 'Ben Osei' })
+  const channel = await addChannel(node, { members: [omar.id, ben.id] })
+  await sendAll(node, { person: ben, channel: channel.id, texts: ['The gate is open.'] })
+  await page.goto(`${node.url}/messages?id=${channel.id}`)
+  await page.getByRole('button', { name: 'Language: English' }).click()
+  await page.getByRole('radio', { name: 'العربية' }).check()
+  await page.getByRole('button', { name: 'Save' }).click()
+  await expect(page.getByRole('heading', { name: 'تسجيل الدخول' })).toBeVisible()
+  await expect(page.locator('html')).toHaveAttribute('dir', 'rtl')
+  await expectAccessible(page)
+  await submitSignIn(page, omar, ['اسم المستخدم', 'كلمة المرور'])
+
+  const box = page.getByLabel(`رسالة إلى ${channel.name}`)
+  await box.fill('البوابة مفتوحة.')
+  await box.press('Enter')
+  await expect(message(page, 'البوابة مفتوحة.')).toBeVisible()
+  const account = page.getByRole('button', { name: 'قائمة حساب عمر حداد' })
+  const [sidebar, composer] = [await account.boundingBox(), await box.boundingBox()]
+  expect(sidebar?.x).toBeGreaterThan(composer?.x ?? Number.POSITIVE_INFINITY)
+  await expectAccessible(page)
+
+  await account.click()
+  await page.getByRole('menuitem', { name: 'حسابي' }).click()
+  await expect(page.getByRole('heading', { name: 'حسابي' })).toBeVisible()
+})
+
+test('the console is in German, but stays English for French', async ({ browser, node }) => {
+  const french = await browserIn(browser, 'fr-FR')
+  await signIn(french.context, node)
+  await french.page.goto(`${node.url}/messages`)
+  await french.page.getByRole('button', { name: 'Console d’administration' }).click()
+  await expect(french.page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
+  await expect(french.page.locator('html')).toHaveAttribute('lang', 'en')
+
+  const { context, page, faults } = await browserIn(browser, 'de-CH')
+  await signIn(context, node)
+  await page.goto(`${node.url}/people`)
+  await expect(page.getByRole('heading', { name: 'Personen & Gruppen' })).toBeVisible()
+  await expect(page.getByRole('row', { name: /Eigentümer/ })).toBeVisible()
+  await page.getByRole('link', { name: 'Übersicht' }).click()
+  await expect(page).toHaveTitle(/Übersicht · Holdfast$/)
+  expect([...french.faults, ...faults]).toEqual([])
+})
+
+test.describe('without the catalogue', () => {
+  test.use({ locale: 'ar-EG', serviceWorkers: 'block' })
+
+  test('the page is English and left to right', async ({ page, node }) => {
+    await page.route('**/locales/**', (route) => route.fulfill({ status: 404 }))
+    await page.goto(`${node.url}/login`)
+    await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
+    await expect(page.locator('html')).toHaveAttribute('lang', 'en')
+    await expect(page.locator('html')).not.toHaveAttribute('dir', 'rtl')
+  })
+})

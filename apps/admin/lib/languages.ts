@@ -1,0 +1,88 @@
+/** The UI's languages, the choice between them, and the script that loads the chosen catalogue. */
+import type { Messages } from '@lingui/core'
+
+interface LanguageInfo {
+  /** In the language itself, like `machineNote`, so that its speakers find it. */
+  name: string
+  machineNote: string
+  dir: 'ltr' | 'rtl'
+  /** `chat`: only the pages that `chatPaths` matches are translated. */
+  scope: 'all' | 'chat'
+}
+
+export const languages = {
+  en: { name: 'English', machineNote: '', dir: 'ltr', scope: 'all' },
+  de: { name: 'Deutsch', machineNote: 'Maschinell übersetzt', dir: 'ltr', scope: 'all' },
+  es: { name: 'Español', machineNote: 'Traducción automática', dir: 'ltr', scope: 'chat' },
+  fr: { name: 'Français', machineNote: 'Traduction automatique', dir: 'ltr', scope: 'chat' },
+  ar: { name: 'العربية', machineNote: 'ترجمة آلية', dir: 'rtl', scope: 'chat' },
+} as const satisfies Record<string, LanguageInfo>
+export type Language = keyof typeof languages
+export type Translation = Exclude<Language, 'en'>
+export const translations = Object.keys(languages).filter((each) => each !== 'en') as Translation[]
+
+/** Sign-in, chat and the account page. */
+export const chatPaths = /^\/(login|terminal|messages|account)\/?$/
+
+/** The compiled catalogues of this build. */
+export type CatalogueIndex = Record<Translation, { src: string; isReviewed: boolean }>
+
+export interface Catalogue {
+  language: Translation
+  /** Compiled messages by Lingui's message ID. */
+  messages: Messages
+  /** Translations by their English text, for text that does not pass through Lingui. `{0}` is a placeholder. */
+  texts: Record<string, string>
+}
+
+declare global {
+  /** Set by `languageScript`. */
+  var holdfastLanguages: { preferred: Language; index: CatalogueIndex } | undefined
+  /** Set by a script below /locales/. Undefined in English, and when that script failed to load. */
+  var holdfastCatalogue: Catalogue | undefined
+}
+
+const storageKey = 'holdfast-language'
+
+/**
+ * Runs in the head and loads the catalogue of the stored choice, else of the browser's first supported language.
+ * `document.write` blocks the parser, so the catalogue is there before any module evaluates its messages.
+ */
+export const languageScript = (index: CatalogueIndex): string =>
+  `(()=>{let stored;try{stored=localStorage.getItem('${storageKey}')}catch{}
+const index=${JSON.stringify(index)},everywhere=${JSON.stringify(translations.filter((each) => languages[each].scope === 'all'))},
+preferred=[stored,...navigator.languages].map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en'
+self.holdfastLanguages={preferred,index}
+if(preferred!=='en'&&(everywhere.includes(preferred)||${chatPaths}.test(location.pathname)))document.write('\\x3cscript src="'+index[preferred].src+'">\\x3c/script>')})()`
+
+export const preferredLanguage = (): Language => globalThis.holdfastLanguages?.preferred ?? 'en'
+
+/** The language of the page at `path` for a user who prefers `language`. */
+export const languageAt = (path: string, language: Language): Language =>
+  languages[language].scope === 'all' || chatPaths.test(path) ? language : 'en'
+
+/** The browser's variant of `language`, such as de-CH, for dates and numbers. */
+export const regionalLocale = (language: Language, browserLocales: readonly string[]): string =>
+  // Only language and region, because Intl throws on tags such as en-US@posix.
+  browserLocales
+    .map((tag) => /^[a-z]{2}(-([A-Z]{2}|\d{3}))?(?![a-zA-Z\d])/.exec(tag)?.[0])
+    .find((tag) => tag?.slice(0, 2) === language) ?? (language === 'en' ? 'en-GB' : language)
+
+/** Null: follow the browser. */
+export function storedLanguage(): Language | null {
+  try {
+    const stored = localStorage.getItem(storageKey)
+    return stored !== null && Object.hasOwn(languages, stored) ? (stored as Language) : null
+  } catch {
+    return null
+  }
+}
+
+/**
+ * Takes effect when the page is loaded again.
+ * @throws DOMException when the browser refuses storage
+ */
+export function storeLanguage(language: Language | null): void {
+  if (language === null) localStorage.removeItem(storageKey)
+  else localStorage.setItem(storageKey, language)
+}

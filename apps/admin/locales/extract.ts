@@ -1,0 +1,85 @@
+/** Collects the English messages: the UI's own, those of packages/api that the UI shows, and PatternFly's labels. */
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseSync, traverse } from '@babel/core'
+import extractPlugin, { type ExtractedMessage } from '@lingui/babel-plugin-extract-messages'
+import type { CatalogType } from '@lingui/conf'
+import { generateMessageId } from '@lingui/message-utils/generateMessageId'
+import { expandMacros, linguiConfig } from './macros.ts'
+import { fileOf, patternflyLabels, textsOf } from './patternfly.ts'
+
+export const uiFolder = join(import.meta.dirname, '..')
+
+/** The context of messages that are looked up by their English text. They are plain text, not ICU messages. */
+export const plainContext = 'plain text'
+
+/** Files of packages/api with text that reaches the UI through `translateText`. */
+const apiFiles = [
+  'contract/{alerts,backup-target,backups,cluster,contact,date-text,discovery,domain,factors,former-keys}.ts',
+  'contract/{issue-text,machine,names,networks,password-faults,protocol,snmp-users,time,tokens}.ts',
+  'client/{import-people,people-file,upload-errors}.ts',
+  'client/people-import/{accounts,columns,person-row,source,table,workbook}.ts',
+].map((pattern) => `../../packages/api/src/${pattern}`)
+
+export const uiFiles = (): string[] =>
+  globSync('{app,components,features,lib}/**/*.{ts,tsx}', { cwd: uiFolder })
+    .filter((path) => !/\.test\.|-fixture\./.test(path))
+    .toSorted()
+
+export const readSource = (path: string) => readFileSync(join(uiFolder, path), 'utf8')
+
+export function parseSource(source: string, filename: string) {
+  const tree = parseSync(source, {
+    filename,
+    babelrc: false,
+    configFile: false,
+    browserslistConfigFile: false,
+    parserOpts: { plugins: filename.endsWith('.tsx') ? ['typescript', 'jsx'] : ['typescript'] },
+  })
+  if (tree === null) throw new Error(`${filename} could not be parsed.`)
+  return tree
+}
+
+/** Single-line literals of 2 or more words, or 1 capitalised word, with `{0}`, `{1}`… for their values. */
+function proseOf(path: string): string[] {
+  const found: string[] = []
+  traverse(parseSource(readSource(path), path), {
+    // Descriptions of schemas appear only in the API reference.
+    CallExpression(call) {
+      const { callee } = call.node
+      if (callee.type !== 'MemberExpression' || callee.property.type !== 'Identifier') return
+      if (callee.property.name === 'describe') call.node.arguments = []
+    },
+    StringLiteral({ node }) {
+      found.push(node.value)
+    },
+    TemplateLiteral({ node }) {
+      found.push(node.quasis.map(({ value }, at) => (at > 0 ? `{${at - 1}}` : '') + value.cooked).join(''))
+    },
+  })
+  const isProse = /[a-z]{2}.* [a-z]{2}|\b[a-z] [a-z]{2}|^[A-Z][a-z]+$/
+  return found.filter((text) => isProse.test(text) && !text.includes('\n'))
+}
+
+export function extractMessages(): CatalogType {
+  const messages: CatalogType = {}
+  const add = (path: string, { id, message, context, comment }: Omit<ExtractedMessage, 'origin'>) => {
+    messages[id] ??= { message, context, translation: message ?? '', comments: [], origin: [] }
+    const { comments, origin } = messages[id]
+    if (comment && !comments?.includes(comment)) comments?.push(comment)
+    if (!origin?.some(([file]) => file === path)) origin?.push([path])
+  }
+  const addPlain = (path: string, message: string) =>
+    add(path, { id: generateMessageId(message, plainContext), message, context: plainContext })
+
+  for (const path of uiFiles()) {
+    const onMessageExtracted = (message: ExtractedMessage) => add(path, message)
+    expandMacros(readSource(path), path, [extractPlugin, { onMessageExtracted, linguiConfig }])
+  }
+  for (const path of globSync(apiFiles, { cwd: uiFolder }).toSorted())
+    for (const text of proseOf(path)) addPlain(path.replace('../../', ''), text)
+  addPlain('packages/api/src/contract/dns.ts', 'Zone file (BIND, NSD, Knot)')
+  for (const [component, labels] of Object.entries(patternflyLabels))
+    for (const text of labels.flatMap(textsOf)) addPlain(fileOf(component), text)
+  return messages
+}
