@@ -96,6 +96,7 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
     })
     await microphone.click()
     await expect(page.getByText('The microphone is blocked')).toBeVisible()
+    await page.getByRole('button', { name: /^Close.*microphone is blocked/ }).click()
   })
 
   const link = await test.step('a link opens its message in place', async () => {
