@@ -96,6 +96,10 @@ test('the command line and both SDKs take filters', async () => {
     '--no-device',
   )
   expect(JSON.parse((await run('search', 'has:file after:2020-01-01', '--json')).out).body).toBe('pump plan')
+  expect(await run('search', 'in:nowhere', '--json')).toMatchObject({
+    out: '',
+    err: expect.stringContaining('as typed'),
+  })
 
   const { token } = await node.owner.api.tokens.create.mutate({ name: 'bot', channels: [ops], can: ['read'] })
   const sdk = await connect({ url: node.url, ca: node.ca, token })

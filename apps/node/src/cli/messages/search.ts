@@ -1,3 +1,4 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { messagesSearch } from '@holdfast/api/contract/messages'
 import type { Command } from 'commander'
 import { integer, matching } from '../arguments.ts'
@@ -30,13 +31,18 @@ export function searchCommand(): Command {
 async function search(text: string, flags: SearchFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { api } = remote
-  const { hits, more, lag } = await api.messages.search.query({
+  const query = {
     text,
-    filters: true,
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     limit: flags.limit,
     ...(flags.channel === undefined ? {} : { channel: (await findChannel(api, flags.channel)).id }),
     ...(flags.from === undefined ? {} : { from: (await findPerson(api, flags.from)).id }),
+  }
+  const { hits, more, lag } = await api.messages.search.query({ ...query, filters: true }).catch((error) => {
+    // Scripts written before 0.3.0 may search for text that now looks like a filter.
+    if (!(error instanceof HoldfastError) || !['not-found', 'bad-request'].includes(error.code)) throw error
+    note(`${error.message} Searching for the text as typed.`)
+    return api.messages.search.query(query)
   })
   for (const hit of hits) {
     if (flags.json) printJson(hit)
