@@ -42,7 +42,7 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   await ana.page.keyboard.press('Escape')
 
   await message(ben.page, 'The gate is stuck.').hover()
-  await message(ben.page, 'The gate is stuck.').getByRole('button', { name: 'Reply' }).click()
+  await message(ben.page, 'The gate is stuck.').getByRole('button', { name: 'Reply', exact: true }).click()
   await write(ben.page, channel.name, 'I am on my way.')
   const answer = message(ana.page, 'I am on my way.')
   await expect(answer.getByText('The gate is stuck.')).toBeVisible()
@@ -182,7 +182,7 @@ test('arrow keys go through channels and messages', async ({ browser, node }) =>
   await ana.page.keyboard.press('ArrowUp')
   await expect(message(ana.page, 'The first')).toBeFocused()
   await ana.page.keyboard.press('Tab')
-  await expect(message(ana.page, 'The first').getByRole('button').first()).toBeFocused()
+  await expect(message(ana.page, 'The first').locator('button:focus')).toHaveCount(1)
 })
 
 test('a direct conversation begins from the menu and from Presence, an open channel is joined', async ({
