@@ -76,7 +76,7 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
   await page.goto(`${node.url}/messages`)
 
   await chooseAccountItem(page, 'My account')
-  await expect(page).toHaveTitle('Settings · Holdfast')
+  await expect(page).toHaveTitle('My account · Holdfast')
   await sigrid.page.goto(`${node.url}/messages?person=${ingrid.id}`)
   // The test's browser always has the focus, so the page is told otherwise.
   const setFocus = (hasFocus: boolean) =>
@@ -86,7 +86,7 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
     }, hasFocus)
   await setFocus(false)
   await write(sigrid.page, 'Ingrid Holm', 'Call me now.')
-  await expect(page).toHaveTitle('(1) Settings · Holdfast')
+  await expect(page).toHaveTitle('(1) My account · Holdfast')
   await expect(page.getByRole('link', { name: /Messages\s*1 unread message/ })).toBeVisible()
   await expect
     .poll(() => page.evaluate(() => (window as unknown as { shown: string[] }).shown))
@@ -94,7 +94,7 @@ test('news is seen from every page: in the menu, in the title, and on the deskto
 
   await setFocus(true)
   await write(sigrid.page, 'Ingrid Holm', 'Where are you?')
-  await expect(page).toHaveTitle('(2) Settings · Holdfast')
+  await expect(page).toHaveTitle('(2) My account · Holdfast')
   await expect(page.getByText('From Sigrid Berg')).toBeVisible()
 
   await page.setViewportSize({ width: 400, height: 800 })
@@ -124,7 +124,7 @@ test('what is being written outlives another page, a reload and the session, and
   await expect(box(page, channel.name)).toHaveValue('Half a sentence')
 
   await chooseAccountItem(page, 'My account')
-  await expect(page.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible()
   await page.goBack()
   await expect(box(page, channel.name)).toHaveValue('Half a sentence')
   await page.reload()
