@@ -47,6 +47,8 @@ test.each([
   '# heading *\n---',
   '<b onclick="x">a</b> &amp; *',
   '[a](javascript:alert(1)) [a](data:text/html,x) [a](/relative) [a](//a.lan) [a](http://)',
+  'call handlers[name]() again',
+  '![a]( )',
   '[a]: http://a.lan *',
   '*',
   '>',

@@ -67,7 +67,10 @@ function opened(token: Token): Parent | null {
     case 's_open':
       return { type: 'strike', children }
     case 'link_open': {
-      const { href, host, pathname } = new URL(String(token.attrGet('href')))
+      const address = String(token.attrGet('href'))
+      // markdown-it takes `handlers[name]()` for a link, and does not validate its empty address.
+      if (address === '') return null
+      const { href, host, pathname } = new URL(address)
       return { type: 'link', href, host: href.startsWith('mailto:') ? pathname : host, children }
     }
     default:
@@ -75,7 +78,7 @@ function opened(token: Token): Parent | null {
   }
 }
 
-/** Null: the text exceeds a limit, or has nothing but markers. */
+/** Null: the text exceeds a limit, has a link without an address, or has nothing but markers. */
 function treeOf(blocks: Token[]): TextNode[] | null {
   const tokens = blocks.flatMap((token) => (token.type === 'inline' ? (token.children ?? []) : token))
   if (tokens.filter(({ nesting }) => nesting >= 0).length > markdownLimits.nodes) return null
