@@ -16,7 +16,7 @@ function insertMember(applying: Applying, channelId: string, personId: string): 
 
 /**
  * Adds a new person to the default channels, without a notice: an import would post one per person. Only an open channel shows its
- * history, because whoever creates an account can sign in to it.
+ * history, because the administrator who creates an account can sign in to it.
  * @returns the ids of the channels
  */
 export function joinDefaultChannels(applying: Applying, personId: string): string[] {

@@ -420,7 +420,7 @@ export class Replicator {
         this.#unmarked.push(no)
         lost[channel.id] = [known + 1, head]
       }
-      // An empty channel starts anew, because its first entry at the site may be a later one than the core's first.
+      // An empty channel restarts its backfill, because the site's first entry may be later than the core's.
       if (head === 0 || (outOfScope.has(no) && channel.members.size > 0)) this.#dormant.set(no, known)
       else this.#entries.resume(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
     }

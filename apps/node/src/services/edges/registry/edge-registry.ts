@@ -130,7 +130,7 @@ export class EdgeRegistry implements EdgesApi {
       edgeId,
       ca,
       facility: directory.setting('facility', ''),
-      // With a certificate a relay could open what it hands on.
+      // A certificate would let a relay decrypt the connections that it forwards.
       own: directory.edges.get(edgeId)?.isRelay
         ? null
         : { certificate, courierKey: this.#courierKey(edgeId) },
