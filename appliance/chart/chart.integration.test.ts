@@ -354,6 +354,8 @@ const ofTheChart = [
   ...['etcdPort', 'metricsTokenFile'],
   // No scanner runs in the pod.
   'clamdSocket',
+  // The chart installs no edge nodes.
+  'fileCacheMb',
   // Its nodes are whole, and what is a gateway has its own Deployment.
   ...['services', 'gatewayCodeFile', 'publicPort'],
 ]
