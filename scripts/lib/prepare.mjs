@@ -131,7 +131,7 @@ export async function buildAdmin() {
       'package-lock.json',
       'tsconfig.base.json',
       'scripts/lib/compress-ui.mjs',
-      'scripts/lib/emoji-data.mjs',
+      'scripts/lib/emoji-data.ts',
     ],
     results: ['apps/admin/out/index.html'],
     title: 'Building the admin UI',

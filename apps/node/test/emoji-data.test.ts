@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest'
 test('the node accepts every emoji of the picker as a reaction, in the form that the command line sends', () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-emoji-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  execFileSync(process.execPath, [join(import.meta.dirname, '../../../scripts/lib/emoji-data.mjs'), folder])
+  execFileSync(process.execPath, [join(import.meta.dirname, '../../../scripts/lib/emoji-data.ts'), folder])
   const locales = readdirSync(folder).filter((name) => name !== 'LICENSE.txt')
   expect(locales.sort()).toEqual(['de', 'en', 'es', 'fr'])
   const offered = new Set(

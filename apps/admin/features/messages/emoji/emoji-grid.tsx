@@ -13,7 +13,7 @@ import { i18n } from '../../../lib/i18n.ts'
 import css from './emoji.module.css'
 import { emojiPreferences, saveEmojiPreferences, skinTones } from './emoji-preferences.ts'
 
-/** scripts/lib/emoji-data.mjs writes the data of these locales there. */
+/** scripts/lib/emoji-data.ts writes the data of these locales there. */
 const emojibaseUrl = '/emoji'
 const locales = ['en', 'de', 'es', 'fr'] as const
 const hands = ['✋', '✋🏻', '✋🏼', '✋🏽', '✋🏾', '✋🏿']

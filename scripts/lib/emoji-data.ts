@@ -1,8 +1,19 @@
 // Writes the emoji picker's data into the built UI, because the picker would otherwise fetch it from a public CDN.
-// node scripts/lib/emoji-data.mjs FOLDER
+// node scripts/lib/emoji-data.ts FOLDER
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+
+/** The fields of Emojibase's records that frimousse reads. */
+interface Emoji {
+  emoji: string
+  group?: number
+  subgroup?: number
+  version: number
+  label: string
+  tags?: string[]
+  skins?: { emoji: string; tone: number | number[] }[]
+}
 
 /** The same list is in apps/admin/features/messages/emoji/emoji-grid.tsx. */
 const locales = ['en', 'de', 'es', 'fr']
@@ -13,14 +24,14 @@ const rgiEmoji = /^\p{RGI_Emoji}$/v
  * The form that a node accepts as a reaction. Emojibase appends a variation selector to some emoji that must not have one.
  * Undefined: the emoji is newer than the Unicode version of Node.js.
  */
-const accepted = (emoji) => [emoji, emoji.replace(/\ufe0f$/, '')].find((form) => rgiEmoji.test(form))
+const accepted = (emoji: string): string | undefined =>
+  [emoji, emoji.replace(/\ufe0f$/, '')].find((form) => rgiEmoji.test(form))
 
-/** Only the fields that frimousse reads. */
-function trimmed({ emoji, group, subgroup, version, label, tags, skins }) {
+function trimmed({ emoji, group, subgroup, version, label, tags, skins }: Emoji) {
   const toned = skins
     ?.filter(({ tone }) => typeof tone === 'number')
     .map((skin) => ({ tone: skin.tone, emoji: accepted(skin.emoji) }))
-  const hasTones = toned?.length > 0 && toned.every((skin) => skin.emoji !== undefined)
+  const hasTones = toned !== undefined && toned.length > 0 && toned.every((skin) => skin.emoji !== undefined)
   return {
     emoji: accepted(emoji),
     group,
@@ -33,8 +44,9 @@ function trimmed({ emoji, group, subgroup, version, label, tags, skins }) {
 }
 
 const [folder] = process.argv.slice(2)
+if (folder === undefined) throw new Error('Usage: node scripts/lib/emoji-data.ts FOLDER')
 for (const locale of locales) {
-  const all = JSON.parse(readFileSync(resolve(`emojibase-data/${locale}/data.json`), 'utf8'))
+  const all: Emoji[] = JSON.parse(readFileSync(resolve(`emojibase-data/${locale}/data.json`), 'utf8'))
   const offered = all.map(trimmed).filter(({ emoji, group }) => emoji !== undefined && group !== undefined)
   mkdirSync(join(folder, locale), { recursive: true })
   writeFileSync(join(folder, locale, 'data.json'), JSON.stringify(offered))
