@@ -1,37 +1,14 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
 import { startEdge } from '../../../test/edge-harness.ts'
-import { eventually, type Person, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+import { eventually, type Person, startNode } from '../../../test/harness.ts'
 import { repoRoot } from '../../../test/source-files.ts'
-
-function tempFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-mentions-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  return folder
-}
-
-/** A terminal that is signed in at a node. A command that exits with an error rejects. */
-async function terminal(node: TestNode, user: string) {
-  const folder = tempFolder()
-  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  writeFileSync(ca, node.ca)
-  const run = async (...args: string[]) => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
-    if (code !== 0) throw new Error(err + out)
-    return out
-  }
-  const login = () => run('login', '--url', node.url, '--ca', ca, '--user', user, '--password-file', password)
-  await login()
-  return Object.assign(run, { login })
-}
+import { tempFolder, terminal } from '../../../test/terminal.ts'
 
 const inboxOf = async ({ api }: Person, unread = false) =>
   (await api.messages.mentions.query({ unread })).mentions.map(({ seq, body }) => `${seq} ${body}`)

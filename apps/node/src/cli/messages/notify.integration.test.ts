@@ -1,35 +1,13 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { operationKinds } from '@holdfast/api/contract/protocol'
 import { connect } from '@holdfast/api/sdk/node'
 import { expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
 import { startEdge } from '../../../test/edge-harness.ts'
-import { type Person, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+import { type Person, startNode, type TestNode } from '../../../test/harness.ts'
 import { repoRoot } from '../../../test/source-files.ts'
-
-function folderFor(node: TestNode) {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-notify-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  writeFileSync(ca, node.ca)
-  return { folder, password, ca }
-}
-
-async function terminal(node: TestNode, user: string) {
-  const { folder, password, ca } = folderFor(node)
-  const run = async (...args: string[]) => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
-    if (code !== 0) throw new Error(err + out)
-    return out
-  }
-  await run('login', '--url', node.url, '--ca', ca, '--user', user, '--password-file', password)
-  return run
-}
+import { caFile, terminal } from '../../../test/terminal.ts'
 
 /** A connection that names every kind of operation. */
 async function device(node: TestNode, { token }: Person) {
@@ -87,7 +65,7 @@ test('preferences reach every device of their user and nobody else, also during 
 test('both SDKs set and read the level', async () => {
   await using node = await startNode()
   const channel = await node.newChannel([node.owner])
-  const { ca } = folderFor(node)
+  const ca = caFile(node)
   const { token } = node.owner
   const client = await connect({ url: node.url, token, ca: node.ca })
   onTestFinished(() => client.close())

@@ -1,32 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
+import { expect, test } from 'vitest'
 import { bodiesAt, courierWith, startEdge } from '../../../test/edge-harness.ts'
-import { eventually, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
-
-function tempFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-queued-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  return folder
-}
-
-/** A terminal that is signed in at a node. A command that exits with an error rejects. */
-async function terminal(node: TestNode, user: string) {
-  const folder = tempFolder()
-  const [password, ca] = [join(folder, 'password'), join(folder, 'ca.pem')]
-  writeFileSync(password, testPassword, { mode: 0o600 })
-  writeFileSync(ca, node.ca)
-  const run = async (...args: string[]) => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
-    if (code !== 0) throw new Error(err + out)
-    return out
-  }
-  const login = () => run('login', '--url', node.url, '--ca', ca, '--user', user, '--password-file', password)
-  await login()
-  return Object.assign(run, { login })
-}
+import { eventually, startNode } from '../../../test/harness.ts'
+import { tempFolder, terminal } from '../../../test/terminal.ts'
 
 test('queued messages are answered, edited, pinned and withdrawn during an outage', async () => {
   await using core = await startNode({ policy: { deviceApproval: 'auto' } })

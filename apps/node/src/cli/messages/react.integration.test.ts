@@ -1,35 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
+import { expect, test } from 'vitest'
 import { startEdge } from '../../../test/edge-harness.ts'
-import { eventually, startNode, testPassword } from '../../../test/harness.ts'
-
-/** A terminal that is signed in at a node. */
-async function terminal(node, user) {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-react-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const file = (name, text) => {
-    writeFileSync(join(folder, name), text, { mode: 0o600 })
-    return join(folder, name)
-  }
-  const run = async (...args) => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
-    if (code !== 0) throw new Error(err + out)
-    return out
-  }
-  const who = ['--user', user, '--password-file', file('password', testPassword), '--no-device']
-  await run('login', '--url', node.url, '--ca', file('ca.pem', node.ca), ...who)
-  return run
-}
+import { eventually, startNode } from '../../../test/harness.ts'
+import { terminal } from '../../../test/terminal.ts'
 
 test('reactions work at the core and during an outage, and are neither unread nor lost', async () => {
   await using core = await startNode()
   const people = [await core.newPerson({ name: 'anna' }), await core.newPerson({ name: 'ben' })]
   const channel = await core.newChannel(people)
   await using edge = await startEdge(core)
-  const [anna, ben] = [await terminal(core, 'anna'), await terminal(edge.node, 'ben')]
+  const [anna, ben] = [
+    await terminal(core, 'anna', '--no-device'),
+    await terminal(edge.node, 'ben', '--no-device'),
+  ]
   const reactions = async (run) =>
     (await run('reactions', channel, '1', '--json')).split('\n').filter(Boolean).map(JSON.parse)
   await anna('send', channel, 'the pump is running')
