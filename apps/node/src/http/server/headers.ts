@@ -49,6 +49,15 @@ export function hstsSecondsFor(
   return domain !== null && name?.endsWith(`.${domain}`) ? yearSeconds : 0
 }
 
+/**
+ * Drops the headers that act only on documents, for a script, style sheet or font. The remaining policy still confines a
+ * script that is started as a worker.
+ */
+export function setSubresourceHeaders(response: ServerResponse): void {
+  for (const name of ['Cross-Origin-Opener-Policy', 'Permissions-Policy']) response.removeHeader(name)
+  response.setHeader('Content-Security-Policy', "default-src 'none'")
+}
+
 /** Headers of every answer. A page then puts its own policy and caching over them. */
 export function setSecurityHeaders(response: ServerResponse, hstsSeconds: number): void {
   for (const [name, value] of always) response.setHeader(name, value)

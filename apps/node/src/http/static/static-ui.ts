@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream/promises'
 import { decodePath } from '../request.ts'
 import { answer, methodAllowed } from '../server/answers.ts'
+import { setSubresourceHeaders } from '../server/headers.ts'
 import { type Encoding, encodings, type UiFile, type UiFiles } from './ui-files.ts'
 
 const notBuilt = `<!doctype html>
@@ -11,6 +12,8 @@ const notBuilt = `<!doctype html>
 <p>Run <code>npm start</code> in the repository: it builds the UI and starts the node.</p>
 <p>The API, the terminal and connected clients work without the admin UI.</p></body></html>
 `
+
+const subresourceTypes = /^(text\/(javascript|css);|font\/)/
 
 /** Answers with a file of the admin UI; `path` is the request's path, still percent-encoded. */
 export async function serveUi(
@@ -44,6 +47,7 @@ async function sendFile(
   response.setHeader('Cache-Control', file.cacheControl)
   response.setHeader('ETag', etag)
   if (file.policy) response.setHeader('Content-Security-Policy', file.policy)
+  else if (subresourceTypes.test(file.contentType)) setSubresourceHeaders(response)
   if (Object.keys(file.compressed).length > 0) response.setHeader('Vary', 'Accept-Encoding')
   if (status === 200 && matches(request.headers['if-none-match'], etag)) {
     response.statusCode = 304

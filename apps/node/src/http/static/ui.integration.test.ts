@@ -86,6 +86,23 @@ test('files with hashed names are kept for ever, others are checked again', asyn
   expect(homeAgain.headers['content-security-policy']).toBe(home.headers['content-security-policy'])
 })
 
+test('scripts omit the headers for documents; pages and SVG images keep them', async () => {
+  await using server = await startHttp({ uiFolder: ui })
+  const script = await server.call('/_next/static/app.js')
+  expect(script.headers).toMatchObject({
+    'x-content-type-options': 'nosniff',
+    'cross-origin-resource-policy': 'same-origin',
+    'content-security-policy': "default-src 'none'",
+  })
+  expect(script.headers).not.toHaveProperty('permissions-policy')
+  for (const path of ['/', '/icon.svg']) {
+    const { headers } = await server.call(path)
+    expect(headers['content-security-policy'], path).toContain("frame-ancestors 'none'")
+    expect(headers['permissions-policy'], path).toContain('camera=()')
+    expect(headers['cross-origin-opener-policy'], path).toBe('same-origin')
+  }
+})
+
 test('a compressed copy is sent to clients that accept it', async () => {
   await using server = await startHttp({ uiFolder: ui })
   for (const [accepted, encoding, body] of [
