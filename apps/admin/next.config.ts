@@ -1,4 +1,5 @@
 import type { NextConfig } from 'next'
+import { titleTooltipFiles } from './lib/loaders/without-title-tooltip.ts'
 import { labelledFiles } from './locales/patternfly.ts'
 
 /** A static export: the daemon serves the files, so that there is no second process and no server-side rendering. */
@@ -14,12 +15,13 @@ const config: NextConfig = {
     rules: {
       '*.{ts,tsx}': {
         condition: { all: [{ not: 'foreign' }, { content: /@lingui\/(core|react)\/macro/ }] },
-        loaders: ['./locales/macros.ts'],
+        // Loaders run from last to first.
+        loaders: ['./lib/loaders/compile-messages.ts', './locales/macros.ts'],
       },
-      '*.js': {
-        condition: { path: labelledFiles },
-        loaders: ['./locales/patternfly.ts'],
-      },
+      '*.js': [
+        { condition: { path: labelledFiles }, loaders: ['./locales/patternfly.ts'] },
+        { condition: { path: titleTooltipFiles }, loaders: ['./lib/loaders/without-title-tooltip.ts'] },
+      ],
     },
   },
   transpilePackages: [

@@ -1,10 +1,6 @@
 /** The Lingui instance behind the `t` macro. It is active on import, so module-level constants can hold messages. */
 import { setupI18n } from '@lingui/core'
-import { compileMessage } from '@lingui/message-utils/compileMessage'
 import { type Language, regionalLocale } from './languages.ts'
-
-/** Compiled messages by their source text. Its size is limited by the number of messages in the code. */
-const compiled = new Map<string, ReturnType<typeof compileMessage>>()
 
 const catalogue = globalThis.holdfastCatalogue
 
@@ -12,12 +8,11 @@ const catalogue = globalThis.holdfastCatalogue
 export const language: Language = catalogue?.language ?? 'en'
 const locale = regionalLocale(language, typeof document === 'undefined' ? [] : navigator.languages)
 
-/** `i18n.locale` includes the browser's region. A message without a translation falls back to the English in the code. */
+/**
+ * `i18n.locale` includes the browser's region. A message without a translation falls back to the English in the code, which
+ * the build compiles (loaders/compile-messages.ts).
+ */
 export const i18n = setupI18n({
   locale,
   messages: { [locale]: catalogue?.messages ?? {} },
-}).setMessagesCompiler((message) => {
-  const tokens = compiled.get(message) ?? compileMessage(message)
-  compiled.set(message, tokens)
-  return tokens
 })

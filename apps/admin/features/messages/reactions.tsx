@@ -2,8 +2,8 @@
 import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
-import { Tooltip } from '@patternfly/react-core'
 import { OutlinedSmileIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-smile-icon'
+import { type ComponentProps, lazy, Suspense, useRef } from 'react'
 import { useToasts } from '../../components/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { formatList } from '../../lib/format.ts'
@@ -14,6 +14,9 @@ import { IconButton } from './ui/icon-button.tsx'
 import { Popup } from './ui/popup.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive, useMessaging } from './use-messaging.tsx'
+
+/** Loaded with the first reaction shown. If that fails, the reactions work without tooltips. */
+const Tooltip = lazy(() => import('./ui/tooltip.ts').catch(() => ({ default: () => null })))
 
 /** People named in a reaction's tooltip. */
 const namedPeople = 20
@@ -86,20 +89,30 @@ export function ReactionBar({ entry, tabIndex }: ReactionsProps) {
     <ul className={css.bar} aria-label={t`Reactions`}>
       {reactions.map((reaction) => (
         <li key={reaction.emoji}>
-          <Tooltip content={<People {...reaction} />}>
-            <button
-              type="button"
-              tabIndex={tabIndex}
-              aria-pressed={isMine(reaction.emoji)}
-              aria-disabled={toggle === null}
-              onClick={() => toggle?.(reaction.emoji)}
-            >
-              <span className={css.emoji}>{reaction.emoji}</span> {reaction.people.length}
-            </button>
-          </Tooltip>
+          <ReactionButton
+            reaction={reaction}
+            tabIndex={tabIndex}
+            aria-pressed={isMine(reaction.emoji)}
+            aria-disabled={toggle === null}
+            onClick={() => toggle?.(reaction.emoji)}
+          />
         </li>
       ))}
     </ul>
+  )
+}
+
+function ReactionButton({ reaction, ...rest }: { reaction: Reaction } & ComponentProps<'button'>) {
+  const button = useRef<HTMLButtonElement>(null)
+  return (
+    <>
+      <button ref={button} type="button" {...rest}>
+        <span className={css.emoji}>{reaction.emoji}</span> {reaction.people.length}
+      </button>
+      <Suspense>
+        <Tooltip triggerRef={button} content={<People {...reaction} />} />
+      </Suspense>
+    </>
   )
 }
 
