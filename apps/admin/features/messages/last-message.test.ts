@@ -1,3 +1,4 @@
+import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { mergeLast, withLast } from './last-message.ts'
@@ -22,4 +23,13 @@ test('a channel update keeps the last message until retention removes it', () =>
   expect(mergeLast(channel, bare).last).toEqual(last)
   expect(mergeLast(channel, { ...bare, floor: 5 }).last).toBeUndefined()
   expect(mergeLast(channel, { ...bare, head: 5, last: { ...last, text: '' } }).last?.text).toBe('')
+})
+
+test('regression: the preview of a live Markdown message or edit has no markers', () => {
+  const shown = (change: Entry) => {
+    const { text, format } = withLast(channel, [{ ...change, data: { format: 'markdown' } }]).last!
+    return messagePlainText({ body: text, data: format && { format } })
+  }
+  expect(shown(entry(5, 'text', 'See\n\n> one\n> two'))).toBe('See\none\ntwo')
+  expect(shown(entry(5, 'edit', `**${'a'.repeat(200)}**`, 4))).toBe('a'.repeat(200))
 })

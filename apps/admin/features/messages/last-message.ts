@@ -1,15 +1,21 @@
 /** Keeps a channel's last message, which the node sends in `ready`, up to date. */
+import { needsParser } from '@holdfast/api/client/markdown/tree'
 import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
 import { previewText } from '@holdfast/api/contract/preview-text'
 
+/** Markdown keeps its lines and closing markers: the channel's row parses it, because the parser loads on demand. */
+const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format'> =>
+  needsParser(entry)
+    ? { text: entry.body.slice(0, limits.previewSourceCharacters).toWellFormed(), format: 'markdown' }
+    : { text: previewText(entry.body) }
+
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {
-  const { seq, from, at, kind, body, target, data } = entry
-  const format = data?.format && { format: data.format }
-  if (kind === 'text')
-    return seq >= (last?.seq ?? 0) ? { seq, from, at, text: previewText(body), ...format } : last
+  const { seq, from, at, kind, target } = entry
+  if (kind === 'text') return seq >= (last?.seq ?? 0) ? { seq, from, at, ...previewOf(entry) } : last
   if (last === undefined || target !== last.seq) return last
   if (kind === 'delete') return { ...last, text: '' }
-  return kind === 'edit' ? { ...last, text: previewText(body), ...format } : last
+  return kind === 'edit' ? { seq: last.seq, from: last.from, at: last.at, ...previewOf(entry) } : last
 }
 
 /** The channel after `entries`, which came live or in a page. */

@@ -73,3 +73,38 @@ test('regression: a message whose files are being copied says what hinders it, a
   messaging.cancel(channel, id)
   expect([signal?.aborted, withdrawn, messaging.state.sends.size]).toEqual([true, [id], 0])
 })
+
+test.each([
+  ['open', true],
+  ['not open', false],
+])('regression: replies shown in the thread panel count as read, with the channel %s', async (_, isOpen) => {
+  const listeners = new Map<string, (value: unknown) => void>()
+  const entries = [1, 2, 3, 4].map((seq) => ({ ...entry, seq, id: `m${seq}`, from: 'ana' }))
+  const receipts: number[] = []
+  const client = {
+    person: { id: 'me' },
+    channels: new Map([[channel, { id: channel, head: 4, read: 1, floor: 1, unread: 3 }]]),
+    on: (name: string, listener: (value: unknown) => void) => {
+      listeners.set(name, listener)
+      return () => {}
+    },
+    start: () => {},
+    close: () => {},
+    markDelivered: () => {},
+    markRead: (_channel: string, seq: number) => receipts.push(seq),
+    history: async () => ({ entries, head: 4, floor: 1 }),
+  }
+  const messaging = new Messaging(client as unknown as Client, {
+    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    uploads: {} as Uploads,
+  })
+  messaging.start()
+  onTestFinished(() => messaging.stop())
+  listeners.get('state')?.({ state: 'live' })
+  if (isOpen) await messaging.open(channel)
+  messaging.markShown(channel, [1, 3, 4])
+  expect(receipts).toEqual([])
+  messaging.markShown(channel, [2])
+  expect(receipts).toEqual([4])
+  expect(messaging.state.channels.get(channel)?.unread).toBe(0)
+})

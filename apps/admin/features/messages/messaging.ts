@@ -91,6 +91,8 @@ export class Messaging {
   readonly #loading = new Set<string>()
   /** What cancels a message with files, by its id. */
   readonly #cancels = new Map<string, AbortController>()
+  /** By channel id: the unread entries that the timeline or the thread panel has shown. */
+  readonly #shown = new Map<string, ReadonlySet<number>>()
   #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
@@ -129,7 +131,11 @@ export class Messaging {
         this.#update((state) => ({ ...state, quietHours })),
       ),
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
-      client.on('branch', ({ undone }) => this.#update((state) => onBranch(state, undone))),
+      client.on('branch', ({ undone }) => {
+        // After a rollback, a sequence may belong to another entry.
+        if (undone.length > 0) this.#shown.clear()
+        this.#update((state) => onBranch(state, undone))
+      }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
       client.on('notice', ({ level, code, message, home }) => {
         if (code === 'quorum') noteReadOnly(level === 'info' ? null : message)
@@ -353,13 +359,18 @@ export class Messaging {
     this.#unsent.setDraft(channel, text)
   }
 
-  /** Notes what the person has had on the screen. */
-  markShown(channel: string, shown: ReadonlySet<number>): void {
+  /** Notes entries that the user has had on the screen, and marks the channel read up to the first entry that was not shown. */
+  markShown(channel: string, sequences: Iterable<number>): void {
     const { conversations, channels, me } = this.#state
     const conversation = conversations.get(channel)
     const read = channels.get(channel)?.read
-    if (conversation === undefined || read === undefined || me === null) return
-    this.#markRead(channel, readThrough(conversation, { read, shown, me: me.id }))
+    if (read === undefined || me === null) return
+    const shown = new Set([...(this.#shown.get(channel) ?? []), ...sequences].filter((seq) => seq > read))
+    this.#shown.set(channel, shown)
+    let upTo = conversation === undefined ? read : readThrough(conversation, { read, shown, me: me.id })
+    // A thread's replies may lie outside the loaded entries.
+    while (shown.has(upTo + 1)) upTo += 1
+    this.#markRead(channel, upTo)
   }
 
   /** Notes that the person has read everything, because they say so. */

@@ -3,6 +3,7 @@ import { t } from '@lingui/core/macro'
 import { channelTitle } from './channel-looks.tsx'
 import { useAuthorOf } from './use-authors.tsx'
 import { useLive } from './use-messaging.tsx'
+import { useSpokenText } from './writing/use-tree.ts'
 
 /** Longer texts are cut when they are read out; the whole is in the channel. */
 const spokenCharacters = 200
@@ -12,11 +13,12 @@ export function NewsAnnouncer({ openChannel }: { openChannel: string | null }) {
   const authorOf = useAuthorOf()
   const news = useLive((state) => state.news)
   const channel = useLive((state) => (news === null ? undefined : state.channels.get(news.channel)))
+  const body = useSpokenText(news?.channel === openChannel ? news : { body: '' })
   const text =
-    news === null || channel === undefined
+    news === null || channel === undefined || body === null
       ? ''
       : news.channel === openChannel
-        ? `${authorOf(news.from).displayName}: ${news.body.slice(0, spokenCharacters)}`
+        ? `${authorOf(news.from).displayName}: ${body.slice(0, spokenCharacters)}`
         : t`New message in ${{ channel: channelTitle(channel) }}`
   return (
     <div className="pf-v6-screen-reader" aria-live="polite" aria-atomic="true">

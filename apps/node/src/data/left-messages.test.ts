@@ -155,3 +155,17 @@ test('regression: messages of somebody whom the new state does not know, and tho
     { from: 'anna', text: '10000' },
   ])
 })
+
+test('regression: an undelivered message or edit keeps its Markdown format', () => {
+  using before = new TestMachine().setUp().populate()
+  using after = new TestMachine().setUp().populate()
+  const fields = { body: '**stop**', priority: 0, data: { format: 'markdown' } }
+  before.apply([
+    [commandTypes.operation, 1, 1, 'a', 'send', { ...fields, target: null }],
+    [commandTypes.operation, 1, 1, 'b', 'edit', { ...fields, target: 1 }],
+    [commandTypes.message, 1, 1, 'c', '2*3*4', 0, null],
+  ])
+  after.control('message.setAside', { node: 'kaldvik-2', messages: leftMessages(before.file, after.file) })
+  const formats = after.db.prepare('SELECT format FROM set_aside ORDER BY clientId').pluck().all()
+  expect(formats).toEqual(['markdown', 'markdown', null])
+})

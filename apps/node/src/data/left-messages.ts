@@ -106,7 +106,11 @@ interface LeftRow extends Omit<LeftMessage, 'channel'> {
   target: number | null
   senderName: string
   files?: string | null
+  data?: string | null
 }
+
+const formatOf = ({ data }: Pick<LeftRow, 'data'>): Pick<LeftMessage, 'format'> =>
+  data && JSON.parse(data).format === 'markdown' ? { format: 'markdown' } : {}
 
 /** @param files as the row of a message has them */
 const lostWith = (files: string): string =>
@@ -124,7 +128,9 @@ function compare(old: Database.Database, fresh: Database.Database, keep: Keep): 
      FROM message JOIN person ON person.no = message.sender
      WHERE message.key > ? AND message.key < ? AND message.at >= ? ORDER BY message.key`,
   )
-  const revised = old.prepare('SELECT body FROM message WHERE key = ? AND revision = ?').pluck()
+  const revised = old.prepare<number[], Pick<LeftRow, 'body' | 'data'>>(
+    'SELECT * FROM message WHERE key = ? AND revision = ?',
+  )
   const stored = fresh.prepare(
     'SELECT 1 FROM message JOIN person ON person.no = message.sender WHERE person.id = ? AND message.clientId = ?',
   )
@@ -143,11 +149,12 @@ function compare(old: Database.Database, fresh: Database.Database, keep: Keep): 
     const { retentionDays } = other ?? channel
     const oldest = retentionDays === null ? 0 : newestAt - retentionDays * dayMs
     /** A message has its newest text in its own row, so only the newest edit of one that both states have is left by itself. */
-    const textOf = ({ key, kind, target, body, files }: LeftRow): { body: string; reason?: string } => {
-      if (kind === 0) return { body, ...(files && { reason: lostWith(files) }) }
+    const textOf = (row: LeftRow): Pick<LeftMessage, 'body' | 'reason' | 'format'> => {
+      const { key, kind, target, body, files } = row
+      if (kind === 0) return { body, ...formatOf(row), ...(files && { reason: lostWith(files) }) }
       if (target === null || target > shared) return { body: '' }
-      const edited = revised.get(keyOf(target), key - keyOf(0)) as string | undefined
-      return { body: edited ?? '', reason: lostEdit(target) }
+      const edited = revised.get(keyOf(target), key - keyOf(0))
+      return { body: edited?.body ?? '', ...formatOf(edited ?? {}), reason: lostEdit(target) }
     }
     const rows = later.iterate(keyOf(shared), messageKey(channel.no + 1, 0), oldest) as Iterable<LeftRow>
     for (const row of rows) {

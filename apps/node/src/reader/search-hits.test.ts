@@ -19,7 +19,11 @@ function indexOf(db: ErasureFacility['db'], file: string) {
     while (index.step());
     return findNow(question)
   }
-  return { find, findNow, [Symbol.dispose]: () => index.close() }
+  const snippets = (text: string) => {
+    while (index.step());
+    return index.search({ text, channels, offset: 0, limit: 2 }).hits.map(({ snippet }) => snippet)
+  }
+  return { find, findNow, snippets, [Symbol.dispose]: () => index.close() }
 }
 
 function withKaja() {
@@ -102,4 +106,14 @@ test('matches in other channels are skipped, and end no search early', async () 
   const channels = [1, 5, 2, 4].map((no) => ({ no, id: `c_${no}`, from: 1 }))
   expect(index.find({ text: 'pump', channels })).toEqual(['pump 4', 'pump 1'])
   expect(index.find({ channels, limit: 9 })).toEqual(['valve 5', 'pump 4', 'valve 2', 'pump 1'])
+})
+
+test('regression: the snippet of a Markdown message has no markers', () => {
+  using facility = new ErasureFacility()
+  using index = indexOf(facility.db, facility.file)
+  const body = '> **pump** 2*3*4'
+  const fields = { target: null, body, priority: 0, data: { format: 'markdown' } }
+  facility.apply([[commandTypes.operation, 1, 1, 'formatted', 'send', fields]])
+  facility.send(owner, body)
+  expect(index.snippets('pump')).toEqual(['> **\u2068pump\u2069** 2*3*4', '\u2068pump\u2069 2*3*4'])
 })

@@ -1,4 +1,5 @@
 /** Answers a search from the index and cluster.db. */
+import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type Database from 'better-sqlite3'
 import { firstSince } from '../state/agreed-time.ts'
 import { erasedFileName, erasedPersonName } from '../state/erased.ts'
@@ -46,7 +47,12 @@ export function searchHits(databases: Databases, question: SearchQuestion): Omit
     // Until it is reindexed, the index still has the erased name.
     const isScrubbed = searched.includes(erasedPersonName) || searched.includes(erasedFileName)
     if (isScrubbed && !hasAll(searched, words)) return []
-    return [{ channelId, entry: storedEntryText(row, channelId), snippet: snippetOf(searched, words) }]
+    const plain = messagePlainText({
+      body: row.body,
+      data: row.data === null ? undefined : JSON.parse(row.data),
+    })
+    const snippet = snippetOf(searchedText(plain, row.files), words)
+    return [{ channelId, entry: storedEntryText(row, channelId), snippet }]
   })
   return { hits, more: found.length > offset + limit }
 }

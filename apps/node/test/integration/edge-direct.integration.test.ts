@@ -122,7 +122,7 @@ test('an undelivered message names its addressee after a restore has lost the ch
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
   const { id: channel, title } = await ann.api.channels.direct.mutate({ person: 'bo' })
-  await (await edge.node.connect(ann)).say(channel, 'after the backup')
+  await (await edge.node.connect(ann)).say(channel, 'after the backup', { format: 'markdown' })
   await core.stop()
   const [dataDir, keyFile] = [newFolder(), join(newFolder(), 'key')]
   writeFileSync(keyFile, secret, { mode: 0o600 })
@@ -141,6 +141,7 @@ test('an undelivered message names its addressee after a restore has lost the ch
   )
   expect(undelivered).toMatchObject({ body: 'after the backup', channelTitle: title })
   expect(await messages.settle.mutate({ ids: [id], post: true })).toEqual({ refused: [] })
+  expect((await messages.page.query({ channel })).entries).toMatchObject([{ data: { format: 'markdown' } }])
   const bo = await edge.node.signIn('bo')
   await expect.poll(() => bodiesAt(edge.node, bo, channel)).toEqual(['1 after the backup'])
 })

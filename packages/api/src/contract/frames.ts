@@ -138,8 +138,9 @@ export interface LastMessage {
   /** Person id of the sender. */
   from: string
   at: number
-  /** Its beginning, on one line; empty if it was deleted. */
+  /** Its beginning, as plain text on one line; empty if it was deleted. */
   text: string
+  /** Never sent by a node. A client sets it while `text` holds the unparsed Markdown of a later entry. */
   format?: 'markdown'
 }
 

@@ -25,6 +25,8 @@ export const limits = {
   unreadMessages: 100,
   /** Characters of a channel's last message in `ready`, and the channels that get one. */
   previewCharacters: 100,
+  /** The beginning of a Markdown message that is parsed for its preview. */
+  previewSourceCharacters: 1000,
   previewChannels: 100,
   /** Newest entries of a channel that are searched for unread urgent messages. */
   urgentScanEntries: 50_000,

@@ -157,7 +157,7 @@ export interface SetAsideView {
 export interface SearchHit extends Entry {
   channelTitle: string
   fromName: string
-  /** Text around the hit; hits stand between U+2068 and U+2069. */
+  /** Plain text around the hit; hits stand between U+2068 and U+2069. */
   snippet: string
 }
 

@@ -19,6 +19,7 @@ import { dayTitle } from '../when.ts'
 import { liveCount, type Thread } from './thread-feed.ts'
 import { repliesText } from './thread-links.tsx'
 import css from './thread-panel.module.css'
+import { useMarkShown } from './use-mark-shown.ts'
 
 export interface ThreadMessages extends Pick<Thread, 'replies' | 'hasOlder' | 'olderCount'> {
   rootRef: MessageRef
@@ -83,7 +84,7 @@ export const ThreadList = memo(function ThreadList({
     beginAt: '[data-unread-line]',
     onNearTop: nothing,
     onNearEnd: nothing,
-    onShown: nothing,
+    onShown: useMarkShown(channel),
   })
   const newestUnsent = unsent.at(-1)?.id
   useLayoutEffect(() => {

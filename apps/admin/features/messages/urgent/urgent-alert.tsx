@@ -16,6 +16,7 @@ import { channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { announceUrgent } from '../notifications/system-notifications.ts'
 import { useLiveOr } from '../use-messaging.tsx'
+import { usePlainText } from '../writing/use-tree.ts'
 import css from './urgent.module.css'
 import type { UrgentMessage } from './urgent-inbox.ts'
 import { useAlarm } from './use-alarm.ts'
@@ -88,7 +89,8 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
     return () => clearTimeout(timer)
   }, [message.key])
 
-  const isCut = message.body.length > shownCharacters
+  const body = usePlainText(message)
+  const isCut = body.length > shownCharacters
   return (
     <div ref={banner} role="alert" className={css.banner}>
       <ExclamationTriangleIcon className={css.icon} />
@@ -101,9 +103,7 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
             time={now - message.at < recentMs ? formatTime(message.at) : formatDateTime(message.at)}
           />
         </p>
-        <p className={css.body}>
-          {isCut ? `${message.body.slice(0, shownCharacters).toWellFormed()}…` : message.body}
-        </p>
+        <p className={css.body}>{isCut ? `${body.slice(0, shownCharacters).toWellFormed()}…` : body}</p>
         {isSoundBlocked && (
           <p className={css.blocked}>
             <Trans>The browser is blocking sound. Click or tap the page to allow it.</Trans>

@@ -123,3 +123,12 @@ test('a flood keeps the newest messages of the channel', () => {
   for (let seq = 1; seq <= limits.unreadMessages + 5; seq++) emit('entry', urgent(seq))
   expect([bodies().length, bodies()[0]]).toEqual([limits.unreadMessages, 'fire 6'])
 })
+
+test('regression: an urgent message keeps its format for the banner, also through an edit', () => {
+  const { inbox, emit } = tab()
+  const data = { format: 'markdown' } as const
+  for (const entry of [urgent(1, { data }), urgent(2), urgent(3)]) emit('entry', entry)
+  emit('entry', change('edit', 1, '**smoke**'))
+  emit('entry', { ...change('edit', 2, '**smoke**'), data })
+  expect(inbox.state.messages.map((message) => message.data)).toEqual([data, data, undefined])
+})

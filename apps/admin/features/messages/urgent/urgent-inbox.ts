@@ -14,7 +14,7 @@ import { StoredKeys } from './stored-keys.ts'
 
 const retryMs = 5_000
 
-export interface UrgentMessage extends Pick<Entry, 'channel' | 'from' | 'at' | 'body'> {
+export interface UrgentMessage extends Pick<Entry, 'channel' | 'from' | 'at' | 'body' | 'data'> {
   /** The same while the message is queued and after it is stored. */
   key: string
   /** Null while it is queued at this edge node. */
@@ -142,18 +142,28 @@ export class UrgentInbox {
     )
     if (target === undefined) return false
     if (entry.kind === 'delete') known?.delete(target.key)
-    if (entry.kind === 'edit') known?.set(target.key, { ...target, body: entry.body })
+    if (entry.kind === 'edit')
+      known?.set(target.key, { ...target, body: entry.body, ...(entry.data?.format && { data: entry.data }) })
     return true
   }
 
   #add(entry: Entry | WaitingMessage, seq: number | null): boolean {
-    const { channel, from, at, body } = entry
+    const { channel, from, at, body, data } = entry
     if (entry.kind !== 'text' || entry.priority !== 'urgent' || from === this.#o.personId) return false
     const key = messageKey(entry)
     const known = this.#known.get(channel) ?? new Map<string, UrgentMessage>()
     this.#known.set(channel, known)
     if ('deleted' in entry) known.delete(key)
-    else known.set(key, { key, channel, from, at, body, seq: seq ?? known.get(key)?.seq ?? null })
+    else
+      known.set(key, {
+        key,
+        channel,
+        from,
+        at,
+        body,
+        ...(data && { data }),
+        seq: seq ?? known.get(key)?.seq ?? null,
+      })
     for (const oldest of known.keys()) {
       if (known.size <= limits.unreadMessages) break
       known.delete(oldest)

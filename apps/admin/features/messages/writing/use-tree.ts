@@ -1,27 +1,39 @@
 'use client'
-import { type MessageText, needsParser, plainText, type TextNode } from '@holdfast/api/client/markdown/tree'
+import { type MessageText, needsParser, type TextNode } from '@holdfast/api/client/markdown/tree'
 import { useEffect, useState } from 'react'
 
-type Parse = (message: MessageText) => readonly TextNode[]
-let loaded: Parse | undefined
+type Parser = typeof import('@holdfast/api/client/markdown/parse')
+let loaded: Parser | undefined
 
-/** A message's tree. The parser loads with the first message that needs it; until then, or if it cannot load, the text shows as typed. */
-export function useTree(message: MessageText): readonly TextNode[] {
-  const [parse, setParse] = useState(() => loaded)
-  const isMissing = parse === undefined && needsParser(message)
+/** The parser loads with the first message that needs it. */
+function useParser(message: MessageText): { parser: Parser | undefined; isLoading: boolean } {
+  const [parser, setParser] = useState(loaded)
+  const [hasFailed, setFailed] = useState(false)
+  const isMissing = parser === undefined && needsParser(message)
   useEffect(() => {
     if (!isMissing) return
     import('@holdfast/api/client/markdown/parse').then(
-      ({ messageTree }) => {
-        loaded = messageTree
-        setParse(() => messageTree)
+      (module) => {
+        loaded = module
+        setParser(module)
       },
       // The next message with Markdown tries again.
-      () => {},
+      () => setFailed(true),
     )
   }, [isMissing])
-  return parse?.(message) ?? [message.body]
+  return { parser, isLoading: isMissing && !hasFailed }
 }
 
+/** A message's tree. Until the parser has loaded, or if it cannot load, the text shows as typed. */
+export const useTree = (message: MessageText): readonly TextNode[] =>
+  useParser(message).parser?.messageTree(message) ?? [message.body]
+
 /** A message's text without Markdown markers, for quotes and previews. */
-export const usePlainText = (message: MessageText): string => plainText(useTree(message))
+export const usePlainText = (message: MessageText): string =>
+  useParser(message).parser?.messagePlainText(message) ?? message.body
+
+/** The plain text for a live region. Null while the parser loads, because a screen reader would read both versions. */
+export function useSpokenText(message: MessageText): string | null {
+  const { parser, isLoading } = useParser(message)
+  return isLoading ? null : (parser?.messagePlainText(message) ?? message.body)
+}

@@ -78,16 +78,18 @@ export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame
         body: string
         priority: number
         files: string | null
+        format: string | null
         at: number
       }>(
-        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, t.files, coalesce(m.writtenAt, m.at) AS at
+        `SELECT m.sender AS personNo, m.clientId, t.body, t.priority, t.files, t.data ->> 'format' AS format,
+           coalesce(m.writtenAt, m.at) AS at
          FROM message m JOIN message t ON t.key = iif(m.kind = 0, m.key, @base + m.target)
          WHERE m.key > @base + @head AND m.key < @end AND m.edge = @edgeNo AND t.body <> ''
            AND (m.kind = 0 OR (m.kind = 1 AND m.target <= @head AND t.revision = m.key - @base))
          ORDER BY m.key`,
         { base: messageKey(channelNo, 0), end: messageKey(channelNo + 1, 0), head, edgeNo },
       )
-      .map(({ personNo, clientId, body, priority, files, at }) => ({
+      .map(({ personNo, clientId, body, priority, files, format, at }) => ({
         personNo,
         channelNo,
         clientId,
@@ -102,6 +104,7 @@ export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame
           body,
           priority,
           files: idsOf(files),
+          data: format === null ? undefined : { format },
         }),
         writer: writerOf(state, { personNo, channelNo }, null),
       })),

@@ -27,3 +27,19 @@ test('the last message is short, follows edits and deletions, and stays within t
   machine.apply([[commandTypes.delete, 1, 1, 'deletion', seq]])
   expect(last()).toMatchObject({ seq, text: '' })
 })
+
+test('regression: Markdown is parsed before the preview is cut and put on one line', () => {
+  using machine = new TestMachine().setUp().populate()
+  const channel = machine.machine.directory.channels.get(channelId)!
+  const preview = (body: string, data?: object) => {
+    machine.apply([
+      [commandTypes.operation, 1, 1, `m${channel.head}`, 'send', { target: null, body, priority: 0, data }],
+    ])
+    const { text, format } = new LastMessages(machine.db).of([channel], reader).get(channelId)!
+    return { text, format }
+  }
+  const markdown = { format: 'markdown' }
+  expect(preview(`**${'a'.repeat(200)}**`, markdown)).toEqual({ text: 'a'.repeat(limits.previewCharacters) })
+  expect(preview('See\n\n> one\n> `*two*`', markdown)).toEqual({ text: 'See one *two*' })
+  expect(preview('**pump_3_a** 2*3*4')).toEqual({ text: '**pump_3_a** 2*3*4' })
+})

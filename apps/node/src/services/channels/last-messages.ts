@@ -1,3 +1,4 @@
+import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { kindNumber } from '@holdfast/api/contract/operations'
@@ -24,7 +25,7 @@ export class LastMessages {
 
   constructor(db: Database.Database) {
     this.#newest = db.prepare(
-      `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewCharacters}) AS body, m.data ->> 'format' AS format
+      `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format
        FROM message m JOIN person p ON p.no = m.sender
        WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} ORDER BY m.key DESC LIMIT 1`,
     )
@@ -44,8 +45,9 @@ export class LastMessages {
           seq: seqOf(row.key),
           from: row.sender,
           at: row.at,
-          text: previewText(row.body),
-          ...(row.format && { format: row.format }),
+          text: previewText(
+            messagePlainText({ body: row.body, data: row.format ? { format: row.format } : undefined }),
+          ),
         })
     }
     return found

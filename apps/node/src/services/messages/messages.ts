@@ -1,3 +1,4 @@
+import { messagePlainText } from '@holdfast/api/client/markdown/parse'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -64,6 +65,7 @@ interface SetAsideRow {
   at: number
   node: string
   reason: string | null
+  format: 'markdown' | null
 }
 interface Refused {
   id: string
@@ -145,15 +147,16 @@ export class MessagesService {
     const all = text !== '' && wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
     return all
       .toReversed()
-      .flatMap(({ channelNo, personNo, clientId: id, at, name, body, views: files = [] }) => {
+      .flatMap(({ channelNo, personNo, clientId: id, at, name, body, data, views: files = [] }) => {
         const channel = within.find(({ no }) => no === channelNo)?.id
         const from = this.options.directory.peopleByNo.get(personNo)?.id ?? ''
         if (channel === undefined || name !== 'send' || at < since || at >= until) return []
         if (senderNos?.includes(personNo) === false || (hasFile && files.length === 0)) return []
-        const searched = searchedText(body, files.length === 0 ? null : JSON.stringify(files))
-        if (!hasAll(searched, wanted)) return []
+        const filesJson = files.length === 0 ? null : JSON.stringify(files)
+        if (!hasAll(searchedText(body, filesJson), wanted)) return []
+        const snippet = snippetOf(searchedText(messagePlainText({ body, data }), filesJson), wanted)
         const hit = { channel, seq: 0, id, from, at, kind: 'text' as const, body }
-        return [{ ...hit, ...(files.length > 0 && { files }), snippet: snippetOf(searched, wanted) }]
+        return [{ ...hit, ...(files.length > 0 && { files }), snippet }]
       })
       .slice(0, limit)
   }
@@ -277,11 +280,14 @@ export class MessagesService {
     caller: Caller,
     addressee: ReturnType<typeof addresseesOf>,
   ): Promise<HoldfastError | null> {
-    const { clientId: id, channelId, body, priority } = row
+    const { clientId: id, channelId, body, priority, format } = row
     try {
       const peer = this.options.directory.channels.has(channelId) ? undefined : addressee(channelId)
       const channel = peer ? await openDirect(this.options, callerActor(caller), peer.id) : channelId
-      await this.send({ channel, id, body, priority: priorities[priority] }, caller)
+      await this.send(
+        { channel, id, body, priority: priorities[priority], format: format ?? undefined },
+        caller,
+      )
       return null
     } catch (error) {
       if (error instanceof HoldfastError) return error

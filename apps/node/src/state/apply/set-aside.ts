@@ -18,6 +18,7 @@ export interface LeftMessage {
   at: number
   /** Why the facility refused it, or which files are lost with it; absent: it was stored once, and is whole. */
   reason?: string
+  format?: 'markdown'
 }
 
 /** Messages that one command brings, so that a batch stays small. */
@@ -62,7 +63,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
   if (stored !== undefined) return false
   if (applying.get(wasSetAsideSql, { from: sender.id, id: message.id }) !== undefined) return false
   applying.run(
-    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
+    'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason, format) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)',
     sender.id,
     message.id,
     message.channel,
@@ -71,6 +72,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     Math.min(message.at, applying.at),
     node,
     message.reason ?? null,
+    message.format ?? null,
   )
   applying.changed('set_aside', `${sender.id} ${message.id}`)
   return true

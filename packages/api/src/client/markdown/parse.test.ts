@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { messageTree } from './parse.ts'
+import { messagePlainText, messageTree } from './parse.ts'
 import { plainText, type TextNode, textParts } from './tree.ts'
 
 const parse = (body: string) => messageTree({ body, data: { format: 'markdown' } })
@@ -105,4 +105,12 @@ test('only the mentions that the node resolved are parts', () => {
     { kind: 'text', text: ' @cy @channel @constructor ' },
     { kind: 'link', text: 'http://a.lan' },
   ])
+})
+
+test('only a Markdown message loses its markers in plain text', () => {
+  const body = '**Stop** pump_3_a\n\n> Forwarded from Ana, 2026-01-05 10:00 UTC:\n> `2*3*4` '
+  expect(messagePlainText({ body, data: { format: 'markdown' } })).toBe(
+    'Stop pump_3_a\nForwarded from Ana, 2026-01-05 10:00 UTC:\n2*3*4',
+  )
+  expect(messagePlainText({ body })).toBe(body)
 })

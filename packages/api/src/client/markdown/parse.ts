@@ -4,7 +4,7 @@
  */
 import MarkdownIt, { type StateInline, type Token } from 'markdown-it'
 import { linkEnd } from './links.ts'
-import { type MessageText, needsParser, type TextNode } from './tree.ts'
+import { type MessageText, needsParser, plainText, type TextNode } from './tree.ts'
 
 /** A message beyond either limit is shown as plain text. A list counts as 2 levels. */
 export const markdownLimits = { depth: 12, nodes: 3000 } as const
@@ -120,3 +120,7 @@ export function messageTree(message: MessageText): readonly TextNode[] {
   if (trees.size > cachedTrees) trees.delete(trees.keys().next().value ?? '')
   return tree
 }
+
+/** A message without its Markdown markers, for previews, snippets and screen readers. A plain-text message is returned unchanged. */
+export const messagePlainText = (message: MessageText): string =>
+  needsParser(message) ? plainText(messageTree(message)) : message.body

@@ -374,7 +374,7 @@ export class ForwardedWrites {
   ): Promise<void> {
     const { directory, conversations, has, wasThere, setAside } = this.#o
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
-    const { name, channelNo, personNo, clientId: id, target, body, priority, files } = operation
+    const { name, channelNo, personNo, clientId: id, target, body, priority, files, data } = operation
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
@@ -402,7 +402,8 @@ export class ForwardedWrites {
     } catch {
       return answer(refusal)
     }
-    answer(await setAside({ from: from.id, channel, id, at, ...text }).then(() => refusal, putOff))
+    const format = data?.format === 'markdown' && ({ format: 'markdown' } as const)
+    answer(await setAside({ from: from.id, channel, id, at, ...text, ...format }).then(() => refusal, putOff))
   }
 }
 

@@ -9,6 +9,7 @@ import { writerOf } from '../../../edge/outbox/write-context.ts'
 import type { Settle } from '../../../log/log.ts'
 import { settleOne, waitingCommands } from '../../../log/settle.ts'
 import type { LeftMessage } from '../../../state/apply/set-aside.ts'
+import { commandTypes } from '../../../state/commands.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
@@ -203,4 +204,13 @@ test('an edit is not checked if it was never queued, or while a core node runs 0
   site.core.control('node.update', { id: 'n_2', version: '0.2.0' })
   await site.forward([site.edit('queued')])
   expect(site.text()).toBe('queued')
+})
+
+test('regression: an undelivered operation keeps its Markdown format', async () => {
+  using site = await startSite()
+  const fields = { target, body: '**stale**', priority: 0, data: { format: 'markdown' } }
+  const stale = site.queued([commandTypes.operation, 1, anna, 'stale', 'edit', fields])
+  site.editAtCore('newer')
+  await site.forward([stale])
+  expect(site.undelivered).toMatchObject([{ body: '**stale**', format: 'markdown' }])
 })
