@@ -8,8 +8,11 @@ import { isChange } from '@holdfast/api/contract/protocol'
 import { withReaction } from '@holdfast/api/contract/reactions'
 import { withDistantReply } from './threads/reply-counts.ts'
 
-/** Entries kept in the window; beyond it the far end is dropped and fetched again when somebody scrolls there. */
-export const windowEntriesMax = 600
+/**
+ * Entries kept in the window; beyond it the far end is dropped and fetched again when somebody scrolls there.
+ * All of them are rendered, so the cost of each frame grows with this limit.
+ */
+export const windowEntriesMax = 300
 
 export interface Conversation {
   /** Sorted by sequence, without a gap between the first and the last. */

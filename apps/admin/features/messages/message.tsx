@@ -5,7 +5,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
-import { memo, useContext } from 'react'
+import { memo, useContext, useState } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
 import type { Author } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
@@ -99,6 +99,9 @@ export const Message = memo(function Message(stored: MessageProps) {
   const { entry, author, opensGroup, mine, active, highlighted, marks } = props
   const isInThread = useContext(ThreadRoot) !== null
   const longPress = useLongPressFocus()
+  const [isHovered, setIsHovered] = useState(false)
+  // A toolbar has more elements than its message. Focus, also in an open menu, makes a message the active one.
+  const hasTools = (active || isHovered) && entry.deleted !== true
   const receipt = marks !== null && entry.deleted !== true && (
     <ReceiptMark receipts={receipts(marks, entry.seq, entry.from)} tabIndex={active ? 0 : -1} />
   )
@@ -116,6 +119,8 @@ export const Message = memo(function Message(stored: MessageProps) {
       tabIndex={active ? 0 : -1}
       aria-label={`${mine ? t`You` : author.displayName}, ${clockTime(entry.at)}`}
       onFocus={() => props.actions.activate(entry.seq)}
+      onPointerOver={({ pointerType }) => setIsHovered(pointerType !== 'touch')}
+      onPointerLeave={() => setIsHovered(false)}
       {...longPress}
     >
       <div className={css.gutter}>
@@ -142,7 +147,7 @@ export const Message = memo(function Message(stored: MessageProps) {
         {!opensGroup && receipt}
         <ThreadLink entry={entry} tabIndex={active ? 0 : -1} />
       </div>
-      {entry.deleted !== true && <MessageTools {...props} />}
+      {hasTools && <MessageTools {...props} />}
     </article>
   )
 })

@@ -32,6 +32,19 @@ interface Anchor {
   seq: string
   /** Below the upper edge of the list, in pixels. */
   top: number
+  /** The list's scroll position when `top` was measured. */
+  scrollTop: number
+}
+
+/** The index of the first element that ends below `top`. A binary search, because this runs on every scroll event. */
+function firstBelow(elements: NodeListOf<HTMLElement>, top: number): number {
+  let [low, high] = [0, elements.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (elements.item(middle).getBoundingClientRect().bottom <= top) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 /** The first entry that can be seen, and those whose end can: of a long one, the end is what is read last. */
@@ -39,11 +52,12 @@ function look(box: HTMLElement): { anchor: Anchor | null; shown: number[] } {
   const { top, bottom } = box.getBoundingClientRect()
   const shown: number[] = []
   let anchor: Anchor | null = null
-  for (const element of box.querySelectorAll<HTMLElement>('[data-seq]')) {
+  const elements = box.querySelectorAll<HTMLElement>('[data-seq]')
+  for (let index = firstBelow(elements, top); index < elements.length; index++) {
+    const element = elements.item(index)
     const place = element.getBoundingClientRect()
-    if (place.bottom <= top) continue
     const seq = element.dataset.seq ?? ''
-    anchor ??= { seq, top: place.top - top }
+    anchor ??= { seq, top: place.top - top, scrollTop: box.scrollTop }
     // Less than a pixel is lost to rounding.
     if (place.bottom > bottom + 1) break
     shown.push(Number(seq))
@@ -99,7 +113,11 @@ export function useAnchoredScroll(options: AnchoredScrollOptions): AnchoredScrol
       isPlaced = element !== null
       if (element !== null) {
         const shown = element.getBoundingClientRect().top - box.getBoundingClientRect().top
-        box.scrollTop += shown - anchor.current.top
+        // Scrolling whose event has not fired yet is kept. At the end, the browser may have clamped the position instead.
+        const isClamped = box.scrollHeight - box.scrollTop - box.clientHeight < 1
+        const scrolled = isClamped ? 0 : box.scrollTop - anchor.current.scrollTop
+        const shift = shown + scrolled - anchor.current.top
+        if (shift !== 0) box.scrollTop += shift
       }
     }
     note(isPlaced)
