@@ -1,5 +1,6 @@
 'use client'
 import type { ChannelState, LastMessage } from '@holdfast/api/contract/frames'
+import { previewText } from '@holdfast/api/contract/preview-text'
 import { plural, t } from '@lingui/core/macro'
 import { memo, useId } from 'react'
 import { nodeNow } from '../../../lib/clock.ts'
@@ -86,7 +87,7 @@ function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: 
   return (
     <span id={id} className={css.preview} aria-hidden="true">
       {sender !== undefined && <span className={css.sender} data-text={sender} />}
-      <span data-text={last.text === '' ? t`Message deleted` : text} />
+      <span data-text={last.text === '' ? t`Message deleted` : previewText(text)} />
     </span>
   )
 }
