@@ -68,6 +68,7 @@ export const areas = [
     tests: /settings|overview|doctor|health|start-faults|lab-node/,
   },
   { name: 'node pages', sources: /\/nodes[/.]|\/node-[\w-]+\//, tests: /\/nodes?[-.]/ },
+  { name: 'alarms and pagers', sources: /\/(alarms?|pagers?|ntfy)[/.-]/, tests: /alarm|pager|ntfy/ },
   { name: 'alerts', sources: /\/alerts[/.]/, tests: /alerts/ },
   { name: 'worker processes', sources: /\/(processes|log\/beside)\//, tests: /compose\/services|onward/ },
   {

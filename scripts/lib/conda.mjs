@@ -4,14 +4,14 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { must, step } from './run.mjs'
 
-const packages = ['go-nocgo=1.26', 'mbedtls=4.1.0']
+const packages = ['go-nocgo=1.26', 'mbedtls=4.1.0', 'ntfy=2.21.0']
 
 /** Installs them from conda-forge into .tools/conda. Without micromamba, the tests that need them are skipped. */
 export async function installCondaPrograms(root) {
   const folder = join(root, '.tools/conda')
-  if (existsSync(join(folder, 'bin/go'))) return
+  if (['go', 'ntfy'].every((name) => existsSync(join(folder, 'bin', name)))) return
   if (spawnSync('micromamba', ['--version']).status !== 0) {
-    console.log('micromamba is not installed: the tests with Go and Mbed TLS are skipped.')
+    console.log('micromamba is not installed: the tests with Go, Mbed TLS and ntfy are skipped.')
     return
   }
   await step(`Installing ${packages.join(', ')}`, () =>

@@ -35,6 +35,10 @@ const meanings: {
     priority: '`normal` when absent.',
     reply: 'Sequence of the entry replied to.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
+    ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`. Without `priority`, the message is then urgent.',
+    alarmKey:
+      'The sender’s name for the condition. A message with the key of an open alarm joins that alarm.',
+    allClear: 'Closes the sender’s open alarm with this `alarmKey`.',
     format: '`markdown`: clients render the text as Markdown. Absent: plain text.',
   },
   edit: {

@@ -52,6 +52,9 @@ export const limits = {
   /** Annotations, such as reactions and their removals, of one message: in total, and by one user. */
   annotationsPerMessage: 2000,
   annotationsPerPerson: 40,
+  /** The longest deadline for an acknowledgement: 7 days. */
+  ackDeadlineMs: 604_800_000,
+  alarmKeyLength: 200,
   /** People and groups that one message mentions; further names stay text. */
   messageMentions: 100,
   /** Saved messages of one user, in all channels together. */

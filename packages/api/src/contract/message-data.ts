@@ -1,4 +1,5 @@
 /** The `data` of a message: optional fields that an older node omits, so a message must make sense without them. */
+import type { AckRequest, AlarmRef } from './alarm-state.ts'
 import type { Mentions } from './mentions.ts'
 
 export interface MessageData {
@@ -6,6 +7,12 @@ export interface MessageData {
   format?: 'markdown'
   /** Resolved by the node from the text; absent if it mentions nobody. */
   mentions?: Mentions
+  /** The message is an alarm. */
+  ack?: AckRequest
+  alarmKey?: string
+  allClear?: true
+  /** The message is an escalation step of this alarm. Only a node sets it. */
+  escalates?: AlarmRef & { step: number }
   [field: string]: unknown
 }
 

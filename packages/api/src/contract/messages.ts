@@ -5,7 +5,7 @@ import { bodySchema, type Entry, kindsSchema, messageFilesSchema, type ThreadSum
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
 import { isTimeZone } from './notifications.ts'
-import { formatSchema } from './operations.ts'
+import { alarmFields, formatSchema } from './operations.ts'
 
 export const messagesPage = z.object({
   /** By id or name. */
@@ -80,6 +80,7 @@ export const messagePost = z.strictObject({
   files: messageFilesSchema.optional(),
   /** Absent: plain text. */
   format: formatSchema.optional(),
+  ...alarmFields,
 })
 export type MessagePost = z.infer<typeof messagePost>
 

@@ -35,9 +35,24 @@ export const emojiSchema = z
 
 export const formatSchema = z.literal('markdown')
 
+export const ackRequestSchema = z.object({
+  withinMs: z.int().min(1000).max(limits.ackDeadlineMs),
+  from: z.enum(['any', 'all']),
+})
+
+/** The fields that open and close an alarm (alarm-state.ts). */
+export const alarmFields = {
+  ack: ackRequestSchema.optional(),
+  /** The source's name for the condition. Its messages with one key belong to one alarm. */
+  alarmKey: z.string().min(1).max(limits.alarmKeyLength).optional(),
+  /** Closes the sender's open alarm with this key. */
+  allClear: z.literal(true).optional(),
+}
+
 /** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
 const messageData = {
   format: formatSchema.optional(),
+  ...alarmFields,
 }
 export const messageDataFields = Object.keys(messageData)
 /** While a core node runs an older version, messages and edits are stored without `data`. */

@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { MessagePost } from '@holdfast/api/contract/messages'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import {
   kindNumber,
@@ -55,7 +56,7 @@ export interface Participant {
   readonly lane?: string | undefined
 }
 
-export interface OutgoingMessage {
+export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear'> {
   channel: string
   /** The sender's own id for it, under which it is stored once. */
   id: string
@@ -154,7 +155,8 @@ export class Conversations {
 
   send(by: Participant, message: OutgoingMessage, settled: Settled): void {
     const { directory, metrics, clock } = this.options
-    const { channel, id, body, priority, reply, queued, files, writtenAt } = message
+    const { channel, id, body, reply, queued, files, writtenAt } = message
+    const priority = message.priority ?? (message.ack === undefined ? undefined : 'urgent')
     const operation: Operation = {
       name: 'send',
       channelNo: directory.channels.get(channel)?.no ?? 0,

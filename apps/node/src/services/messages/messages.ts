@@ -192,14 +192,11 @@ export class MessagesService {
 
   /** Resolves when the message is stored, or queued on an edge node's disk. */
   async post(
-    { channel: reference, text: body, priority, reply, id = newId('m'), files, format }: MessagePost,
+    { channel: reference, text: body, id = newId('m'), ...fields }: MessagePost,
     caller: Caller,
   ): Promise<PostedView> {
     const channel = this.channelId(reference)
-    const { seq, at, duplicate, pending } = await this.send(
-      { channel, id, body, priority, reply, files, format },
-      caller,
-    )
+    const { seq, at, duplicate, pending } = await this.send({ ...fields, channel, id, body }, caller)
     return { channel, seq, id, at, ...(duplicate && { duplicate }), ...(pending && { pending: true }) }
   }
 

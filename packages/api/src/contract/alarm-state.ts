@@ -1,0 +1,78 @@
+/** An alarm is a message that asks for acknowledgement. No schemas here, so that any client can load this file. */
+import type { Priority } from './names.ts'
+
+export interface AckRequest {
+  /** The deadline, counted from the arrival of the message. */
+  withinMs: number
+  /** `any`: the first acknowledgement closes the alarm. `all`: it stays open until every recipient has answered. */
+  from: 'any' | 'all'
+}
+
+/** Identifies an alarm by its message's sender and client ID, because a message that is queued at a site has no sequence yet. */
+export interface AlarmRef {
+  channel: string
+  from: string
+  id: string
+}
+
+export const alarmId = ({ from, id }: Pick<AlarmRef, 'from' | 'id'>): string => `${from} ${id}`
+
+export type CloseReason = 'acknowledged' | 'all-clear' | 'cancelled' | 'expired'
+
+export interface AlarmActor {
+  /** The person's ID. */
+  person: string
+  displayName: string
+  at: number
+}
+
+/** An alarm as one user sees it. */
+export interface AlarmView extends AlarmRef {
+  /** 0: the message is queued at this site. */
+  seq: number
+  /** Null in a direct conversation. */
+  channelName: string | null
+  senderName: string
+  /** The beginning of the message, as plain text. */
+  text: string
+  priority: Priority
+  at: number
+  ack: AckRequest
+  /** Time until the deadline, as the node measures it; 0: overdue. Clients count down from it, whatever their clock shows. */
+  remainingMs: number
+  recipients: number
+  acknowledged: number
+  /** The first acknowledgement. */
+  takenBy: AlarmActor | null
+  /** Number of escalation steps that were posted. */
+  step: number
+  /** Number of later messages that were grouped into this alarm. */
+  grouped: number
+  closed: { reason: CloseReason; at: number; by: AlarmActor | null } | null
+  /** The user's own answer; null: the user is not a recipient. */
+  mine: 'waiting' | 'acknowledged' | null
+  /** Whether the user may see the recipients, remind them and cancel the alarm. */
+  canManage: boolean
+}
+
+export interface AlarmRecipient {
+  /** Login name. */
+  person: string
+  personId: string
+  displayName: string
+  /** Site of the acknowledgement, or else the current or last site; null: unknown. */
+  site: string | null
+  received: boolean
+  read: boolean
+  acknowledged: boolean
+  acknowledgedAt: number | null
+  /** The device that can ring now; a pager takes precedence. */
+  reachable: 'pager' | 'chat' | null
+}
+
+/** The frame that announces a change of an alarm. With `ring`, it is a repeat or a reminder for a recipient who has not answered. */
+export interface AlarmFrame {
+  t: 'alarm'
+  alarm: AlarmView
+  ring?: true
+}

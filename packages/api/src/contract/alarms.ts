@@ -1,0 +1,37 @@
+/** Alarms: inputs, and the service behind the procedures. */
+import * as z from 'zod'
+import type { AlarmRecipient, AlarmView } from './alarm-state.ts'
+import { type Caller, reference } from './calls.ts'
+import { limits } from './limits.ts'
+import { clientIdSchema, idSchema, seqSchema } from './names.ts'
+
+/** A message by its sequence, or by its sender and client ID. */
+export const alarmTarget = z.union([
+  z.object({ channel: reference, seq: seqSchema }),
+  z.object({ channel: reference, from: idSchema, id: clientIdSchema }),
+])
+export type AlarmTarget = z.infer<typeof alarmTarget>
+
+export const alarmsQuery = z
+  .object({
+    channel: reference.optional(),
+    /** `all` adds closed alarms. */
+    state: z.enum(['open', 'all']).default('open'),
+    /** With `channel`: the alarms of these messages, open or closed. A grouped message yields the alarm that it joined. */
+    seqs: z.array(seqSchema).max(limits.pageEntries).optional(),
+    limit: z.int().min(1).max(limits.listRows).default(limits.listRows),
+  })
+  .prefault({})
+export type AlarmsQuery = z.infer<typeof alarmsQuery>
+
+export interface AlarmsApi {
+  /** Alarms in the caller's channels, newest first. With `seqs`, `forSeq` names the message that was asked for. */
+  list(query: AlarmsQuery, caller: Caller): Promise<{ alarms: (AlarmView & { forSeq?: number })[] }>
+  /** For the sender and the channel's managers. */
+  recipients(target: AlarmTarget, caller: Caller): Promise<{ alarm: AlarmView; recipients: AlarmRecipient[] }>
+  /** Members of a channel, other than the caller, with neither a connected pager nor an open chat. */
+  unreachable(
+    value: { channel: string },
+    caller: Caller,
+  ): Promise<{ recipients: number; total: number; people: { id: string; displayName: string }[] }>
+}
