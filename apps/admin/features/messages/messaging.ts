@@ -9,6 +9,7 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
@@ -62,6 +63,8 @@ export interface Draft {
   body: string
   priority: Priority
   reply: MessageRef | null
+  /** Asks the recipients for acknowledgement. */
+  ack?: AckRequest | undefined
   format?: 'markdown' | undefined
   /** The place of its uploads, by default the channel. */
   place?: string
@@ -394,7 +397,7 @@ export class Messaging {
   }
 
   async #submit(channel: string, send: PendingSend): Promise<void> {
-    const { id, body, priority, reply, format, withFiles, fileIds = [] } = send
+    const { id, body, priority, reply, format, ack, withFiles, fileIds = [] } = send
     this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
     try {
       const files = withFiles === true ? (await this.uploads.arrived(id)).map((file) => file.id) : fileIds
@@ -406,7 +409,8 @@ export class Messaging {
         this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason }) }))
       const { duplicate } = await this.#client.send(channel, body, {
         id,
-        ...(priority === 'normal' ? {} : { priority }),
+        // An alarm without a priority would be urgent.
+        ...(ack ? { ack, priority } : priority === 'normal' ? {} : { priority }),
         ...(reply === null ? {} : { reply }),
         ...(format && { format }),
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),

@@ -1,5 +1,6 @@
 /** Messages of this person that are not known to be stored, by channel. Pure, like the conversations beside which they are shown. */
 import type { MessageRef } from '@holdfast/api/client/queued'
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 
@@ -9,6 +10,7 @@ export interface PendingSend {
   body: string
   priority: Priority
   reply: MessageRef | null
+  ack?: AckRequest | undefined
   /** Whether it waits for files, which are at the place with its id (features/files/uploads.ts). */
   withFiles?: boolean
   /** Files that the node already has, as in a forwarded message. */
