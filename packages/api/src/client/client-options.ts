@@ -1,3 +1,4 @@
+import type { AckRequest } from '../contract/alarm-state.ts'
 import type { ChannelState, Entry, PresenceState, ServerFrame } from '../contract/frames.ts'
 import type { Priority } from '../contract/names.ts'
 import type { ConnectionOptions, StateChange } from './connection.ts'
@@ -45,6 +46,12 @@ export interface SendOptions extends EditOptions {
   reply?: MessageRef
   /** Ids of uploaded files that it carries. */
   files?: readonly string[]
+  /** Asks for acknowledgement. Without `priority`, the message is then urgent. */
+  ack?: AckRequest | undefined
+  /** The sender's name for the condition. Its messages with one key belong to one alarm. */
+  alarmKey?: string | undefined
+  /** Closes the sender's open alarm with this `alarmKey`. */
+  allClear?: boolean | undefined
   /** Told each time that a node refuses it for now; it is sent again all the same. */
   onDelayed?: OnDelayed
 }

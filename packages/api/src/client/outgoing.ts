@@ -16,7 +16,7 @@ export function messageFrame(
   channel: string,
   id: string,
   body: string,
-  { priority, reply, files, format }: SendOptions,
+  { priority, reply, files, format, ack, alarmKey, allClear }: SendOptions,
 ): Submission {
   return {
     t: 'send',
@@ -28,6 +28,9 @@ export function messageFrame(
     ...(typeof reply === 'object' && { queued: { from: reply.from, id: reply.id } }),
     ...(files === undefined ? {} : { files: [...files] }),
     ...(format && { format }),
+    ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from } }),
+    ...(alarmKey === undefined ? {} : { alarmKey }),
+    ...(allClear && { allClear }),
   }
 }
 

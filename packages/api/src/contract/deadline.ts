@@ -1,0 +1,29 @@
+/** An alarm's deadline as text: `30s`, `10m`, `2h`, `1d`. No schemas here, so that any client can load this file. */
+import { HoldfastError } from './errors.ts'
+import { limits } from './limits.ts'
+
+const unitMs = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000 } as const
+
+/**
+ * @returns ms
+ * @throws HoldfastError `bad-request`
+ */
+export function parseDeadline(text: string): number {
+  const [, count, unit] = /^(\d{1,6}) ?([smhd])$/.exec(text.trim()) ?? []
+  const ms = Number(count) * unitMs[unit as keyof typeof unitMs]
+  if (ms > 0 && ms <= limits.ackDeadlineMs) return ms
+  throw new HoldfastError(
+    'bad-request',
+    `"${text.slice(0, 40)}" is not a valid deadline. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to ${formatDeadline(limits.ackDeadlineMs)}.`,
+  )
+}
+
+/** In the largest unit that gives a whole number, after rounding up to seconds. */
+export function formatDeadline(ms: number): string {
+  const rounded = Math.ceil(ms / 1000) * 1000
+  const [unit, size] = Object.entries(unitMs).find(([, each]) => rounded >= each && rounded % each === 0) ?? [
+    's',
+    1000,
+  ]
+  return `${rounded / size}${unit}`
+}
