@@ -10,6 +10,7 @@ import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
+import { AlarmRinger } from '../services/alarms/alarm-ringer.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { signInServices } from '../services/auth/sign-in-services.ts'
 import { Budgets, budgetFactors } from '../services/budgets/budgets.ts'
@@ -103,6 +104,8 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    /** The `AlarmFeed` of this process. */
+    alarmFeed: new AlarmRinger(machineClock),
     nodeCalls: new NodeCalls(core),
     edgeCalls: new EdgeCalls(),
     snmpUsers: new SnmpUsers(core),

@@ -90,6 +90,8 @@ export interface ClientEvents {
   preferences: Extract<ServerFrame, { t: 'preferences' }>
   /** A picture or status changed; only while presence is watched. */
   profile: Extract<ServerFrame, { t: 'profile' }>
+  /** An alarm changed, or rings again. Frames are not replayed: load `alarms.list` after each connect. */
+  alarm: Extract<ServerFrame, { t: 'alarm' }>
   typing: Extract<ServerFrame, { t: 'typing' }>
   notice: Extract<ServerFrame, { t: 'notice' }>
   /** Something went wrong that ends neither the connection nor a call of the application. */

@@ -407,6 +407,7 @@ export class Client {
         this.#person &&= { ...this.#person, groups: frame.groups }
         this.#emit('groups', frame.groups)
         return
+      case 'alarm':
       case 'marks':
       case 'preferences':
       case 'profile':

@@ -40,6 +40,7 @@ test('every example of a node is one that the SDK takes, and every server frame 
   }
   const known = [
     'ack',
+    'alarm',
     'branch',
     'channel',
     'entry',

@@ -3,6 +3,7 @@
  * array of frames; every frame has a type `t`.
  */
 import * as z from 'zod'
+import type { AlarmFrame } from './alarm-state.ts'
 import type { ChannelFacts } from './channels.ts'
 import type { ErrorCode } from './errors.ts'
 import type { FileView } from './files.ts'
@@ -270,6 +271,7 @@ export type ServerFrame =
   | { t: 'preferences'; quietHours?: QuietHours }
   | { t: 'presence'; people: PresenceState[] }
   | ({ t: 'profile' } & Profile)
+  | AlarmFrame
   | { t: 'typing'; channel: string; person: string }
   /** The person has joined or left a group; replaces `person.groups` of `ready`. */
   | { t: 'groups'; groups: string[] }
