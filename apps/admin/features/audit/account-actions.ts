@@ -174,6 +174,14 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'channel.joined': { title: t`Channel joined`, meaning: t`A user joined an open channel.` },
   'channel.left': { title: t`Channel left`, meaning: t`A user left a channel.` },
+  'channel.escalation-changed': {
+    title: t`Escalation steps changed`,
+    meaning: t`Unacknowledged alarms of the channel go to the people and channels shown in the details.`,
+  },
+  'channel.templates-changed': {
+    title: t`Alarm templates changed`,
+    meaning: t`The details list the channel's alarm templates, without their text.`,
+  },
   'channel.members-added': {
     title: t`Channel members added`,
     meaning: t`People or groups were added to the channel.`,

@@ -12,6 +12,7 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { CoreRequests } from '../http/proxy/core-requests.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { edgeSignIns } from '../services/auth/offline/edge-sign-ins.ts'
@@ -121,6 +122,7 @@ export async function edge(
     signInPart(shared),
     peoplePart(shared),
     new ChannelsService(shared),
+    new AlarmPolicyService(shared),
     messagesPart(shared, null),
     ...(alarms?.parts ?? []),
     fileListPart(core),

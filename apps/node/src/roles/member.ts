@@ -16,6 +16,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
@@ -140,6 +141,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     }),
     shared.use,
     new ChannelsService(shared),
+    new AlarmPolicyService(shared),
     messagesPart(shared, lost),
     lost,
     files,

@@ -10,6 +10,7 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { localPart } from '../services/auth/local-part.ts'
@@ -128,6 +129,7 @@ export function single({
     new AlertsService({ ...shared, edges: edges.registry, isReachable: () => true }),
     shared.use,
     new ChannelsService(shared),
+    new AlarmPolicyService(shared),
     messagesPart(shared, lost),
     lost,
     files,

@@ -1,6 +1,9 @@
 /** A channel's escalation steps and alarm templates are one replicated setting. Edge nodes receive it with the channel. */
 import type { AlarmTemplate } from '@holdfast/api/contract/alarm-policy'
-import type { Directory } from './directory.ts'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { allowed } from '@holdfast/api/contract/policy'
+import { isManager, mayRead } from './conversation.ts'
+import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
 
 export interface StoredStep {
   /** The delay after the previous step; 0 for step 1, which is due at the deadline. */
@@ -42,3 +45,23 @@ export const alarmPolicyVersion = ({ settings }: Pick<Directory, 'settings'>, ch
 /** The ID of the program "Holdfast alarms", on core and edge nodes; null until the first escalation step is saved. */
 export const alarmSenderId = (directory: Settings): string | null =>
   directory.setting<string | null>(alarmSenderKey, null)
+
+/**
+ * A role that manages every channel suffices only for its members, because an escalation copies the text of an alarm.
+ * @throws HoldfastError unless the person may see and change the channel's policy
+ */
+export function demandPolicyManager(
+  channel: ChannelRecord | undefined,
+  person: PersonRecord | undefined,
+): ChannelRecord {
+  if (channel === undefined || person === undefined || !mayRead(channel, person.no))
+    throw new HoldfastError('not-found', 'There is no such channel, or you are not in it.')
+  if (channel.kind === 'direct')
+    throw new HoldfastError('bad-request', 'A direct conversation has no alarm settings.')
+  if (!isManager(channel, person) && !allowed('channels.listAll', person.role))
+    throw new HoldfastError(
+      'forbidden',
+      'Only a manager of the channel may see or change its alarm settings.',
+    )
+  return channel
+}

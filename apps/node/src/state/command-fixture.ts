@@ -1,6 +1,7 @@
 /** Commands for property tests: mostly sensible ones over few names, so that they meet, and some that make no sense. */
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
+import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
 import { alertPayloads } from './alert-command-fixture.ts'
 import { auditPayloads } from './audit/command-fixture.ts'
 import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
@@ -297,6 +298,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'session.shown': fc.record({ id: sessionId, device: deviceId }),
   'session.used': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
   ...alertPayloads,
+  ...alarmPolicyPayloads,
   'notice.seen': fc.record({ upTo: fc.nat({ max: 50 }) }),
   'session.sweep': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
   'login.failed': fc.record({

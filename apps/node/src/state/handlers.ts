@@ -1,3 +1,4 @@
+import { alarmPolicyHandlers } from './apply/alarm-policy.ts'
 import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
 import { authHandlers } from './apply/auth.ts'
@@ -44,6 +45,7 @@ const table = {
   ...alertHandlers,
   ...channelHandlers,
   ...defaultChannelHandlers,
+  ...alarmPolicyHandlers,
   ...profileHandlers,
   ...messageHandlers,
   ...preferenceHandlers,

@@ -76,10 +76,10 @@ export const alarmPolicySet = z.object({
 export type AlarmPolicySet = z.infer<typeof alarmPolicySet>
 
 /**
- * Why an escalation would not reach a target. `sender-removed`: the program that posts escalations may no longer post in the
- * channel. `empty`: no active person is in it.
+ * Why an escalation would not reach a target. `no-access`: the person's role cannot read messages. `sender-removed`: the program
+ * that posts escalations may no longer post in the channel.
  */
-export type TargetProblem = 'suspended' | 'erased' | 'no-access' | 'archived' | 'sender-removed' | 'empty'
+export type TargetProblem = 'suspended' | 'erased' | 'no-access' | 'archived' | 'sender-removed'
 
 export interface EscalationTarget {
   kind: 'person' | 'channel'

@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+import type { AlarmPolicyApi } from './alarm-policy.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
@@ -70,6 +71,7 @@ export interface Services {
   tokens: TokensApi
   groups: GroupsApi
   channels: ChannelsApi
+  alarmPolicy: AlarmPolicyApi
   messages: MessagesApi
   files: FilesApi
   storedFiles: StoredFilesApi

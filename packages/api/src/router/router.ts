@@ -1,3 +1,4 @@
+import { alarmPolicy } from './alarm-policy.ts'
 import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
@@ -56,6 +57,7 @@ export const appRouter = router({
   tokens,
   groups,
   channels,
+  alarmPolicy,
   messages,
   files,
   storedFiles,

@@ -5,6 +5,7 @@ import { factorRequired } from '@holdfast/api/contract/factors'
 import type { Home } from '../../data/standing.ts'
 import type { FacilityTime } from '../../log/facility-time.ts'
 import { addressesOf, Networks } from '../../platform/networks.ts'
+import { alarmSenderId } from '../../state/alarm-policy.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
 import { offlineLeaseMs } from '../../state/facility-settings.ts'
 import { factorDue } from '../../state/factor-demand.ts'
@@ -132,8 +133,9 @@ export class SessionGuard {
     return caller
   }
 
-  /** Whether an edge node may post a device's alarms as this program. A device has no secret that the edge node could present. */
+  /** Whether an edge node may post a device's alarms, or escalations, as this program. Neither has a secret that it could present. */
   admitsAlarms({ id, can, status }: PersonRecord): boolean {
+    if (id === alarmSenderId(this.directory)) return status === 'active'
     if (status !== 'active' || !can?.includes('device')) return false
     const token = newestToken(this.directory.sessions, id, this.clock.now())
     if (token !== undefined) this.use?.used(token)

@@ -133,7 +133,7 @@ export function demandDirectMember({ name, role }: Pick<PersonRecord, 'name' | '
 }
 
 /** Returns the id of the one direct channel between two people. */
-const direct: Handler<DirectPayload> = (applying, p, actor) => {
+export const openPair: Handler<DirectPayload> = (applying, p, actor) => {
   const [a, b] = [...p.people].sort() as [string, string]
   return findOrCreateDirect(applying, { ...p, people: [a, b], directKey: directKeyOf(a, b) }, actor)
 }
@@ -303,7 +303,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
 
 export const channelHandlers = {
   'channel.create': { apply: create, by: 'person' },
-  'channel.direct': { apply: direct, by: 'person' },
+  'channel.direct': { apply: openPair, by: 'person' },
   'channel.directGroup': { apply: directGroup, by: 'person', since: '0.3.0' },
   'channel.update': { apply: update, by: 'person' },
   'channel.archive': { apply: archive, by: 'person' },

@@ -12,6 +12,7 @@ import {
 import { channelLists } from '../../../edge/replica/channel-lists.ts'
 import { groupMembersSql } from '../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../state/agreed-time.ts'
+import { alarmSenderKey, channelOfPolicyKey } from '../../../state/alarm-policy.ts'
 import { sharedWith } from '../../../state/branches.ts'
 import { caSetting } from '../../../state/ca-change.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
@@ -20,7 +21,7 @@ import type { MarkRow } from '../../../state/mark-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../state/record-key.ts'
 
 /** Settings by which an edge serves its clients. Others are of no use there, or secret. */
-const openSettings: ReadonlySet<string> = new Set(['facility', 'domain', 'policy', caSetting])
+const openSettings: ReadonlySet<string> = new Set(['facility', 'domain', 'policy', caSetting, alarmSenderKey])
 /** So many are looked through: behind more, an urgent one is late anyhow. */
 const urgentWithin = 5000
 /** Records in the order in which an edge can store them. */
@@ -191,7 +192,7 @@ export class Feed {
 
   /** A record as it is now, or that it is gone; null: it does not leave home. */
   record(kind: ReplicatedKind, id: string): WireRecord | null {
-    if (kind === 'setting' && !openSettings.has(id)) return null
+    if (kind === 'setting' && !openSettings.has(id) && channelOfPolicyKey(id) === null) return null
     const values = this.#rows[kind].get(...keyOf(kind, id)) as unknown[] | undefined
     if (values === undefined) return ['gone', kind, id]
     if (kind === 'group') return [kind, values, this.#db.prepare(groupMembersSql).pluck().all(id) as number[]]

@@ -10,6 +10,7 @@ import {
 } from '../../../edge/link/protocol.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { alarmPolicyKey, channelOfPolicyKey } from '../../../state/alarm-policy.ts'
 import { wasShownOn } from '../../../state/apply/places.ts'
 import { isDirectGroup, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../state/directory.ts'
@@ -300,6 +301,8 @@ export class Replicator {
     } else if (kind === 'setting') {
       const snmpUser = this.#programs.setting(id)
       if (snmpUser !== null) return snmpUser
+      const policyOf = directory.channels.get(channelOfPolicyKey(id) ?? '')
+      if (policyOf !== undefined && !this.#isInScope(policyOf)) return []
     } else if (kind === 'device') {
       const device = directory.devices.get(id)
       // Of somebody who has signed out the edge may still have it, and would let them in with it while its line is cut.
@@ -371,6 +374,8 @@ export class Replicator {
     const head = this.#dormant.get(channel.no)
     this.#dormant.delete(channel.no)
     this.#unmarked.push(channel.no)
+    const policy = alarmPolicyKey(channel.id)
+    if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })
     this.#entries.begin(channel.no, {
       after: Math.max(this.#beforeDays(channel, clock.now()), head ?? 0),
       urgentAfter: head ?? feed.firstSince(channel, this.#looked.before) - 1,

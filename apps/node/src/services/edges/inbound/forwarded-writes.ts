@@ -273,7 +273,7 @@ export class ForwardedWrites {
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return false
     const isValid = isOpen || session === deviceSession
-    if (isValid && isAlarm(operation, person) && sessions.admitsAlarms(person)) {
+    if (isValid && operation.name === 'send' && sessions.admitsAlarms(person)) {
       this.#speakerOf(person.id)
       return false
     }

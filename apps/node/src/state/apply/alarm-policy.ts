@@ -1,0 +1,126 @@
+/** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
+import type { AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
+import {
+  alarmPolicyKey,
+  alarmPolicyOf,
+  alarmPolicyVersion,
+  alarmSenderId,
+  alarmSenderKey,
+  demandPolicyManager,
+  type StoredStep,
+} from '../alarm-policy.ts'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Actor } from '../commands.ts'
+import { admit, may } from '../conversation.ts'
+import { directChannelId } from '../direct-pairs.ts'
+import type { PersonRecord } from '../directory.ts'
+import { facilitySettings } from '../facility-settings.ts'
+import { storeSetting } from '../store-setting.ts'
+import { openPair } from './channels.ts'
+import { insertPerson, personOf } from './people.ts'
+
+interface PolicyPayload {
+  channel: string
+  version?: number | undefined
+  /** With IDs. */
+  steps?: EscalationStep[] | undefined
+  templates?: AlarmTemplate[] | undefined
+  /** Used if the program does not exist yet. */
+  newSender: { id: string; name: string }
+}
+
+interface Saving {
+  applying: Applying
+  actor: Actor
+  sender: PersonRecord
+  /** IDs of the people and channels that the policy names already. They may stay even if the actor could not add them. */
+  kept: ReadonlySet<string>
+}
+
+/** The program has no token and no address, so only nodes post in its name, and it cannot read. */
+function ensureSender(applying: Applying, { id, name }: PolicyPayload['newSender'], actor: Actor) {
+  const known = applying.directory.people.get(alarmSenderId(applying.directory) ?? '')
+  if (known?.status === 'suspended')
+    refuse('forbidden', `The program ${known.name}, which posts escalations, is suspended. Resume it first.`)
+  if (known?.status === 'active') return known
+  const account = { name, displayName: 'Holdfast alarms', role: 'member', kind: 'service' } as const
+  insertPerson(applying, { ...account, id, passwordHash: null, mustChange: false })
+  applying.run("UPDATE person SET can = 'post', networks = '' WHERE id = ?", id)
+  applying.changed('person', id)
+  applying.audit(actor, { action: 'person.added', target: id, detail: account })
+  storeSetting(applying, alarmSenderKey, id)
+  return personOf(applying, id)
+}
+
+/** @returns the ID of the person's direct conversation with the sender */
+function preparePerson({ applying, actor, sender, kept }: Saving, id: string): string {
+  const { directory } = applying
+  if (directory.people.get(id)?.status === 'erased')
+    refuse('not-found', 'An escalation step names an erased person. Remove that person from the step.')
+  const person = personOf(applying, id)
+  if (person.kind !== 'person')
+    refuse('bad-request', `${person.name} is a program and cannot acknowledge an alarm.`)
+  if (person.status === 'suspended' && !kept.has(id))
+    refuse('conflict', `${person.name} is suspended and cannot be added to an escalation step.`)
+  const retentionDays = facilitySettings(directory).defaultRetentionDays
+  const pair = { id: directChannelId(sender.id, id), retentionDays }
+  return openPair(applying, { ...pair, people: [sender.id, id] }, actor) as string
+}
+
+/** Lets the sender post in a channel in which the actor may post. */
+function prepareChannel({ applying, actor, sender, kept }: Saving, id: string): string {
+  const { directory } = applying
+  const [known, by] = [directory.channels.get(id), personOf(applying, actor.id)]
+  if (known !== undefined && kept.has(id) && !may('send', known, by)) return id
+  const { channel } = admit('send', known, by)
+  if (channel.kind === 'direct') refuse('bad-request', 'Name the people instead of a direct conversation.')
+  if (may('send', channel, sender)) return id
+  applying.run(
+    'INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES (?, ?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET role = excluded.role',
+    id,
+    sender.id,
+    channel.kind === 'announcement' ? 'poster' : 'member',
+    applying.at,
+  )
+  applying.changed('channel', id)
+  const detail = { name: channel.name, members: [sender.id], groups: [] }
+  applying.audit(actor, { action: 'channel.members-added', target: id, detail })
+  return id
+}
+
+function prepareStep(saving: Saving, step: EscalationStep, index: number): StoredStep {
+  const [people, channels] = [[...new Set(step.people)], [...new Set(step.channels)]]
+  const targets = [
+    ...people.map((id) => preparePerson(saving, id)),
+    ...channels.map((id) => prepareChannel(saving, id)),
+  ]
+  return { afterMs: index === 0 ? 0 : step.afterMs, people, channels, targets }
+}
+
+const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
+  const { directory } = applying
+  const channel = demandPolicyManager(directory.channels.get(p.channel), directory.people.get(actor.id))
+  if (p.version !== undefined && p.version !== alarmPolicyVersion(directory, channel.id))
+    refuse('conflict', 'Someone else changed the alarm settings; reload them and try again.')
+  let { senderId, steps, templates } = alarmPolicyOf(directory, channel.id)
+  if (p.steps !== undefined) {
+    const kept = new Set(steps.flatMap(({ people, channels }) => [...people, ...channels]))
+    const sender = p.steps.length === 0 ? null : ensureSender(applying, p.newSender, actor)
+    senderId = sender?.id ?? null
+    steps = sender ? p.steps.map((step, i) => prepareStep({ applying, actor, sender, kept }, step, i)) : []
+    const named = steps.map(({ afterMs, people, channels }) => ({ afterMs, people, channels }))
+    const detail = { name: channel.name, steps: named }
+    applying.audit(actor, { action: 'channel.escalation-changed', target: channel.id, detail })
+  }
+  if (p.templates !== undefined) {
+    templates = p.templates
+    // Like the text of a message, the text of a template stays out of the audit log.
+    const detail = { name: channel.name, templates: templates.map(({ text: _, ...facts }) => facts) }
+    applying.audit(actor, { action: 'channel.templates-changed', target: channel.id, detail })
+  }
+  storeSetting(applying, alarmPolicyKey(channel.id), { senderId, steps, templates })
+}
+
+export const alarmPolicyHandlers = {
+  'alarmPolicy.set': { apply: setPolicy, by: 'person', since: '0.3.0' },
+} satisfies Handlers
