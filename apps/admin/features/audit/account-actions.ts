@@ -242,6 +242,20 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Files re-encrypted`,
     meaning: t`The files on the node shown in the details can now be decrypted only with the latest file key or the latest backup key.`,
   },
+  'alarm.opened': {
+    title: t`Alarm opened`,
+    meaning: t`A message asked for acknowledgement. The details show its sequence number and deadline.`,
+  },
+  'alarm.acknowledged': { title: t`Alarm acknowledged`, meaning: t`The details show its sequence number.` },
+  'alarm.reminded': { title: t`Alarm reminder sent`, meaning: t`The details show its sequence number.` },
+  'alarm.escalated': {
+    title: t`Alarm escalated`,
+    meaning: t`Nobody acknowledged the alarm in time. The details show the escalation step.`,
+  },
+  'alarm.closed': {
+    title: t`Alarm closed`,
+    meaning: t`The details show the reason: acknowledged, all-clear, cancelled or expired.`,
+  },
   'message.pinned': { title: t`Message pinned`, meaning: t`The details show its sequence number.` },
   'message.unpinned': { title: t`Message unpinned`, meaning: t`The details show its sequence number.` },
   'message.deleted': {

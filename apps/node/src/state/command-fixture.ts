@@ -224,6 +224,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'preference.setQuietHours': fc.record({
     quietHours: fc.constantFrom(null, { from: '22:00', to: '06:00', timeZone: 'UTC' }),
   }),
+  'alarm.expire': fc.record({ ids: fc.array(hash, { maxLength: 2 }) }),
   'message.settle': fc.record({ ids: fc.array(hash, { maxLength: 3 }) }),
   'channel.expire': fc.record({ id: channelId, floor: fc.integer({ min: 0, max: 12 }) }),
   'grant.create': fc.record({

@@ -56,6 +56,11 @@ export type RecordKind =
   | 'set_aside'
   /** A user's preferences for a channel; the id is the user's and the channel's, with a space between. */
   | 'preference'
+  /** An alarm was opened, changed or removed; the id is its `alarmId`. Only the first acknowledgement changes it. */
+  | 'alarm'
+  | 'alarm_recipients'
+  /** The id is the user's number and the alarm's ID; see `acknowledgementOf`. */
+  | 'acknowledgement'
   /** Rows of messages that changed without an entry that says so; the id is `FIRST-LAST`, their keys. */
   | 'messages'
 

@@ -1,4 +1,5 @@
 import { alarmPolicyHandlers } from './apply/alarm-policy.ts'
+import { alarmHandlers } from './apply/alarms.ts'
 import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
 import { authHandlers } from './apply/auth.ts'
@@ -48,6 +49,7 @@ const table = {
   ...alarmPolicyHandlers,
   ...profileHandlers,
   ...messageHandlers,
+  ...alarmHandlers,
   ...preferenceHandlers,
   ...fileHandlers,
   ...setAsideHandlers,

@@ -5,6 +5,7 @@ const keyColumns = (kind: RecordKind): readonly string[] => otherKeys[kind] ?? [
 const otherKeys: { readonly [Kind in RecordKind]?: readonly string[] } = {
   setting: ['key'],
   set_aside: ['personId', 'clientId'],
+  acknowledgement: ['personNo', 'alarmId'],
   preference: ['personId', 'channelId'],
 }
 

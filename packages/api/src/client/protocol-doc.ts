@@ -7,6 +7,13 @@ import { errorStatus } from '../contract/errors.ts'
 import { type ClientFrameType, clientFrames } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
 
+const onAlarm = {
+  channel: 'Channel ID.',
+  id: 'Client-generated ID of the change.',
+  queued: 'Sender and ID of a queued message, in place of its sequence.',
+  seq: 'Sequence of the alarm’s message, or of a message that joined it.',
+}
+
 /** What each field is for, where its name and type do not say it all. */
 const meanings: {
   [T in ClientFrameType]: Record<Exclude<keyof (typeof clientFrames)[T]['shape'], 't'>, string>
@@ -38,6 +45,7 @@ const meanings: {
     ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`. Without `priority`, the message is then urgent.',
     alarmKey:
       'The sender’s name for the condition. A message with the key of an open alarm joins that alarm.',
+    escalates: 'Reserved for the escalation steps that a node posts; rejected from any other sender.',
     allClear: 'Closes the sender’s open alarm with this `alarmKey`.',
     format: '`markdown`: clients render the text as Markdown. Absent: plain text.',
   },
@@ -84,6 +92,9 @@ const meanings: {
     seq: 'Sequence of the text entry that `saved` refers to.',
     saved: '`true` saves the message, `false` removes it from the saved messages.',
   },
+  acknowledge: onAlarm,
+  remind: onAlarm,
+  cancelAlarm: onAlarm,
   sign: {
     id: 'ID of the queued entry.',
     proof: 'A DPoP proof with the entry’s digest as its nonce.',

@@ -11,6 +11,8 @@ export interface MessageData {
   ack?: AckRequest
   alarmKey?: string
   allClear?: true
+  /** Sequence of the message whose alarm this one joined. Only the core sets it. */
+  joins?: number
   /** The message is an escalation step of this alarm. Only a node sets it. */
   escalates?: AlarmRef & { step: number }
   [field: string]: unknown

@@ -49,10 +49,16 @@ export const alarmFields = {
   allClear: z.literal(true).optional(),
 }
 
+/** With `escalates`, which a node accepts only from its alarm program. It is in the frame so that an edge node can forward it. */
+export const alarmDataSchema = z.object({
+  ...alarmFields,
+  escalates: queuedSchema.extend({ channel: idSchema, step: z.int().min(1).max(255) }).optional(),
+})
+
 /** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
 const messageData = {
   format: formatSchema.optional(),
-  ...alarmFields,
+  ...alarmDataSchema.shape,
 }
 export const messageDataFields = Object.keys(messageData)
 /** While a core node runs an older version, messages and edits are stored without `data`. */
@@ -91,7 +97,7 @@ export interface OperationRule {
   isIndexed: boolean
   /** Whether it replaces the text of its target. */
   revises: boolean
-  /** Whether only its author may learn of it. It must store no entry. */
+  /** Whether only its author receives its `pending` frames. It must store no entry. */
   isPrivate?: true
   /** Whether its author cancels a queued message with it; see edge/outbox/withdrawals.ts. */
   withdraws?: true
@@ -103,6 +109,19 @@ export interface OperationRule {
   /** Folds a message's annotations of this kind, oldest first. */
   summarize?: (annotations: readonly Annotation[]) => Summaries
 }
+
+/** Members learn the result from `alarm` frames, so that the number of frames stays linear in the recipients. */
+const onAlarm = {
+  permission: 'read',
+  // state/alarms/alarm-access.ts checks the user's relation to the alarm.
+  target: 'any',
+  since: '0.3.0',
+  isQueued: true,
+  isUnread: false,
+  isIndexed: false,
+  revises: false,
+  isPrivate: true,
+} as const
 
 export const operations = {
   send: {
@@ -203,6 +222,24 @@ export const operations = {
     isIndexed: false,
     revises: false,
     isPrivate: true,
+  },
+  acknowledge: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('acknowledge'), ...onMessage }),
+    kind: 'acknowledgement',
+    describe: (_, target) => `acknowledged ${target}`,
+  },
+  remind: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('remind'), ...onMessage }),
+    kind: 'reminder',
+    describe: (_, target) => `sent a reminder for ${target}`,
+  },
+  cancelAlarm: {
+    ...onAlarm,
+    schema: z.object({ t: z.literal('cancelAlarm'), ...onMessage }),
+    kind: 'cancellation',
+    describe: (_, target) => `cancelled the alarm of ${target}`,
   },
 } as const satisfies Record<string, OperationRule>
 

@@ -17,8 +17,15 @@ export const closeCodes = {
 export const entryKinds = ['text', 'edit', 'delete', 'notice', 'reaction'] as const
 export type EntryKind = (typeof entryKinds)[number]
 
-/** The kinds of entries and `pending` frames; pins and preferences are queued, but store no entry. */
-export const operationKinds = [...entryKinds, 'pin', 'preference'] as const
+/** The kinds of entries and `pending` frames; those after `entryKinds` are queued, but store no entry. */
+export const operationKinds = [
+  ...entryKinds,
+  'pin',
+  'preference',
+  'acknowledgement',
+  'reminder',
+  'cancellation',
+] as const
 export type OperationKind = (typeof operationKinds)[number]
 
 /** The error message for a queued message that its author withdrew, and for the operations on it. */

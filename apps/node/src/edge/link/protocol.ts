@@ -14,6 +14,7 @@
  */
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import { alarmColumns } from '../../state/alarms/alarm-rows.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
 import type { WireEntry } from './entry-codec.ts'
@@ -99,6 +100,9 @@ export const columns = {
   picture: ['id', 'digest', 'data'],
   set_aside: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
   preference: ['personId', 'channelId', 'value'],
+  alarm_recipients: ['id', 'people'],
+  alarm: alarmColumns,
+  acknowledgement: ['personNo', 'alarmId', 'at', 'site'],
 } as const
 export type ReplicatedKind = keyof typeof columns
 
@@ -172,6 +176,8 @@ export interface Place {
   anyKind?: boolean | undefined
   /** Whether it has any `preference` record. Absent before 0.3.0: such an edge node cannot store them. */
   hasPreferences?: boolean | undefined
+  /** Whether it has any `alarm` record. Absent before 0.3.0: such an edge node gets none. */
+  hasAlarms?: boolean | undefined
   /** Absent before 0.3.0: such an edge node gets no profiles. */
   profiles?: ProfilesPlace | undefined
   /** Whether it has any `group` record. Absent before 0.3.0: such an edge node gets none. */

@@ -1,5 +1,6 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
+import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
 import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
@@ -38,6 +39,9 @@ const transient = [
   'set_aside',
   'preference',
   'profile',
+  'alarm',
+  'alarm_recipients',
+  'acknowledgement',
 ] as const
 /** What no two records of a kind have at the same time. */
 const unique: { readonly [Kind in ReplicatedKind]?: string } = {
@@ -108,6 +112,7 @@ export class Replica implements RowReader {
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       anyKind: true,
+      hasAlarms: this.all('SELECT 1 FROM alarm LIMIT 1').length > 0,
       hasGroups: this.all('SELECT 1 FROM "group" LIMIT 1').length > 0,
       hasPreferences: this.all('SELECT 1 FROM preference LIMIT 1').length > 0,
       profiles: profilesPlace(this),
@@ -230,6 +235,8 @@ export class Replica implements RowReader {
       this.#run('UPDATE message SET revision = min(revision, ?) WHERE key = ?', head, key)
     changed.hasStale ||= revised.length > 0
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', ...range)
+    for (const id of removeAlarms(this, channelNo, head + 1, Number.MAX_SAFE_INTEGER))
+      changed.note('alarm', id)
     // What comes next must not lie below the floor.
     const sql = 'UPDATE channel SET head = min(head, ?), floor = min(floor, ?) WHERE no = ?'
     this.#run(sql, head, head + 1, channelNo)
@@ -274,7 +281,7 @@ export class Replica implements RowReader {
         ),
       )
     this.#run(upsert(kind, names), ...values)
-    if (record[0] === 'channel') this.#storeChannel(id, record)
+    if (record[0] === 'channel') this.#storeChannel(id, record, changed)
     if (record[0] === 'group') {
       this.#run(clearGroupSql, id)
       this.#run(fillGroupSql, id, JSON.stringify(record[2]))
@@ -296,11 +303,16 @@ export class Replica implements RowReader {
   }
 
   /** What belongs to a channel besides its row: its lists, and no entries below its floor. */
-  #storeChannel(id: string, [, values, ...lists]: Extract<WireRecord, { 0: 'channel' }>): void {
+  #storeChannel(
+    id: string,
+    [, values, ...lists]: Extract<WireRecord, { 0: 'channel' }>,
+    changed: Changed,
+  ): void {
     const no = Number(values[columns.channel.indexOf('no')])
     const floor = Number(values[columns.channel.indexOf('floor')])
     for (const [i, replace] of this.#lists.entries()) replace({ id, no }, lists[i] ?? [])
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', messageKey(no, 0), messageKey(no, floor))
+    for (const alarm of removeAlarms(this, no, 0, floor)) changed.note('alarm', alarm)
   }
 
   #storeEntries([channelNo, first, wire]: WireEntries, at: number, changed: Changed): void {

@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import {
@@ -16,6 +17,13 @@ import type { Clock } from '../../platform/clock.ts'
 import type { Metrics } from '../../platform/metrics.ts'
 import type { ThreadAnswer } from '../../reader/protocol.ts'
 import type { Reader } from '../../reader/reader.ts'
+import {
+  admitAlarmOperation,
+  admitEscalation,
+  isAlarmOperation,
+  notAnAlarm,
+} from '../../state/alarms/alarm-access.ts'
+import { AlarmRows } from '../../state/alarms/alarm-rows.ts'
 import type { Stored } from '../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../state/directory.ts'
@@ -57,6 +65,8 @@ export interface Participant {
 }
 
 export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear'> {
+  /** Only for the alarm program. */
+  escalates?: MessageData['escalates']
   channel: string
   /** The sender's own id for it, under which it is stored once. */
   id: string
@@ -121,6 +131,7 @@ export interface ConversationsOptions {
  */
 export class Conversations {
   private readonly options: ConversationsOptions
+  private readonly alarms: AlarmRows
   private readonly sent: Database.Statement
   private readonly target: Database.Statement<[number], TargetRow>
 
@@ -129,6 +140,7 @@ export class Conversations {
     this.sent = options.db.prepare(
       'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = ?',
     )
+    this.alarms = AlarmRows.of(options.db)
     this.target = options.db.prepare(targetSql)
   }
 
@@ -218,6 +230,7 @@ export class Conversations {
         'conflict',
         `This feature needs version ${since} on every core node; update them first.`,
       )
+    admitEscalation(directory, operation)
     if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
     if (queued !== undefined || target === null) return
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
@@ -225,6 +238,11 @@ export class Conversations {
     const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
     // The state machine knows only the account's role, so an offline session is checked here in full.
     if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by)
+    if (row === undefined || !isAlarmOperation(name)) return
+    const alarm = this.alarms.ofMessage(channelNo, target)
+    if (alarm !== undefined) admitAlarmOperation(this.alarms, operation, alarm, by)
+    // An edge node lacks the state of old alarms.
+    else if (this.alarms.message(channelNo, target)?.data?.ack === undefined) throw notAnAlarm(target)
   }
 
   mark(

@@ -21,6 +21,7 @@ import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { type TargetRow, targetSql } from '../operations/target.ts'
 import { allNodesKnow } from '../present-rules.ts'
+import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
 
@@ -364,6 +365,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
       key,
     )
     releaseUnshown(applying, key, left)
+    if (text === '') cancelAlarmOf(applying, key, actor)
     if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)
   }

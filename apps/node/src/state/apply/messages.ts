@@ -14,6 +14,7 @@ import type { MovedMark } from '../effects.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
+import { cancelAlarmOf, dropAlarms, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
 
@@ -44,20 +45,22 @@ export function applyMessage(
     refuse('not-found', `Cannot reply to entry ${reply}: it does not exist in this channel.`)
   const earlier = files && storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
   if (earlier) return earlier
-  return append(applying, {
-    channel,
-    person,
-    clientId,
-    kind: 'text',
-    priority,
-    target: reply,
-    stored: body,
-    body,
-    files: files === undefined ? null : useFiles(applying, files, { channel, person }),
-    data: dataText(operation.data),
-    writtenAt,
-    edge,
-  })
+  return withAlarm(applying, operation, { channel, person }, (data) =>
+    append(applying, {
+      channel,
+      person,
+      clientId,
+      kind: 'text',
+      priority,
+      target: reply,
+      stored: body,
+      body,
+      files: files === undefined ? null : useFiles(applying, files, { channel, person }),
+      data: dataText(data),
+      writtenAt,
+      edge,
+    }),
+  )
 }
 
 export const applyEdit: OnMessage = (applying, operation, { channel, person, row }) => {
@@ -119,6 +122,7 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
     row.key,
   )
   releaseFiles(applying, row.key, row.key + 1)
+  cancelAlarmOf(applying, row.key, actorOf(person))
   if (applying.run('DELETE FROM pin WHERE key = ?', row.key).changes > 0)
     applying.changed('channel', channel.id)
   applying.audit(actorOf(person), {
@@ -193,6 +197,7 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   const range = [messageKey(channel.no, channel.floor), messageKey(channel.no, floor)] as const
   applying.run('DELETE FROM message WHERE key >= ? AND key < ?', ...range)
   releaseFiles(applying, ...range)
+  dropAlarms(applying, channel, floor)
   applying.run('UPDATE channel SET floor = ? WHERE id = ?', floor, p.id)
   const removed = floor - channel.floor
   applying.changed('channel', p.id)

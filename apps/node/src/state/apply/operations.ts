@@ -5,6 +5,7 @@ import { admit, type Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
+import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
 import { type Stored, storedBefore } from './entries.ts'
 import {
@@ -27,6 +28,9 @@ const handlers: Record<OperationName, Handler> = {
   pin: onMessage(applyPin),
   react: onMessage(applyAnnotation),
   prefer: applyPreference,
+  acknowledge: onMessage(applyAlarmOperation),
+  remind: onMessage(applyAlarmOperation),
+  cancelAlarm: onMessage(applyAlarmOperation),
 }
 
 export function applyOperation(applying: Applying, operation: Operation): Stored {

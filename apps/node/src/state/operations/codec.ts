@@ -41,7 +41,9 @@ const genericSince = '0.3.0'
 export const versionFor = ({ name, queued }: Operation): string =>
   queued !== undefined && operations[name].since < genericSince ? genericSince : operations[name].since
 
-export const isUrgent = ({ priority }: Operation): boolean => priorities[priority] === 'urgent'
+/** A delayed acknowledgement would cause an escalation. That of a queued message must not overtake the message. */
+export const isUrgent = ({ name, priority, queued }: Operation): boolean =>
+  priorities[priority] === 'urgent' || (name === 'acknowledge' && queued === undefined)
 
 export const isOperationCommand = (command: Command): command is OperationCommand =>
   command[0] <= commandTypes.delete || command[0] === commandTypes.operation

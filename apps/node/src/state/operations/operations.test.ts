@@ -37,6 +37,9 @@ test('every operation survives the log, the outbox and the link with its signatu
     ),
     edit: fc.record({ seq, body, format }, { requiredKeys: ['seq', 'body'] }),
     delete: fc.record({ seq }),
+    acknowledge: fc.record({ seq }),
+    remind: fc.record({ seq }),
+    cancelAlarm: fc.record({ seq }),
     pin: fc.record({ seq, pinned: fc.boolean() }),
     prefer: fc.record(
       { seq, saved: fc.boolean(), unreadFrom: seq, notify: fc.constant('none') },

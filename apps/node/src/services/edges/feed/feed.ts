@@ -13,6 +13,7 @@ import { channelLists } from '../../../edge/replica/channel-lists.ts'
 import { groupMembersSql } from '../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../state/agreed-time.ts'
 import { alarmSenderKey, channelOfPolicyKey } from '../../../state/alarm-policy.ts'
+import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { sharedWith } from '../../../state/branches.ts'
 import { caSetting } from '../../../state/ca-change.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
@@ -38,6 +39,9 @@ const kinds = [
   'channel',
   'set_aside',
   'preference',
+  'alarm_recipients',
+  'alarm',
+  'acknowledgement',
 ] as const satisfies ReplicatedKind[]
 
 /** A record that changed; `messages` names rows of messages by their keys, `FIRST-LAST`. */
@@ -54,6 +58,7 @@ export interface MarkPlace {
 
 /** Reads what edge nodes are sent, always as it is now: live, after a cut and for the first copy alike. */
 export class Feed {
+  readonly alarms: AlarmRows
   readonly #db: Database.Database
   readonly #directory: Directory
   readonly #changed: Database.Statement
@@ -67,6 +72,7 @@ export class Feed {
   readonly #rows: { [Kind in ReplicatedKind]: Database.Statement }
 
   constructor(db: Database.Database, directory: Directory) {
+    this.alarms = AlarmRows.of(db)
     this.#db = db
     this.#directory = directory
     this.#changed = db.prepare('SELECT kind, id FROM change WHERE "index" > ? AND "index" <= ?')
@@ -114,6 +120,9 @@ export class Feed {
       former_edge: row('former_edge'),
       set_aside: row('set_aside'),
       preference: row('preference'),
+      alarm_recipients: row('alarm_recipients'),
+      alarm: row('alarm'),
+      acknowledgement: row('acknowledgement'),
     }
   }
 

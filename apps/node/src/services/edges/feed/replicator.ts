@@ -21,6 +21,7 @@ import { keyOf } from '../../../state/record-key.ts'
 import type { LostAtEdge } from '../../messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../tokens/site-programs.ts'
 import { isInScope } from '../registry/scope.ts'
+import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
 import { ChannelCursors } from './channel-cursors.ts'
 import type { Change, Feed, MarkPlace } from './feed.ts'
 import { ProfileFeed } from './profile-feed.ts'
@@ -67,6 +68,8 @@ export class Replicator {
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
   readonly #profiles: ProfileFeed
+  /** Null: the edge node is older than 0.3.0. */
+  #alarms: AlarmRecords | null = null
   #takesAnyKind = false
   #takesPreferences = false
   #takesGroups = false
@@ -133,6 +136,9 @@ export class Replicator {
     if (isKnown && place.hasGroups === false)
       for (const id of directory.groups.keys()) this.#due.push({ kind: 'group', id })
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
+    this.#alarms = place.hasAlarms === undefined ? null : new AlarmRecords(feed, (no) => this.has(no))
+    if (!isKnown || place.hasAlarms === false)
+      for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
     this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
     // An edit that is still to come brings the text.
     this.firstHeads = new Map(place.heads)
@@ -292,6 +298,7 @@ export class Replicator {
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
     const { feed, directory, edgeId } = this.#o
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
+    if (isAlarmKind(kind)) return this.#alarms?.records(kind, id) ?? []
     if (kind === 'channel') {
       const channel = directory.channels.get(id)
       if (channel === undefined) return []
@@ -376,10 +383,16 @@ export class Replicator {
     this.#unmarked.push(channel.no)
     const policy = alarmPolicyKey(channel.id)
     if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })
+    this.#copyAlarms(channel)
     this.#entries.begin(channel.no, {
       after: Math.max(this.#beforeDays(channel, clock.now()), head ?? 0),
       urgentAfter: head ?? feed.firstSince(channel, this.#looked.before) - 1,
     })
+  }
+
+  #copyAlarms(channel: ChannelRecord): void {
+    for (const change of this.#alarms?.allOf(channel.no, this.#beforeDays(channel) + 1) ?? [])
+      this.#due.push(change)
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */

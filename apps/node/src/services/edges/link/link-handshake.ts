@@ -41,6 +41,7 @@ export const placeSchema = z.object({
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     at: z.number().optional(),
     anyKind: z.boolean().optional(),
+    hasAlarms: z.boolean().optional(),
     hasPreferences: z.boolean().optional(),
     profiles: z
       .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })

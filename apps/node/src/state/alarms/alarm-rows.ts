@@ -1,0 +1,178 @@
+/** Reads the tables `alarm`, `alarm_recipients` and `acknowledgement`, on core and edge nodes. */
+import type { AckRequest, AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
+import { alarmId } from '@holdfast/api/contract/alarm-state'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type Database from 'better-sqlite3'
+import type { RowReader } from '../authors.ts'
+import { messageKey } from '../keys.ts'
+import type { Acknowledgement, Alarm, AlarmSource } from './alarm.ts'
+
+export const alarmColumns = [
+  'id',
+  'channelNo',
+  'seq',
+  'senderNo',
+  'alarmKey',
+  'priority',
+  'at',
+  'withinMs',
+  'ackFrom',
+  'escalates',
+  'step',
+  'grouped',
+  'isMixed',
+  'reminders',
+  'reminderId',
+  'takenBy',
+  'takenAt',
+  'closeReason',
+  'closedBy',
+  'closedAt',
+] as const
+
+interface AlarmRow extends Omit<Alarm, 'ack' | 'isMixed' | 'taken' | 'closed'> {
+  withinMs: number
+  ackFrom: AckRequest['from']
+  isMixed: number
+  takenBy: number | null
+  takenAt: number | null
+  closeReason: CloseReason | null
+  closedBy: number | null
+  closedAt: number | null
+}
+
+export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): AlarmRow => ({
+  ...same,
+  withinMs: ack.withinMs,
+  ackFrom: ack.from,
+  isMixed: Number(isMixed),
+  takenBy: taken?.personNo ?? null,
+  takenAt: taken?.at ?? null,
+  closeReason: closed?.reason ?? null,
+  closedBy: closed?.by ?? null,
+  closedAt: closed?.at ?? null,
+})
+
+function alarmOf(row: AlarmRow): Alarm {
+  const { withinMs, ackFrom, isMixed, takenBy, takenAt, closeReason, closedBy, closedAt, ...same } = row
+  return {
+    ...same,
+    ack: { withinMs, from: ackFrom },
+    isMixed: isMixed === 1,
+    taken: takenBy === null ? null : { personNo: takenBy, at: takenAt ?? 0 },
+    closed: closeReason === null ? null : { reason: closeReason, at: closedAt ?? 0, by: closedBy },
+  }
+}
+
+export class AlarmRows implements AlarmSource {
+  readonly #rows: RowReader
+
+  constructor(rows: RowReader) {
+    this.#rows = rows
+  }
+
+  static of(db: Database.Database): AlarmRows {
+    const statements = new Map<string, Database.Statement>()
+    return new AlarmRows({
+      all<T>(sql: string, ...args: unknown[]): T[] {
+        const statement = statements.get(sql) ?? db.prepare(sql)
+        statements.set(sql, statement)
+        return statement.all(...args) as T[]
+      },
+    })
+  }
+
+  get(id: string): Alarm | undefined {
+    return this.#select('id = ?', id)[0]
+  }
+
+  /** All open alarms, oldest first. */
+  open(): Alarm[] {
+    return this.#select('closeReason IS NULL ORDER BY at, seq')
+  }
+
+  openIn(channelNo: number): Alarm[] {
+    return this.#select('closeReason IS NULL AND channelNo = ?', channelNo)
+  }
+
+  openOf(channelNo: number, senderNo: number): Alarm[] {
+    const where = 'closeReason IS NULL AND channelNo = ? AND senderNo = ? ORDER BY +seq'
+    return this.#select(where, channelNo, senderNo)
+  }
+
+  escalationsOf(id: string): Alarm[] {
+    return this.#select('escalates = ? ORDER BY step, channelNo, seq', id)
+  }
+
+  /** A channel's newest alarms from a sequence on, open or closed, newest first. */
+  newest(channelNo: number, fromSeq: number, limit: number): Alarm[] {
+    return this.#select('channelNo = ? AND seq >= ? ORDER BY seq DESC LIMIT ?', channelNo, fromSeq, limit)
+  }
+
+  /** The alarm that a stored message opened or joined. */
+  ofMessage(channelNo: number, seq: number): Alarm | undefined {
+    const at = (each: number) => this.#select('channelNo = ? AND seq = ?', channelNo, each)[0]
+    return at(seq) ?? at(this.message(channelNo, seq)?.data?.joins ?? 0)
+  }
+
+  /** The same, for a message that is identified by its sender and client ID. */
+  ofRef(ref: Pick<AlarmRef, 'from' | 'id'>): Alarm | undefined {
+    const sql = `SELECT m.key / 4294967296 AS channelNo, m.key % 4294967296 AS seq
+      FROM person p JOIN message m ON m.sender = p.no WHERE p.id = ? AND m.clientId = ?`
+    const own = this.get(alarmId(ref))
+    if (own !== undefined) return own
+    const [place] = this.#rows.all<{ channelNo: number; seq: number }>(sql, ref.from, ref.id)
+    return place && this.ofMessage(place.channelNo, place.seq)
+  }
+
+  /** Undefined: an edge node does not have the message. */
+  message(channelNo: number, seq: number): { body: string; data?: MessageData } | undefined {
+    const sql = 'SELECT body, data FROM message WHERE key = ? AND kind = 0'
+    const [row] = this.#rows.all<{ body: string; data: string | null }>(sql, messageKey(channelNo, seq))
+    return row && { body: row.body, ...(row.data !== null && { data: JSON.parse(row.data) }) }
+  }
+
+  recipients(id: string): readonly number[] {
+    const [row] = this.#rows.all<{ people: string }>('SELECT people FROM alarm_recipients WHERE id = ?', id)
+    return JSON.parse(row?.people ?? '[]')
+  }
+
+  acknowledgements(id: string): Acknowledgement[] {
+    return this.#rows.all('SELECT personNo, at, site FROM acknowledgement WHERE alarmId = ?', id)
+  }
+
+  hasAcknowledged(id: string, personNo: number): boolean {
+    const sql = 'SELECT 1 FROM acknowledgement WHERE alarmId = ? AND personNo = ?'
+    return this.#rows.all(sql, id, personNo).length > 0
+  }
+
+  countAcknowledged(id: string): number {
+    const sql = 'SELECT count(*) AS count FROM acknowledgement WHERE alarmId = ?'
+    return this.#rows.all<{ count: number }>(sql, id)[0]?.count ?? 0
+  }
+
+  #select(where: string, ...args: unknown[]): Alarm[] {
+    return this.#rows.all<AlarmRow>(`SELECT * FROM alarm WHERE ${where}`, ...args).map(alarmOf)
+  }
+}
+
+/**
+ * Removes a channel's alarms from sequence `from` up to, but excluding, `to`, together with their change notes. Edge nodes
+ * need no notes, because they follow the channel's floor.
+ * @returns the IDs of those that were open
+ */
+export function removeAlarms(rows: RowReader, channelNo: number, from: number, to: number): string[] {
+  const removed = rows.all<{ id: string; closeReason: string | null }>(
+    'DELETE FROM alarm WHERE channelNo = ? AND seq >= ? AND seq < ? RETURNING id, closeReason',
+    ...[channelNo, from, to],
+  )
+  for (const { id } of removed)
+    for (const sql of [
+      "DELETE FROM change WHERE kind = 'acknowledgement' AND id IN (SELECT personNo || ' ' || alarmId FROM acknowledgement WHERE alarmId = ?)",
+      "DELETE FROM change WHERE kind IN ('alarm', 'alarm_recipients') AND id = ?",
+      'DELETE FROM acknowledgement WHERE alarmId = ?',
+      'DELETE FROM alarm_recipients WHERE id = ?',
+    ])
+      rows.all(`${sql} RETURNING 1`, id)
+  return removed.filter(({ closeReason }) => closeReason === null).map(({ id }) => id)
+}

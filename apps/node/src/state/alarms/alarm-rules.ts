@@ -1,0 +1,140 @@
+/**
+ * The rules for opening, grouping, acknowledging and closing alarms. They use no clock and no database: the state machine
+ * runs them on its rows, and a site on an `AlarmOverlay` for its queued operations. alarm-access.ts has the permissions.
+ */
+import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { Acknowledgement, Alarm, AlarmSource, AlarmStore } from './alarm.ts'
+
+/** Open alarms of one sender in one channel; further ones join the newest. The same in every version. */
+export const maxOpenAlarms = 20
+
+export interface AlarmMessage
+  extends Pick<Alarm, 'id' | 'channelNo' | 'seq' | 'senderNo' | 'priority' | 'at'> {
+  ack?: AckRequest | undefined
+  alarmKey?: string | undefined
+  allClear?: true | undefined
+  /** The original alarm's ID, and the step. */
+  escalates?: { id: string; step: number } | undefined
+}
+
+/** The channel's current members, as far as they can answer. */
+export interface Audience {
+  /** Active human members. */
+  members(channelNo: number): number[]
+}
+
+/** The open alarm that a message joins instead of opening its own. An escalation never joins one. */
+export function alarmToJoin(source: AlarmSource, message: AlarmMessage): Alarm | undefined {
+  const { ack, alarmKey, allClear, escalates } = message
+  if (allClear || escalates) return undefined
+  const open = source.openOf(message.channelNo, message.senderNo)
+  const sameKey = open.find((alarm) => alarm.alarmKey === alarmKey)
+  return sameKey ?? (ack !== undefined && open.length >= maxOpenAlarms ? open.at(-1) : undefined)
+}
+
+export class AlarmRules {
+  readonly #store: AlarmStore
+  readonly #audience: Audience
+
+  constructor(store: AlarmStore, audience: Audience) {
+    this.#store = store
+    this.#audience = audience
+  }
+
+  /** Applies a new message. @returns the ID of the alarm that it opened or joined */
+  post(message: AlarmMessage): string | undefined {
+    const { ack, alarmKey, allClear, channelNo, senderNo, at } = message
+    if (allClear) {
+      for (const alarm of this.#store.openOf(channelNo, senderNo))
+        if (alarm.alarmKey === alarmKey && !alarm.isMixed) this.close(alarm.id, 'all-clear', at, senderNo)
+      return undefined
+    }
+    const joined = alarmToJoin(this.#store, message)
+    if (joined === undefined) return ack && this.#open(message, ack)
+    const isMixed = joined.isMixed || joined.alarmKey !== alarmKey
+    this.#store.update({ ...joined, grouped: joined.grouped + 1, isMixed }, 'grouped')
+    return joined.id
+  }
+
+  /** Also records a late acknowledgement. @returns false for a repeated one */
+  acknowledge(id: string, acknowledgement: Acknowledgement): boolean {
+    const alarm = this.#store.get(id)
+    if (alarm === undefined || this.#store.hasAcknowledged(id, acknowledgement.personNo)) return false
+    this.#answer(alarm, acknowledgement)
+    const original = alarm.escalates === null ? undefined : this.#store.get(alarm.escalates)
+    if (original !== undefined) this.#answer(original, acknowledgement)
+    return true
+  }
+
+  /** @returns false for a retry, or if the alarm is closed */
+  remind(id: string, reminderId: string): boolean {
+    const alarm = this.#store.get(id)
+    if (alarm === undefined || alarm.closed !== null || alarm.reminderId === reminderId) return false
+    this.#store.update({ ...alarm, reminders: alarm.reminders + 1, reminderId }, 'reminded')
+    return true
+  }
+
+  /** Closes an alarm and its escalations. @returns false if it was not open */
+  close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
+    const alarm = this.#store.get(id)
+    if (alarm === undefined || alarm.closed !== null) return false
+    this.#store.update({ ...alarm, closed: { reason, at, by } }, 'closed')
+    for (const escalation of this.#store.escalationsOf(id)) this.close(escalation.id, reason, at, by)
+    return true
+  }
+
+  #open(message: AlarmMessage, ack: AckRequest): string {
+    const { id, channelNo, seq, senderNo, priority, at, alarmKey = null, escalates } = message
+    const alarm: Alarm = {
+      ...{ id, channelNo, seq, senderNo, priority, at, alarmKey, ack },
+      ...{ escalates: escalates?.id ?? null, step: escalates?.step ?? 0 },
+      ...{ grouped: 0, isMixed: false, reminders: 0, reminderId: null, taken: null, closed: null },
+    }
+    const recipients = this.#audience.members(channelNo).filter((no) => no !== senderNo)
+    this.#store.create(alarm, recipients)
+    // A site forwards urgent messages first, so an escalation may precede its alarm.
+    for (const escalation of escalates ? [alarm] : this.#store.escalationsOf(id)) this.#link(escalation)
+    return id
+  }
+
+  /** Reconciles an escalation with its original, which may have been answered elsewhere during an outage. */
+  #link(escalation: Alarm): void {
+    let original = this.#store.get(escalation.escalates ?? '')
+    if (original === undefined) return
+    if (escalation.step > original.step) {
+      original = { ...original, step: escalation.step }
+      this.#store.update(original, 'escalated')
+    }
+    const { closed, taken } = original
+    if (closed !== null) this.close(escalation.id, closed.reason, escalation.at, closed.by)
+    else if (taken !== null) this.close(escalation.id, 'acknowledged', escalation.at, taken.personNo)
+    else if (escalation.taken !== null) this.#answer(original, { ...escalation.taken, site: null })
+  }
+
+  /** A user who answers an escalation takes the original alarm, but counts there only as one of its recipients. */
+  #answer(alarm: Alarm, acknowledgement: Acknowledgement): void {
+    const store = this.#store
+    const { id } = alarm
+    const { personNo, at } = acknowledgement
+    const recipients = store.recipients(id)
+    if (recipients.includes(personNo) && !store.hasAcknowledged(id, personNo))
+      store.addAcknowledgement(alarm, acknowledgement)
+    if (alarm.taken === null) {
+      store.update({ ...alarm, taken: { personNo, at } }, 'taken')
+      for (const escalation of store.escalationsOf(id))
+        this.close(escalation.id, 'acknowledged', at, personNo)
+    }
+    if (alarm.closed === null && (alarm.ack.from === 'any' || this.#isComplete(alarm, recipients)))
+      this.close(id, 'acknowledged', at, personNo)
+  }
+
+  /** Recipients who have left the channel or are no longer active cannot answer, so the alarm does not wait for them. */
+  #isComplete({ id, channelNo }: Alarm, recipients: readonly number[]): boolean {
+    const members = new Set(this.#audience.members(channelNo))
+    const expected = recipients.filter((no) => members.has(no))
+    return (
+      this.#store.countAcknowledged(id) >= expected.length &&
+      expected.every((no) => this.#store.hasAcknowledged(id, no))
+    )
+  }
+}

@@ -1,0 +1,134 @@
+/** Runs the alarm rules on the database, and audits their results. */
+
+import type { Acknowledgement, Alarm, AlarmEvent, AlarmStore } from '../alarms/alarm.ts'
+import { admitAlarmOperation, admitEscalation, audienceOf, notAnAlarm } from '../alarms/alarm-access.ts'
+import { alarmMessageOf } from '../alarms/alarm-message.ts'
+import { AlarmRows, alarmColumns, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
+import { AlarmRules, alarmToJoin } from '../alarms/alarm-rules.ts'
+import type { Applying, Handler, Handlers } from '../applying.ts'
+import { type Actor, systemActor } from '../commands.ts'
+import type { Participant } from '../conversation.ts'
+import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { channelNoOf, seqOf } from '../keys.ts'
+import type { Operation } from '../operations/codec.ts'
+import type { Stored } from './entries.ts'
+
+const storeSql = `INSERT OR REPLACE INTO alarm (${alarmColumns.join(', ')}) VALUES (${alarmColumns.map((name) => `@${name}`).join(', ')})`
+
+class StoredAlarms extends AlarmRows implements AlarmStore {
+  readonly rules: AlarmRules
+  readonly #applying: Applying
+  readonly #actor: Actor
+
+  constructor(applying: Applying, actor: Actor) {
+    super(applying)
+    this.#applying = applying
+    this.#actor = actor
+    this.rules = new AlarmRules(this, audienceOf(applying.directory))
+  }
+
+  create(alarm: Alarm, recipients: readonly number[]): void {
+    const sql = 'INSERT OR REPLACE INTO alarm_recipients (id, people) VALUES (?, ?)'
+    this.#applying.run(sql, alarm.id, JSON.stringify(recipients))
+    this.#applying.changed('alarm_recipients', alarm.id)
+    this.#write(alarm)
+    this.#audit('alarm.opened', alarm, { ...alarm.ack, recipients: recipients.length })
+  }
+
+  update(alarm: Alarm, event: AlarmEvent): void {
+    this.#write(alarm)
+    if (event === 'escalated') this.#audit('alarm.escalated', alarm, { step: alarm.step })
+    else if (event === 'reminded') this.#audit('alarm.reminded', alarm)
+    else if (event === 'closed')
+      this.#audit('alarm.closed', alarm, { reason: alarm.closed?.reason, grouped: alarm.grouped })
+  }
+
+  addAcknowledgement(alarm: Alarm, { personNo, at, site }: Acknowledgement): void {
+    const sql = 'INSERT OR REPLACE INTO acknowledgement (alarmId, personNo, at, site) VALUES (?, ?, ?, ?)'
+    this.#applying.run(sql, alarm.id, personNo, at, site)
+    this.#applying.changed('acknowledgement', `${personNo} ${alarm.id}`)
+    const person = this.#applying.directory.peopleByNo.get(personNo)
+    const detail = { ...(site !== null && { site }), ...(alarm.closed !== null && { late: true }) }
+    this.#audit('alarm.acknowledged', alarm, detail, person && actorOf(person))
+  }
+
+  #write(alarm: Alarm): void {
+    this.#applying.run(storeSql, alarmRowOf(alarm))
+    this.#applying.changed('alarm', alarm.id)
+  }
+
+  #audit(action: string, { channelNo, seq }: Alarm, detail: object = {}, actor = this.#actor): void {
+    const target = this.#applying.directory.channelsByNo.get(channelNo)?.id ?? ''
+    this.#applying.audit(actor, { action, target, detail: { seq, ...detail } })
+  }
+}
+
+/** Stores a message with `append`, and opens, joins or clears an alarm if the message says so. */
+export function withAlarm(
+  applying: Applying,
+  operation: Operation,
+  { channel, person }: Participant,
+  append: (data: Operation['data']) => Stored,
+): Stored {
+  if (operation.data === undefined) return append(undefined)
+  admitEscalation(applying.directory, operation)
+  const alarms = new StoredAlarms(applying, actorOf(person))
+  const place = { from: person.id, seq: channel.head + 1, at: timeOf(applying, operation) }
+  const message = alarmMessageOf(operation, place, alarms)
+  if (message === null) return append(operation.data)
+  const joined = alarmToJoin(alarms, message)
+  const stored = append(joined ? { ...operation.data, joins: joined.seq } : operation.data)
+  if (!stored.duplicate) alarms.rules.post(message)
+  return stored
+}
+
+/** The handler of `acknowledge`, `remind` and `cancelAlarm`. */
+export function applyAlarmOperation(
+  applying: Applying,
+  operation: Operation,
+  by: Participant & { row: { key: number } },
+): Stored {
+  const { name, clientId, edge } = operation
+  const seq = seqOf(by.row.key)
+  const alarms = new StoredAlarms(applying, actorOf(by.person))
+  const alarm = alarms.ofMessage(by.channel.no, seq)
+  if (alarm === undefined) throw notAnAlarm(seq)
+  admitAlarmOperation(alarms, operation, alarm, by)
+  const [personNo, at] = [by.person.no, Math.max(alarm.at, timeOf(applying, operation))]
+  const site = applying.directory.edgesByNo.get(edge ?? 0)?.name ?? null
+  let isNew: boolean
+  if (name === 'acknowledge') isNew = alarms.rules.acknowledge(alarm.id, { personNo, at, site })
+  else if (name === 'remind') isNew = alarms.rules.remind(alarm.id, clientId)
+  else isNew = alarms.rules.close(alarm.id, 'cancelled', at, personNo)
+  return isNew ? { seq } : { seq, duplicate: true }
+}
+
+/** Deleting a message cancels the alarm that it opened, but not one that it joined. */
+export function cancelAlarmOf(applying: Applying, key: number, actor: Actor): void {
+  const alarms = new StoredAlarms(applying, actor)
+  const alarm = alarms.ofMessage(channelNoOf(key), seqOf(key))
+  const by = applying.directory.people.get(actor.id)?.no ?? null
+  if (alarm?.seq === seqOf(key)) alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
+}
+
+/** Removes the alarms of the messages that retention removes. Open ones expire first, which closes their escalations. */
+export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
+  const sql = 'SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND closeReason IS NULL ORDER BY seq'
+  const ids = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
+  expire(applying, { ids }, systemActor)
+  removeAlarms(applying, channel.no, 0, floor)
+}
+
+/** The proposer decides that alarms have expired, because their age is measured with its monotonic clock. */
+const expire: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
+  const { rules } = new StoredAlarms(applying, actor)
+  return ids.filter((id) => rules.close(id, 'expired', applying.at, null)).length
+}
+
+export const alarmHandlers = {
+  'alarm.expire': { apply: expire, by: 'node', since: '0.3.0' },
+} satisfies Handlers
+
+/** An operation that was queued at a site counts from the time at which it was written. */
+const timeOf = ({ at }: Applying, { writtenAt = at }: Operation): number => Math.min(writtenAt, at)
+const actorOf = (person: PersonRecord): Actor => ({ id: person.id, name: person.name, remote: '' })
