@@ -264,11 +264,11 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'device.enrolled': {
     title: t`Device enrolled`,
-    meaning: t`The device registered a new key and proved possession of it.`,
+    meaning: t`The device registered a new key and proved possession of it, or a user added a pager.`,
   },
   'device.approved': {
     title: t`Device approved`,
-    meaning: t`The device received a certificate from the facility’s CA.`,
+    meaning: t`The device received a certificate from the facility’s CA. A pager needs none.`,
   },
   'device.revoked': {
     title: t`Device revoked`,
@@ -278,5 +278,6 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Offline alert changed`,
     meaning: t`The device’s offline alert was set, changed or turned off.`,
   },
+  'device.tested': { title: t`Pager tested`, meaning: t`The user sent a test notification to their pager.` },
   'device.updated': { title: t`Device changed`, meaning: t`The device’s name, site or tags changed.` },
 }

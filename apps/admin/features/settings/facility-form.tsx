@@ -113,6 +113,11 @@ export function FacilityForm({ settings, isReadOnly }: FacilityFormProps) {
           label={t`Store messages in browsers`}
           description={t`The chat opens without a connection, and unsent messages survive closing the tab. Turn this off for shared computers: each browser then deletes its stored messages when it next connects.`}
         />
+        <CheckboxField
+          field={form.field('pagerText')}
+          label={t`Show message text on pagers`}
+          description={t`The ntfy app stores notifications and can show them on the lock screen. If this is off, pagers still ring, but users read the message in the chat.`}
+        />
         <NumberField
           field={form.field('serviceBudget')}
           label={t`Rate limit for programs`}

@@ -21,6 +21,7 @@ import { Files } from '../services/files/files.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
 import { loadTeller } from '../services/overview/loads.ts'
+import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { TokensService } from '../services/tokens/tokens.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
@@ -62,6 +63,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     files,
     has('audit') && new AuditLog(core, shared.standing),
     has('devices') && devicesPart(shared),
+    pagersPart(shared),
     web,
     gateway,
     loadTeller(log.peers, () => ({ ...gateway.status(), messages: core.metrics.messages })),

@@ -36,6 +36,7 @@ import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { edgeClock } from '../services/time/edge-clock.ts'
 import { EdgeWays } from '../services/topology/edge-ways.ts'
@@ -129,6 +130,7 @@ export async function edge(
     site !== null && site,
     nodeConfig,
     devicesPart(shared),
+    pagersPart(shared),
     overviewPart(shared),
     ...diagnosticsParts({ ...shared, nodeConfig }),
     web,

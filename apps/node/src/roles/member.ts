@@ -49,6 +49,7 @@ import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { SettingsService } from '../services/settings/settings.ts'
 import { Timekeeper } from '../services/time/timekeeper.ts'
@@ -149,6 +150,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     intake,
     nodeConfig,
     devicesPart(shared),
+    pagersPart(shared),
     new ConnectionRecorder(shared),
     new OfflineAlerts(shared),
     new SettingsService(shared),

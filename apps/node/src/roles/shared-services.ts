@@ -19,6 +19,7 @@ import { messageServices } from '../services/messages/message-services.ts'
 import { EdgeCalls } from '../services/nodes/edge-calls.ts'
 import { NodeCalls } from '../services/nodes/node-calls.ts'
 import { Overview } from '../services/overview/overview.ts'
+import { PagerRegistry } from '../services/pagers/pager-registry.ts'
 import { defaultSite, lastSiteReader } from '../services/presence/last-sites.ts'
 import { Presence } from '../services/presence/presence.ts'
 import { NodeSettingsFile } from '../services/settings/node-settings.ts'
@@ -99,6 +100,7 @@ export function sharedServices(
     budgets,
     slices,
     presence,
+    pagers: new PagerRegistry({ ...signIn, ...messaging, directory, presence, clock, home }),
     overview,
     loads: overview.loads,
     trial,

@@ -43,6 +43,7 @@ import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { processesPart } from '../services/processes/processes.ts'
 import { SettingsService } from '../services/settings/settings.ts'
@@ -136,6 +137,7 @@ export function single({
     intake,
     nodeConfig,
     devicesPart(shared),
+    pagersPart(shared),
     new ConnectionRecorder(shared),
     new OfflineAlerts(shared),
     new SettingsService(shared),

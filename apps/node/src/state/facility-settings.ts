@@ -15,6 +15,7 @@ export const defaultPolicy = {
   factorRules: {},
   factorGraceDays: 14,
   browserStorage: true,
+  pagerText: true,
   serviceBudget: 20,
   allowedOrigins: '',
   largestFileMb: limits.fileBytes / 1024 ** 2,

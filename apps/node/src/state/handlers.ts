@@ -19,6 +19,7 @@ import { grantHandlers } from './apply/grants.ts'
 import { groupHandlers } from './apply/groups.ts'
 import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
+import { pagerHandlers } from './apply/pagers.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
 import { preferenceHandlers } from './apply/preferences.ts'
@@ -54,6 +55,7 @@ const table = {
   ...fileHandlers,
   ...setAsideHandlers,
   ...deviceHandlers,
+  ...pagerHandlers,
   ...factorHandlers,
   ...settingsHandlers,
   ...caHandlers,

@@ -1,6 +1,7 @@
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
+import { isPagerSession } from './pager-session.ts'
 import { presentRulesHold } from './present-rules.ts'
 
 const dayMs = 86_400_000
@@ -8,9 +9,9 @@ const dayMs = 86_400_000
 /** The last moment that a date can name: a token that has no end. */
 export const endless = 8.64e15
 
-/** Whether it is a program's: such a session is no sign-in, and is as good as a password is to a person. */
-export const isToken = ({ people }: Pick<Directory, 'people'>, { personId }: SessionRecord): boolean =>
-  (people.get(personId)?.can ?? null) !== null
+/** Whether it is a program's or a pager's credential. Such a session is no sign-in: it has no idle timeout and survives a restore. */
+export const isToken = ({ people }: Pick<Directory, 'people'>, session: SessionRecord): boolean =>
+  (people.get(session.personId)?.can ?? null) !== null || isPagerSession(session)
 
 /** From when until when a session is good, ms since 1970. A token may rest for years: an alarm is rare. */
 export function sessionLife(

@@ -52,6 +52,8 @@ export interface Origin {
   userAgent: string
   /** By which the browser is known that somebody signed in with before. */
   browser?: string
+  /** The Host header: the address by which the caller reached the node. */
+  host?: string
 }
 
 export interface Page<T> {

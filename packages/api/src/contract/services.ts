@@ -1,4 +1,5 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
+
 import type { AlarmPolicyApi } from './alarm-policy.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
@@ -27,6 +28,7 @@ import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OfflineSignInApi } from './offline-sign-in.ts'
 import type { OverviewApi } from './overview.ts'
+import type { PagersApi } from './pagers.ts'
 import type { PeopleApi } from './people.ts'
 import type { PresenceApi } from './presence.ts'
 import type { ProfilesApi } from './profiles.ts'
@@ -76,6 +78,7 @@ export interface Services {
   files: FilesApi
   storedFiles: StoredFilesApi
   devices: DevicesApi
+  pagers: PagersApi
   audit: AuditApi
   settings: SettingsApi
   nodeConfig: NodeConfigApi

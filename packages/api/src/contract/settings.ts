@@ -45,6 +45,8 @@ export const settingsUpdate = z.object({
   factorGraceDays: z.int().min(0).max(365).optional(),
   /** Whether browsers may store recent messages, drafts and unsent messages beyond the life of a tab. */
   browserStorage: z.boolean().optional(),
+  /** Whether notifications on pagers contain the message's text. */
+  pagerText: z.boolean().optional(),
   /** How many times the budget of a person an account of a service has. */
   serviceBudget: z.int().min(1).max(1000).optional(),
   /** Pages of other servers that may come in with a token. */

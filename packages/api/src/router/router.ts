@@ -25,6 +25,7 @@ import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { offlineSignIn } from './offline-sign-in.ts'
 import { overview } from './overview.ts'
+import { pagers } from './pagers.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
 import { profiles } from './profiles.ts'
@@ -62,6 +63,7 @@ export const appRouter = router({
   files,
   storedFiles,
   devices,
+  pagers,
   audit,
   settings,
   nodeConfig,

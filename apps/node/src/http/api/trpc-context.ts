@@ -92,7 +92,7 @@ export function requestContext(
     services: dependencies.services,
     ...called,
     lapse: () => called.caller && dependencies.lapseOf(called.caller),
-    origin: { ...originOf(request), ...(browser !== null && { browser }) },
+    origin: { ...originOf(request), host: request.headers.host ?? '', ...(browser !== null && { browser }) },
     turn: () => turnOf(dependencies, called.caller, request),
     completeInput: (path, input) =>
       withDefaultNode(path, input, () =>

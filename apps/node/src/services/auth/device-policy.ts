@@ -8,8 +8,10 @@
  * 4. So it does for an owner who came in with a recovery code, because the device is what they may have lost.
  * 5. A program needs none: who made its token has approved it, and may have said from which networks it is good.
  */
+
 import { deviceRequired } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
+import { isPager } from '@holdfast/api/contract/pager-link'
 import { recovered, wasShownOn } from '../../state/apply/places.ts'
 import type { Directory, SessionRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
@@ -40,8 +42,9 @@ export const lacksDevice = (directory: Directory, session: SessionRecord, device
   ownerHasDevice(directory)
 
 export function ownerHasDevice({ devices, people }: Directory): boolean {
-  for (const { status, personId } of devices.values())
-    if (status === 'approved' && people.get(personId)?.role === 'owner') return true
+  for (const device of devices.values())
+    if (device.status === 'approved' && !isPager(device) && people.get(device.personId)?.role === 'owner')
+      return true
   return false
 }
 

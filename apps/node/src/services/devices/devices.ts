@@ -10,6 +10,7 @@ import type {
   DeviceView,
 } from '@holdfast/api/contract/devices'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { isPager, pagerPlatform } from '@holdfast/api/contract/pager-link'
 import type { Part } from '../../data/part.ts'
 import type { StateView } from '../../data/state-view.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -60,6 +61,11 @@ export class DevicesService {
   /** @throws HoldfastError `proof-invalid`, `conflict` when the key is enrolled, `too-many` */
   async enrol(value: DeviceEnrol, caller: Caller): Promise<DeviceDetail> {
     const { directory, dpop, clock, proposer } = this.o
+    if (isPager(value))
+      throw new HoldfastError(
+        'bad-request',
+        `The platform ${pagerPlatform} is reserved for pagers; use pagers.add.`,
+      )
     const challenge = this.challenges.get(caller.sessionId)
     this.challenges.delete(caller.sessionId)
     if (challenge === undefined || challenge.expiresAt < clock.now())
@@ -100,12 +106,9 @@ export class DevicesService {
   async approve({ id }: { id: string }, caller: Caller): Promise<DeviceView> {
     const device = this.o.queries.get(id)
     if (device === null) throw new HoldfastError('not-found', 'There is no such device.')
-    const certificate = await this.issue(
-      id,
-      device.personName,
-      device.name,
-      JSON.parse(device.publicKey) as PublicJwk,
-    )
+    const certificate = isPager(device)
+      ? null
+      : await this.issue(id, device.personName, device.name, JSON.parse(device.publicKey) as PublicJwk)
     await this.o.proposer.propose('device.approve', callerActor(caller), { id, certificate })
     return this.detail(id)
   }

@@ -27,6 +27,8 @@ const deviceSchema = z.object({
   id: z.string().max(64).nullable(),
   client: z.string().max(200),
   away: z.boolean(),
+  /** Never sent to edge nodes before 0.3.0, which would show the pager's owner as online. */
+  pager: z.literal(true).optional(),
   /** Milliseconds since 1970. */
   since: z.number(),
   /** IP address of an enrolled device. Never sent to edge nodes. */

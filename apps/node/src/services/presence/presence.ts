@@ -6,7 +6,15 @@ import type { Clock } from '../../platform/clock.ts'
 import { version } from '../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../state/commands.ts'
 import type { Directory, EdgeRecord, PersonRecord } from '../../state/directory.ts'
-import { type Attendance, type ConnectionObserver, type ObservedConnection, originOf } from './attendance.ts'
+import { servesPagers } from '../../state/pager-session.ts'
+import {
+  type Attendance,
+  type ConnectionObserver,
+  type ObservedConnection,
+  originOf,
+  presenceOf,
+} from './attendance.ts'
+import { livePresence } from './live-presence.ts'
 import {
   inParts,
   type PeerDevice,
@@ -153,7 +161,8 @@ export class Presence {
   }
 
   changed(connection: Attendance): void {
-    this.seen(connection.personId, connection.deviceId)
+    if (connection.pager) this.sawDevice(connection.deviceId, this.clock.now())
+    else this.seen(connection.personId, connection.deviceId)
     this.others?.untold.add(connection.personId)
     this.due(connection.personId)
   }
@@ -163,6 +172,10 @@ export class Presence {
     const now = this.clock.now()
     this.lastSeen.set(personId, now)
     this.unstored.add(personId)
+    this.sawDevice(deviceId, now)
+  }
+
+  private sawDevice(deviceId: string | null, now: number): void {
     if (deviceId === null) return
     this.deviceSeen.set(deviceId, now)
     this.unstoredDevices.add(deviceId)
@@ -176,35 +189,22 @@ export class Presence {
   }
 
   of(personId: string): PresenceState['state'] {
-    let state: PresenceState['state'] = 'offline'
-    for (const connection of this.here.get(personId) ?? []) {
-      if (!connection.away) return 'online'
-      state = 'away'
-    }
-    for (const device of this.remote.devicesOf(personId)) {
-      if (!device.away) return 'online'
-      state = 'away'
-    }
-    return state
+    return presenceOf(this.everywhere(personId).filter(({ pager }) => !pager))
   }
 
-  ofDevice(device: { id: string; personId: string }): PresenceState['state'] {
-    let state: PresenceState['state'] = 'offline'
-    for (const connection of this.here.get(device.personId) ?? []) {
-      if (connection.deviceId !== device.id) continue
-      if (!connection.away) return 'online'
-      state = 'away'
-    }
-    for (const { id, away } of this.remote.devicesOf(device.personId)) {
-      if (id !== device.id) continue
-      if (!away) return 'online'
-      state = 'away'
-    }
-    return state
+  ofDevice({ id, personId }: { id: string; personId: string }): PresenceState['state'] {
+    return presenceOf(this.everywhere(personId).filter((each) => each.deviceId === id))
+  }
+
+  /** How a person can be rung now, at any node; null: not at all. */
+  reachOf(personId: string): 'pager' | 'chat' | null {
+    const connections = this.everywhere(personId)
+    if (connections.length === 0) return null
+    return connections.some(({ pager }) => pager) ? 'pager' : 'chat'
   }
 
   personSeenAt(person: PersonRecord): number | null {
-    if (this.here.has(person.id) || this.remote.has(person.id)) return this.clock.now()
+    if (this.of(person.id) !== 'offline') return this.clock.now()
     const seenAt = this.lastSeen.get(person.id) ?? person.lastSeenAt
     const lostAt = this.remote.lostAt(person.id)
     return lostAt === null ? seenAt : Math.max(lostAt, seenAt ?? 0)
@@ -243,7 +243,8 @@ export class Presence {
   /** Programs are not counted. */
   get onlineCount(): number {
     let count = 0
-    for (const id of this.connectedPeople()) if (this.directory.people.get(id)?.kind !== 'service') count += 1
+    for (const id of this.connectedPeople())
+      if (this.directory.people.get(id)?.kind !== 'service' && this.of(id) !== 'offline') count += 1
     return count
   }
 
@@ -253,33 +254,8 @@ export class Presence {
     return () => this.listeners.delete(listener)
   }
 
-  /** First everybody, then changes, until the signal aborts. A slow reader gets the newest state once, not each change. */
-  async *live(signal: AbortSignal): AsyncGenerator<PresenceState[]> {
-    const changes = new Map<string, PresenceState>()
-    let wake: () => void = () => {}
-    const end = this.onChange((people) => {
-      for (const person of people) changes.set(person.person, person)
-      wake()
-    })
-    const onAbort = () => wake()
-    signal.addEventListener('abort', onAbort)
-    try {
-      yield this.list()
-      while (!signal.aborted) {
-        if (changes.size === 0) {
-          await new Promise<void>((resolve) => {
-            wake = resolve
-          })
-          continue
-        }
-        const told = [...changes.values()]
-        changes.clear()
-        yield told
-      }
-    } finally {
-      signal.removeEventListener('abort', onAbort)
-      end()
-    }
+  live(signal: AbortSignal): AsyncGenerator<PresenceState[]> {
+    return livePresence(this, signal)
   }
 
   /** An open page of the browser: its person is present until the signal aborts. Yields once that is counted. */
@@ -302,6 +278,13 @@ export class Presence {
     }
   }
 
+  private everywhere(personId: string): Pick<Attendance, 'deviceId' | 'away' | 'pager'>[] {
+    const there = this.remote
+      .devicesOf(personId)
+      .map(({ id, away, pager }) => ({ deviceId: id, away, pager }))
+    return [...(this.here.get(personId) ?? []), ...there]
+  }
+
   private due(personId: string): void {
     this.changedPeople.add(personId)
     this.observer?.changed(personId)
@@ -316,7 +299,7 @@ export class Presence {
     for (const device of this.remote.devicesOf(person.id))
       devices.push({ ...this.shown(device), node: this.nameOf(device.nodeId) })
     const lastSeenAt = this.personSeenAt(person)
-    const hasLeft = devices.length === 0 && lastSeenAt !== null && person.status !== 'erased'
+    const hasLeft = this.of(person.id) === 'offline' && lastSeenAt !== null && person.status !== 'erased'
     const state: PresenceState = { person: person.id, state: this.of(person.id), lastSeenAt, devices }
     if (!hasLeft || this.storedSite === undefined) return state
     state.lastSite = this.lastSites.get(person.id) ?? this.storedSite(person.id)
@@ -339,6 +322,7 @@ export class Presence {
       id: connection.deviceId,
       client: connection.client.slice(0, clientLength),
       away: connection.away,
+      ...(connection.pager && { pager: true }),
       since: this.sinceOf(connection),
       ...originOf(connection, this.directory),
     }
@@ -397,8 +381,10 @@ export class Presence {
   /** What an edge node is told of a person. */
   private elsewhere(personId: string, edgeId: string): PeerPerson {
     const person = this.told(personId, (nodeId) => nodeId !== edgeId)
-    const isWorker = !this.directory.edges.has(edgeId)
-    const devices = person.devices.map(({ address: _, edge, ...device }) => ({
+    const receiver = this.directory.edges.get(edgeId)
+    const isWorker = receiver === undefined
+    const understood = person.devices.filter(({ pager }) => !pager || isWorker || servesPagers(receiver))
+    const devices = understood.map(({ address: _, edge, ...device }) => ({
       ...device,
       ...(isWorker && edge !== undefined && { edge }),
     }))
@@ -456,12 +442,11 @@ export class Presence {
   private store(): void {
     const now = this.clock.now()
     for (const [id, here] of this.here) {
-      this.lastSeen.set(id, now)
-      this.unstored.add(id)
-      for (const { deviceId } of here) {
-        if (deviceId === null) continue
-        this.deviceSeen.set(deviceId, now)
-        this.unstoredDevices.add(deviceId)
+      for (const { deviceId, pager } of here) {
+        this.sawDevice(deviceId, now)
+        if (pager) continue
+        this.lastSeen.set(id, now)
+        this.unstored.add(id)
       }
     }
     const people = [...this.unstored].slice(0, maxSeen)

@@ -167,8 +167,8 @@ export class RemotePresence {
     if (node?.goneAt == null) return
     node.timer = null
     node.known = false
-    for (const personId of [...node.people.keys()]) {
-      node.lost.set(personId, node.goneAt)
+    for (const [personId, devices] of [...node.people]) {
+      if (devices.some(({ pager }) => !pager)) node.lost.set(personId, node.goneAt)
       this.set(nodeId, personId, [])
     }
   }

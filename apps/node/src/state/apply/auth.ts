@@ -4,12 +4,20 @@ import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
+import { isPagerSession } from '../pager-session.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { sessionLife } from '../session-life.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { askForPassword, passwordChosen } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
-import { forgetBrowsers, noteShown, recovered, rememberPlace, removeSession } from './places.ts'
+import {
+  forgetBrowsers,
+  noteShown,
+  recovered,
+  rememberPlace,
+  removeSession,
+  revokePagersOf,
+} from './places.ts'
 import type { SessionPayload } from './session-payload.ts'
 
 export const wrongPassword = 'Name or password is wrong.'
@@ -31,7 +39,7 @@ export function lockLeftMs(person: Pick<PersonRecord, 'lockedUntil'> | undefined
 
 function insertSession(applying: Applying, s: SessionPayload, provenAt: number | null = null): void {
   const mine = [...applying.directory.sessions.values()]
-    .filter((other) => other.personId === s.personId)
+    .filter((other) => other.personId === s.personId && !isPagerSession(other))
     .sort((a, b) => a.createdAt - b.createdAt)
   for (const old of mine.slice(0, Math.max(0, mine.length - maxSessionsPerPerson + 1)))
     removeSession(applying, old.id)
@@ -99,7 +107,8 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
 
 const endSession: Handler<{ id: string; reason: string }> = (applying, { id, reason }, actor) => {
   const session = applying.directory.sessions.get(id)
-  if (session === undefined) return refuse('not-found', 'This session has already ended.')
+  if (session === undefined || isPagerSession(session))
+    return refuse('not-found', 'This session has already ended.')
   removeSession(applying, id)
   applying.audit(actor, {
     action: 'auth.session-ended',
@@ -211,6 +220,7 @@ const recover: Handler<{
     p.personId,
   )
   endSessions(applying, p.personId)
+  revokePagersOf(applying, p.personId, { actor, reason: 'a recovery code was used' })
   dropGivenPowers(applying, person)
   passwordChosen(applying, person, { sessionId: null, actor })
   forgetBrowsers(applying, p.personId)

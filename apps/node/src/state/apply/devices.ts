@@ -36,8 +36,17 @@ interface EnrolPayload {
 }
 
 const enrol: Handler<EnrolPayload> = (applying, p, actor) => {
-  const person = personOf(applying, p.personId)
+  personOf(applying, p.personId)
   demandSession(applying, p.session)
+  insertDevice(applying, p, { actor, isApproved: p.certificate !== null })
+}
+
+export function insertDevice(
+  applying: Applying,
+  p: EnrolPayload,
+  { actor, isApproved: decided }: { actor: Actor; isApproved: boolean },
+): void {
+  const person = personOf(applying, p.personId)
   if (applying.directory.devicesByThumbprint.has(p.thumbprint))
     refuse('conflict', 'A device with this key is already enrolled.')
   const mine = [...applying.directory.devices.values()].filter(
@@ -46,7 +55,6 @@ const enrol: Handler<EnrolPayload> = (applying, p, actor) => {
   if (mine.length >= maxDevicesPerPerson)
     refuse('too-many', `${person.name} has ${maxDevicesPerPerson} devices; revoke one first.`)
   countDevicesFromNow(applying, person)
-  const decided = p.certificate !== null
   applying.run(
     'INSERT INTO device (id, personId, name, platform, thumbprint, publicKey, status, certificate, serial, expiresAt, enrolledAt, decidedAt, decidedBy) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     p.id,
@@ -101,16 +109,17 @@ function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor):
     refuse('forbidden', 'You cannot approve your own device; ask an owner or a security officer.')
 }
 
-const approve: Handler<{ id: string; certificate: IssuedCertificate }> = (applying, p, actor) => {
+/** A pager has no key, so it gets no certificate. */
+const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = (applying, p, actor) => {
   const device = deviceOf(applying, p.id)
   if (presentRulesHold(applying.directory)) demandApprover(applying, device, actor)
   if (device.status !== 'pending')
     refuse('conflict', `The device ${device.name} is ${device.status}; only a pending one can be approved.`)
   applying.run(
     "UPDATE device SET status = 'approved', certificate = ?, serial = ?, expiresAt = ?, decidedAt = ?, decidedBy = ? WHERE id = ?",
-    p.certificate.pem,
-    p.certificate.serial,
-    p.certificate.expiresAt,
+    p.certificate?.pem ?? null,
+    p.certificate?.serial ?? null,
+    p.certificate?.expiresAt ?? null,
     applying.at,
     actor.name,
     p.id,
@@ -119,7 +128,7 @@ const approve: Handler<{ id: string; certificate: IssuedCertificate }> = (applyi
   applying.audit(actor, {
     action: 'device.approved',
     target: p.id,
-    detail: { name: device.name, person: device.personId, serial: p.certificate.serial },
+    detail: { name: device.name, person: device.personId, serial: p.certificate?.serial ?? null },
   })
 }
 

@@ -129,11 +129,15 @@ const met: Handler<{ id: string; node: string; isOpen: boolean; version: string;
 /** Somebody signed in through the edge node: it gets what it needs to serve this session, and can speak for it. */
 const shown: Handler<{ edge: string; session: string }> = (applying, p) => {
   edgeOf(applying, p.edge)
-  noteShown(applying, p.session, p.edge)
+  noteShownAtEdge(applying, p.session, p.edge)
+}
+
+export function noteShownAtEdge(applying: Applying, sessionId: string, edgeId: string): void {
+  noteShown(applying, sessionId, edgeId)
   applying.run(
     'INSERT OR IGNORE INTO edge_person (edgeId, personId) SELECT ?, personId FROM session WHERE id = ?',
-    p.edge,
-    p.session,
+    edgeId,
+    sessionId,
   )
 }
 
@@ -187,7 +191,7 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
   }
   const since = p.since === undefined ? former.trustedAt : p.since
   const isFound = edge === undefined && since === null
-  const sessionsEnded = isFound ? 0 : endSessionsThrough(applying, former)
+  const sessionsEnded = isFound ? 0 : endSessionsThrough(applying, former, actor)
   const messages = markSince(applying, former, { since, actor })
   applying.audit(actor, {
     action: isFound ? 'edge.found' : 'edge.lost',

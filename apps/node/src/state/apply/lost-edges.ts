@@ -2,15 +2,17 @@
  * Edge nodes that were removed, and from when on somebody else may have had them. Entries have the number of the edge node that they
  * came through: so one row marks them all, and takes that back.
  */
+
 import { addressesOf } from '../../platform/networks.ts'
 import { firstSince } from '../agreed-time.ts'
 import type { Applying } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { EdgeRecord } from '../directory.ts'
 import { messageKey, seqOf } from '../keys.ts'
+import { isPagerSession } from '../pager-session.ts'
 import { append } from './entries.ts'
 import { timeAtSql } from './messages.ts'
-import { removeSession, wasShownOn } from './places.ts'
+import { removeSession, revokePagers, wasShownOn } from './places.ts'
 
 /** So many are remembered, and all that were lost. */
 const remembered = 100
@@ -69,12 +71,17 @@ export const formerEdge = (applying: Applying, id: string): FormerEdge | undefin
  * Ends the sessions that an edge node has spoken for, and those that were opened through it: of these a thief tells nothing.
  * @returns how many
  */
-export function endSessionsThrough(applying: Applying, { id, name, removedAt }: FormerEdge): number {
+export function endSessionsThrough(
+  applying: Applying,
+  { id, name, removedAt }: FormerEdge,
+  actor: Actor,
+): number {
   const ending = [...applying.directory.sessions.values()].filter(
     (session) =>
       wasShownOn(session, id) || (addressesOf(session.remote)[2] === name && session.createdAt <= removedAt),
   )
-  for (const session of ending) removeSession(applying, session.id)
+  revokePagers(applying, ending, { actor, reason: `the edge node ${name} was lost` })
+  for (const session of ending) if (!isPagerSession(session)) removeSession(applying, session.id)
   return ending.length
 }
 

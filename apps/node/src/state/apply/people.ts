@@ -12,6 +12,7 @@ import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { scrubSince } from '../erased.ts'
 import { tell } from '../notices.ts'
+import { isPagerSession } from '../pager-session.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { dropProfile } from '../profiles.ts'
 import { dropSnmpUser } from '../snmp-user.ts'
@@ -22,7 +23,7 @@ import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
 import { closePast, passwordChosen } from './past.ts'
-import { demandSession, forgetBrowsers, removeSession } from './places.ts'
+import { demandSession, endSessionsOn, forgetBrowsers, removeSession, revokePagersOf } from './places.ts'
 import { dropPreferences } from './preferences.ts'
 import { dropSetAside } from './set-aside.ts'
 
@@ -224,6 +225,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropConnectionRecords(applying, id)
   for (const device of [...applying.directory.devices.values()]) {
     if (device.personId !== id) continue
+    endSessionsOn(applying, device.id)
     applying.run('DELETE FROM device WHERE id = ?', device.id)
     applying.changed('device', device.id)
   }
@@ -257,10 +259,11 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.audit(actor, { action: 'person.erased', target: id, detail: {} })
 }
 
+/** Pagers keep working. */
 export function endSessions(applying: Applying, personId: string, exceptId?: string): number {
   let ended = 0
   for (const session of [...applying.directory.sessions.values()]) {
-    if (session.personId !== personId || session.id === exceptId) continue
+    if (session.personId !== personId || session.id === exceptId || isPagerSession(session)) continue
     removeSession(applying, session.id)
     ended += 1
   }
@@ -271,6 +274,7 @@ const endAllSessions: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = personOf(applying, id)
   if (actor.id !== id) mayChange(applying, actor, person)
   const ended = endSessions(applying, id)
+  revokePagersOf(applying, id, { actor, reason: 'all sessions were ended' })
   applying.audit(actor, {
     action: 'person.sessions-ended',
     target: id,
@@ -322,6 +326,7 @@ const setPassword: Handler<{
     voidRecoveryCodes(applying, person)
     dropGivenPowers(applying, person)
     forgetBrowsers(applying, p.id)
+    revokePagersOf(applying, p.id, { actor, reason: 'the password was reset' })
     tell(applying, p.id, 'password', { by: actor.name })
   }
   endSessions(applying, p.id, p.keepSession ?? undefined)

@@ -1,8 +1,10 @@
 /** Where sessions were opened and shown: what a person has signed in from, and what ends with a lost device. */
+
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
+import { isPagerSession } from '../pager-session.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import type { SessionPayload } from './session-payload.ts'
 
@@ -83,7 +85,9 @@ function isFirst(applying: Applying, s: SessionPayload): boolean {
 }
 
 const sessionsOf = ({ directory }: Applying, { id, personId }: SessionPayload): SessionRecord[] =>
-  [...directory.sessions.values()].filter((old) => old.personId === personId && old.id !== id)
+  [...directory.sessions.values()].filter(
+    (old) => old.personId === personId && old.id !== id && !isPagerSession(old),
+  )
 
 /** Notes that a session was shown on a device, or that the device was enrolled in it. */
 export function noteShown(applying: Applying, sessionId: string, deviceId: string): void {
@@ -112,6 +116,28 @@ export const wasShownOn = ({ shownOn }: Pick<SessionRecord, 'shownOn'>, deviceId
 export function endSessionsOn(applying: Applying, deviceId: string): void {
   for (const session of [...applying.directory.sessions.values()])
     if (session.deviceId === deviceId || wasShownOn(session, deviceId)) removeSession(applying, session.id)
+}
+
+/** Revokes the pagers among these sessions. A pager's session never ends alone, so the registry shows why it stopped ringing. */
+export function revokePagers(
+  applying: Applying,
+  sessions: readonly SessionRecord[],
+  cause: { actor: Actor; reason: string },
+): void {
+  for (const { deviceId } of sessions.filter(isPagerSession)) {
+    const device = applying.directory.devices.get(deviceId ?? '')
+    if (device !== undefined) revokeDevice(applying, device, cause)
+  }
+}
+
+/** For an account that may have been taken over: a pager would keep receiving its messages without the password. */
+export function revokePagersOf(
+  applying: Applying,
+  personId: string,
+  cause: { actor: Actor; reason: string },
+): void {
+  const sessions = [...applying.directory.sessions.values()].filter((each) => each.personId === personId)
+  revokePagers(applying, sessions, cause)
 }
 
 export function revokeDevice(

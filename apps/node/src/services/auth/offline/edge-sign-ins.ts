@@ -1,3 +1,4 @@
+import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
@@ -16,7 +17,7 @@ export interface SignedIn {
 }
 
 const usersSql = `SELECT no, passwordHash NOT NULL, coalesce(approved, 0), factorOverdue FROM person
-  LEFT JOIN (SELECT personId, sum(status = 'approved') AS approved FROM device GROUP BY 1) ON personId = id
+  LEFT JOIN (SELECT personId, sum(status = 'approved') AS approved FROM device WHERE platform <> '${pagerPlatform}' GROUP BY 1) ON personId = id
   WHERE kind = 'person' AND status = 'active' AND (passwordHash NOT NULL OR approved NOT NULL OR id IN (SELECT personId FROM session))
   ORDER BY no LIMIT ${maxUsers}`
 

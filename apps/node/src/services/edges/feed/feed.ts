@@ -1,4 +1,5 @@
 import { priorities } from '@holdfast/api/contract/names'
+import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import type Database from 'better-sqlite3'
 import { encodeEntry, type ReplicatedEntry } from '../../../edge/link/entry-codec.ts'
 import {
@@ -193,7 +194,7 @@ export class Feed {
     return this.#db
       .prepare(
         `SELECT p.id FROM edge_person e JOIN person p ON p.id = e.personId WHERE e.edgeId = ? AND p.status = 'active'
-           AND p.id IN (SELECT personId FROM device WHERE status = 'approved')`,
+           AND p.id IN (SELECT personId FROM device WHERE status = 'approved' AND platform <> '${pagerPlatform}')`,
       )
       .pluck()
       .all(edgeId) as string[]

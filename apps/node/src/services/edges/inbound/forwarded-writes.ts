@@ -25,6 +25,7 @@ import {
   isOperationCommand,
   type Operation,
 } from '../../../state/operations/codec.ts'
+import { isPagerSession } from '../../../state/pager-session.ts'
 import { allNodesKnow } from '../../../state/present-rules.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../messages/conversations.ts'
@@ -93,6 +94,8 @@ interface Speaker {
   proofs: Map<string, () => boolean>
   /** Devices among these, of sessions that only the edge knows: they have signed each entry. */
   devices: Set<string>
+  /** Sessions of pagers among these, which authorize only acknowledgements. */
+  pagers: Set<string>
 }
 
 /**
@@ -119,6 +122,7 @@ export class ForwardedWrites {
       return
     }
     await noteShown(session.id)
+    if (isPagerSession(session)) return this.#believePager(session)
     // The edge asks for the session first, to check the proof of its device.
     if (session.deviceId !== null && proof === null) return
     const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
@@ -140,6 +144,13 @@ export class ForwardedWrites {
     this.#believe(personId, id, isGood).devices.add(id)
   }
 
+  #believePager({ id, personId, deviceId }: SessionRecord): void {
+    const { people, devices } = this.#o.directory
+    const isGood = () =>
+      devices.get(deviceId ?? '')?.status === 'approved' && people.get(personId)?.status === 'active'
+    if (isGood()) this.#believe(personId, id, isGood).pagers.add(id)
+  }
+
   #believe(personId: string, by: string, isGood: () => boolean): Speaker {
     const speaker = this.#speakerOf(personId)
     speaker.proofs.set(by, isGood)
@@ -155,6 +166,7 @@ export class ForwardedWrites {
       participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
       proofs: new Map(),
       devices: new Set(),
+      pagers: new Set(),
     }
     this.#speakers.set(personNo, speaker)
     return speaker
@@ -271,7 +283,9 @@ export class ForwardedWrites {
     const speaker = this.#speakers.get(personNo)
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
-    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some((id) => !speaker?.devices.has(id))) return false
+    const authorizes = (id: string) =>
+      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || (operation.name as string) === 'acknowledge')
+    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
     if (isValid && operation.name === 'send' && sessions.admitsAlarms(person)) {
       this.#speakerOf(person.id)
