@@ -27,6 +27,9 @@ const recordOf: Record<string, (row: Row) => string> = {
   profile: (row) => `profile ${row.id}`,
   picture: (row) => `picture ${row.id}`,
   set_aside: (row) => `set_aside ${row.personId} ${row.clientId}`,
+  alarm: (row) => `alarm ${row.id}`,
+  alarm_recipients: (row) => `alarm_recipients ${row.id}`,
+  acknowledgement: (row) => `acknowledgement ${row.personNo} ${row.alarmId}`,
   preference: (row) => `preference ${row.personId} ${row.channelId}`,
 }
 /** Known from entries, or only of use where they are. */

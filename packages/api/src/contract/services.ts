@@ -1,6 +1,7 @@
 /** What the parts of a node answer, by noun. All times are milliseconds since 1970. */
 
 import type { AlarmPolicyApi } from './alarm-policy.ts'
+import type { AlarmsApi } from './alarms.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
 import type { AuthApi } from './auth.ts'
@@ -73,6 +74,7 @@ export interface Services {
   tokens: TokensApi
   groups: GroupsApi
   channels: ChannelsApi
+  alarms: AlarmsApi
   alarmPolicy: AlarmPolicyApi
   messages: MessagesApi
   files: FilesApi

@@ -1,4 +1,5 @@
 import { alarmPolicy } from './alarm-policy.ts'
+import { alarms } from './alarms.ts'
 import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
 import { auth } from './auth.ts'
@@ -58,6 +59,7 @@ export const appRouter = router({
   tokens,
   groups,
   channels,
+  alarms,
   alarmPolicy,
   messages,
   files,
