@@ -10,6 +10,7 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { BesideLog } from '../log/beside/beside-log.ts'
 import { requestSocket } from '../log/beside/protocol.ts'
+import { AlarmQueries } from '../services/alarms/alarm-queries.ts'
 import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -58,6 +59,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('identity') && peoplePart(shared),
     has('identity') && new TokensService(shared),
     has('messaging') && messagesPart(shared, new LostEntries(core)),
+    has('messaging') && new AlarmQueries(shared),
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),
     files,

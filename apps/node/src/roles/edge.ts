@@ -12,6 +12,7 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { CoreRequests } from '../http/proxy/core-requests.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlarmQueries } from '../services/alarms/alarm-queries.ts'
 import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { shareAlerts } from '../services/alerts/node-alerts.ts'
 import { localPart } from '../services/auth/local-part.ts'
@@ -125,6 +126,7 @@ export async function edge(
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
     messagesPart(shared, null),
+    new AlarmQueries(shared),
     ...(alarms?.parts ?? []),
     fileListPart(core),
     site !== null && site,

@@ -16,6 +16,7 @@ import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { version } from '../platform/version.ts'
+import { AlarmQueries } from '../services/alarms/alarm-queries.ts'
 import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
@@ -144,6 +145,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
+    new AlarmQueries(shared),
     lost,
     files,
     fileCopies,

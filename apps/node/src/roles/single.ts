@@ -10,6 +10,7 @@ import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
+import { AlarmQueries } from '../services/alarms/alarm-queries.ts'
 import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
@@ -132,6 +133,7 @@ export function single({
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
+    new AlarmQueries(shared),
     lost,
     files,
     intake,

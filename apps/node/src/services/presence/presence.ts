@@ -291,7 +291,7 @@ export class Presence {
     this.teller ??= setTimeout(() => this.tell(), tellMs)
   }
 
-  private stateOf(person: PersonRecord): PresenceState {
+  stateOf(person: PersonRecord): PresenceState {
     const devices = [...(this.here.get(person.id) ?? [])].map((connection) => {
       const shown = this.shown(this.reported(connection))
       return this.others === null ? shown : { ...shown, node: this.others.nodeName }
