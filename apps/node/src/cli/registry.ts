@@ -131,6 +131,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'manage devices',
     load: async () => (await import('./people/device.ts')).deviceCommand(),
   },
+  pager: {
+    summary: 'manage your pagers: phones that ring through the ntfy app',
+    load: async () => (await import('./people/pager.ts')).pagerCommand(),
+  },
   token: {
     summary: 'manage the tokens with which programs read and post in channels',
     load: async () => (await import('./people/token.ts')).tokenCommand(),

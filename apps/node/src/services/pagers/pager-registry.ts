@@ -151,13 +151,13 @@ export class PagerRegistry {
     this.#delegate(pager)
     const { channel, from, id } = alarm
     const stored = conversations.sentBefore(channel, directory.people.get(from)?.no ?? 0, id)
-    const frame = {
+    const frame: OperationFrame = {
       t: 'acknowledge',
       // A site's outbox recognizes a repeat by this ID.
       id: `ack-${hash('sha256', alarmId(alarm)).slice(0, 24)}`,
       channel,
       ...(stored === null ? { queued: { from, id } } : { seq: stored.seq }),
-    } as unknown as OperationFrame
+    }
     const sessionId = pagerSessionId(deviceId)
     const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: undefined }
     return await new Promise((resolve, reject) =>

@@ -284,7 +284,7 @@ export class ForwardedWrites {
     const session = writer?.session ?? null
     const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
     const authorizes = (id: string) =>
-      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || (operation.name as string) === 'acknowledge')
+      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || operation.name === 'acknowledge')
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
     if (isValid && operation.name === 'send' && sessions.admitsAlarms(person)) {
