@@ -54,7 +54,7 @@ async function setupSteps({
   const pending = `The pager does not ring until an administrator approves it. Approval code: ${approvalCode}`
   return [
     '1. Install the ntfy app on the Android phone, and allow its notifications.',
-    `2. Install the facility's CA certificate on the phone: ${server}/trust/`,
+    `2. Install the facility's CA certificate on the phone: ${server}/trust`,
     '3. In ntfy, select Settings, Manage users, Add new user. The password is shown only once.',
     ...indented(credentials),
     `4. Scan this QR code, or subscribe to the topic ${topic} with "Use another server".`,
