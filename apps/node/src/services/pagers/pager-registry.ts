@@ -156,7 +156,7 @@ export class PagerRegistry {
       // A site's outbox recognizes a repeat by this ID.
       id: `ack-${hash('sha256', alarmId(alarm)).slice(0, 24)}`,
       channel,
-      ...(stored === null ? { queued: { from, id } } : { seq: stored.seq }),
+      ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }),
     }
     const sessionId = pagerSessionId(deviceId)
     const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: undefined }
