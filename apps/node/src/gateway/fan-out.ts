@@ -170,6 +170,16 @@ export class FanOut {
     })
   }
 
+  /** Calls `send` for each connection in time slices, behind everything that is being sent to the channel. */
+  inOrder(
+    channelNo: number,
+    connections: Iterable<Connection>,
+    send: (connection: Connection) => void,
+  ): void {
+    const all = [...connections]
+    if (all.length > 0) this.slices.each(ownerOf(channelNo), all, send)
+  }
+
   /** The connections of those of these people who are in the channel. */
   *ofPeople(channelNo: number, people: Iterable<number>): Generator<Connection> {
     const inChannel = this.ofChannel(channelNo)

@@ -4,6 +4,7 @@ import { makeAuthority } from '../data/authority.ts'
 import { copyHold } from '../data/holds.ts'
 import { besideStanding } from '../data/standing.ts'
 import { accessPart } from '../gateway/access-part.ts'
+import { alarmRuntimePart } from '../gateway/alarm-runtime-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
@@ -60,6 +61,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('identity') && new TokensService(shared),
     has('messaging') && messagesPart(shared, new LostEntries(core)),
     has('messaging') && new AlarmQueries(shared),
+    alarmRuntimePart(shared, { isWorker: true }),
     has('channels') && new ChannelsService(shared),
     has('channels') && new AlarmPolicyService(shared),
     files,

@@ -5,6 +5,7 @@ import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { edgeCourier } from '../edge/courier/edge-courier.ts'
 import { EdgeLog } from '../edge/edge-log.ts'
 import { accessPart } from '../gateway/access-part.ts'
+import { alarmRuntimePart } from '../gateway/alarm-runtime-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { linePart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
@@ -127,6 +128,7 @@ export async function edge(
     new AlarmPolicyService(shared),
     messagesPart(shared, null),
     new AlarmQueries(shared),
+    alarmRuntimePart(shared),
     ...(alarms?.parts ?? []),
     fileListPart(core),
     site !== null && site,

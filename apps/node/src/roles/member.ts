@@ -11,6 +11,7 @@ import { services } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
 import { accessPart } from '../gateway/access-part.ts'
+import { alarmRuntimePart } from '../gateway/alarm-runtime-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
@@ -146,6 +147,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
     new AlarmQueries(shared),
+    alarmRuntimePart(shared),
     lost,
     files,
     fileCopies,

@@ -10,6 +10,8 @@ import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
+import { AlarmAges } from '../services/alarms/alarm-ages.ts'
+import { AlarmBoard } from '../services/alarms/alarm-board.ts'
 import { AlarmRinger } from '../services/alarms/alarm-ringer.ts'
 import { SetupService } from '../services/auth/setup.ts'
 import { signInServices } from '../services/auth/sign-in-services.ts'
@@ -61,6 +63,13 @@ export function sharedServices(
     spread,
     audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,
   })
+  const alarmAges = new AlarmAges(machineClock, core.values)
+  const liveAlarms = new AlarmBoard({
+    ...core,
+    conversations: messaging.conversations,
+    ages: alarmAges,
+    home,
+  })
   const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
@@ -106,6 +115,8 @@ export function sharedServices(
     trial,
     closed,
     gateway,
+    alarmAges,
+    liveAlarms,
     /** The `AlarmFeed` of this process. */
     alarmFeed: new AlarmRinger(machineClock),
     nodeCalls: new NodeCalls(core),

@@ -3,6 +3,7 @@ import { readEnvironment } from '../config/env.ts'
 import { localLog, makeAuthority } from '../data/authority.ts'
 import { singleStanding } from '../data/standing.ts'
 import { accessPart } from '../gateway/access-part.ts'
+import { alarmRuntimePart } from '../gateway/alarm-runtime-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { holdsPart } from '../gateway/node-notices.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
@@ -134,6 +135,7 @@ export function single({
     new AlarmPolicyService(shared),
     messagesPart(shared, lost),
     new AlarmQueries(shared),
+    alarmRuntimePart(shared),
     lost,
     files,
     intake,

@@ -1,4 +1,4 @@
-import { type AlarmRecipient, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
+import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery, AlarmTarget } from '@holdfast/api/contract/alarms'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -7,7 +7,6 @@ import type Database from 'better-sqlite3'
 import type { Part } from '../../data/part.ts'
 import type { Alarm } from '../../state/alarms/alarm.ts'
 import { audienceOf, notAnAlarm } from '../../state/alarms/alarm-access.ts'
-import type { AlarmOverlay } from '../../state/alarms/alarm-overlay.ts'
 import { AlarmRows } from '../../state/alarms/alarm-rows.ts'
 import { alarmText, mayManage, sharedAlarmView } from '../../state/alarms/alarm-view.ts'
 import { admit, firstReadable } from '../../state/conversation.ts'
@@ -15,22 +14,14 @@ import type { ChannelRecord, Directory } from '../../state/directory.ts'
 import { demandDevice } from '../auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Presence } from '../presence/presence.ts'
-
-/** The facts about alarms that are only in this node's memory. */
-export interface LiveAlarms {
-  /** The stored alarms with a site's queued operations applied. */
-  readonly overlay: AlarmOverlay
-  remainingMs(alarm: Alarm): number
-  /** The text of an alarm whose message is queued. */
-  queuedText(id: string): string
-}
+import type { AlarmBoard } from './alarm-board.ts'
 
 interface AlarmQueriesOptions {
   db: Database.Database
   directory: Directory
   views: Pick<ChannelViews, 'mark'>
   presence: Pick<Presence, 'reachOf' | 'stateOf'>
-  liveAlarms?: LiveAlarms
+  liveAlarms: Pick<AlarmBoard, 'overlay' | 'remainingMs'>
 }
 
 /** Answers `alarms.*` from this node's replica, so that an edge node also answers during an outage. */
@@ -58,7 +49,7 @@ export class AlarmQueries implements Part, AlarmsApi {
     const stored = [...firstSeqs].flatMap(([no, first]) =>
       state === 'all' ? this.#rows.newest(no, first, limit) : this.#rows.openIn(no),
     )
-    const queued = this.#o.liveAlarms?.overlay.alarms.values() ?? []
+    const queued = this.#o.liveAlarms.overlay.alarms.values()
     const alarms = [...new Map([...stored, ...queued].map((alarm) => [alarm.id, alarm])).values()]
       .filter(
         ({ channelNo, seq }) => (seq || Number.MAX_SAFE_INTEGER) >= (firstSeqs.get(channelNo) ?? Infinity),
@@ -69,11 +60,11 @@ export class AlarmQueries implements Part, AlarmsApi {
   }
 
   async recipients(target: AlarmTarget, caller: Caller) {
-    const { directory, liveAlarms } = this.#o
+    const { directory } = this.#o
     const personNo = this.#personNo(caller)
     const channel = this.#joined(target.channel, personNo)
-    const stored = 'seq' in target ? this.#rows.ofMessage(channel.no, target.seq) : this.#rows.ofRef(target)
-    const alarm = this.#source.get(stored?.id ?? ('seq' in target ? '' : alarmId(target)))
+    const stored = 'seq' in target ? this.#rows.ofMessage(channel.no, target.seq) : this.#source.ofRef(target)
+    const alarm = stored && this.#source.get(stored.id)
     if (alarm?.channelNo !== channel.no || (alarm.seq > 0 && alarm.seq < firstReadable(channel, personNo)))
       throw notAnAlarm('seq' in target ? target.seq : 0)
     if (!mayManage(directory, alarm, personNo))
@@ -81,10 +72,7 @@ export class AlarmQueries implements Part, AlarmsApi {
         'forbidden',
         'Only its sender or a manager of the channel may see the recipients of an alarm.',
       )
-    const queued = liveAlarms?.overlay.added.get(alarm.id)?.values() ?? []
-    const answers = new Map(
-      [...queued, ...this.#rows.acknowledgements(alarm.id)].map((each) => [each.personNo, each]),
-    )
+    const answers = new Map(this.#source.acknowledgements(alarm.id).map((each) => [each.personNo, each]))
     const recipients = this.#source
       .recipients(alarm.id)
       .flatMap((no) => this.#recipient(alarm, no, answers.get(no)) ?? [])
@@ -104,7 +92,7 @@ export class AlarmQueries implements Part, AlarmsApi {
   }
 
   get #source() {
-    return this.#o.liveAlarms?.overlay ?? this.#rows
+    return this.#o.liveAlarms.overlay
   }
 
   #ofMessages(channel: ChannelRecord, seqs: readonly number[], personNo: number) {
@@ -120,13 +108,13 @@ export class AlarmQueries implements Part, AlarmsApi {
 
   #view(alarm: Alarm, personNo: number): AlarmView {
     const { directory, liveAlarms } = this.#o
-    const { id, channelNo, seq } = alarm
+    const { id } = alarm
     const recipients = this.#source.recipients(id)
     const answer = this.#source.hasAcknowledged(id, personNo) ? 'acknowledged' : 'waiting'
     return {
       ...sharedAlarmView(directory, alarm, {
-        text: seq === 0 ? (liveAlarms?.queuedText(id) ?? '') : alarmText(this.#rows.message(channelNo, seq)),
-        remainingMs: alarm.closed === null ? (liveAlarms?.remainingMs(alarm) ?? alarm.ack.withinMs) : 0,
+        text: alarmText(this.#source.content(alarm)),
+        remainingMs: liveAlarms.remainingMs(alarm),
         recipients: recipients.length,
         acknowledged: this.#source.countAcknowledged(id),
       }),

@@ -8,6 +8,7 @@ const repeatLimits = {
   other: { minMs: 60_000, maxMs: 3_600_000 },
 } as const
 const repeatsPerDeadline = 5
+const reminderGapMs = 5000
 
 export function repeatIntervalMs(priority: Priority, withinMs: number): number {
   const { minMs, maxMs } = repeatLimits[priority === 'urgent' ? 'urgent' : 'other']
@@ -28,12 +29,14 @@ interface Recipient {
   alarms: Set<string>
   /** Monotonic time of the next repeat. */
   dueAt: number
+  /** Monotonic time before which no further reminder rings. */
+  remindAt: number
 }
 
 /** Schedules repeats per user, so that a user is rung once per interval however many alarms are open. */
 export class AlarmRinger implements AlarmFeed {
   readonly #clock: Pick<Clock, 'monotonic'>
-  readonly #alarms = new Map<string, { alarm: RingingAlarm; waiting: ReadonlySet<number> }>()
+  readonly #alarms = new Map<string, { alarm: RingingAlarm; waiting: Set<number> }>()
   readonly #recipients = new Map<number, Recipient>()
   readonly #listeners = new Set<AlarmListener>()
 
@@ -50,34 +53,49 @@ export class AlarmRinger implements AlarmFeed {
     return this.#alarmsOf(personNo).flatMap((alarm) => alarm.viewFor(personNo) ?? [])
   }
 
-  /** Replaces the set of users for whom an alarm waits. The message itself is the first ring. */
-  set(alarm: RingingAlarm, waiting: ReadonlySet<number>): void {
+  /** Replaces the users for whom an alarm waits. The message itself is the first ring. */
+  set(alarm: RingingAlarm, personNos: readonly number[]): void {
     const id = alarmId(alarm.ref)
-    const previous = this.#alarms.get(id)?.waiting ?? new Set<number>()
-    if (waiting.size === 0) this.#alarms.delete(id)
-    else this.#alarms.set(id, { alarm, waiting })
+    const waiting = this.#alarms.get(id)?.waiting ?? new Set<number>()
+    this.#alarms.set(id, { alarm, waiting })
     const dueAt = this.#clock.monotonic() + alarm.intervalMs
-    for (const personNo of waiting) {
-      if (previous.has(personNo)) continue
-      const recipient = this.#recipients.get(personNo) ?? { alarms: new Set(), dueAt }
+    for (const personNo of personNos) {
+      if (waiting.has(personNo)) continue
+      waiting.add(personNo)
+      const recipient = this.#recipients.get(personNo) ?? { alarms: new Set(), dueAt, remindAt: -Infinity }
       recipient.alarms.add(id)
       recipient.dueAt = Math.min(recipient.dueAt, dueAt)
       this.#recipients.set(personNo, recipient)
     }
-    const ended = [...previous].filter((personNo) => !waiting.has(personNo))
+    const kept = new Set(personNos)
+    this.end(
+      id,
+      [...waiting].filter((personNo) => !kept.has(personNo)),
+    )
+  }
+
+  /** The alarm no longer waits for these users. */
+  end(id: string, personNos: readonly number[]): void {
+    const known = this.#alarms.get(id)
+    if (known === undefined) return
+    const ended = personNos.filter((personNo) => known.waiting.delete(personNo))
+    if (known.waiting.size === 0) this.#alarms.delete(id)
     for (const personNo of ended) {
       const alarms = this.#recipients.get(personNo)?.alarms
       alarms?.delete(id)
       if (alarms?.size === 0) this.#recipients.delete(personNo)
     }
-    if (ended.length > 0) for (const listener of this.#listeners) listener.ended(alarm.ref, ended)
+    if (ended.length > 0) for (const listener of this.#listeners) listener.ended(known.alarm.ref, ended)
   }
 
-  /** Makes the next repeat due at once for everyone who has not answered this alarm. */
+  /** Brings the next repeat forward for everyone who has not answered this alarm. */
   remind(id: string): void {
+    const now = this.#clock.monotonic()
     for (const personNo of this.#alarms.get(id)?.waiting ?? []) {
       const recipient = this.#recipients.get(personNo)
-      if (recipient) recipient.dueAt = Number.NEGATIVE_INFINITY
+      if (recipient === undefined || recipient.dueAt <= Math.max(now, recipient.remindAt)) continue
+      recipient.dueAt = Math.max(now, recipient.remindAt)
+      recipient.remindAt = recipient.dueAt + reminderGapMs
     }
   }
 

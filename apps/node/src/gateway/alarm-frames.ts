@@ -1,0 +1,85 @@
+/** Sends `alarm` frames. Only a few events go to a whole channel, so that the number of frames is linear in the recipients. */
+import type { AlarmFrame, AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { Clock } from '../platform/clock.ts'
+import type { AlarmBoard, BoardAlarm, BoardListener } from '../services/alarms/alarm-board.ts'
+import type { Directory } from '../state/directory.ts'
+import { type Connection, textFrame } from './connection.ts'
+import type { FanOut } from './fan-out.ts'
+
+/** The sender and the managers get an alarm's counts at most this often. */
+const countsEveryMs = 1000
+
+export interface AlarmFramesOptions {
+  board: Pick<AlarmBoard, 'viewFor'>
+  fanOut: Pick<FanOut, 'inOrder' | 'ofChannel' | 'ofPeople'>
+  directory: Directory
+  clock: Pick<Clock, 'monotonic'>
+}
+
+export class AlarmFrames implements BoardListener {
+  readonly #o: AlarmFramesOptions
+  /** Alarms whose counts have changed since their last frame, by ID. */
+  readonly #counted = new Map<string, BoardAlarm>()
+  #countsAt = Number.NEGATIVE_INFINITY
+
+  constructor(options: AlarmFramesOptions) {
+    this.#o = options
+  }
+
+  changed(current: BoardAlarm, previous: BoardAlarm | undefined): void {
+    const { id, channelNo, grouped } = current.alarm
+    if (previous === undefined || publicState(previous) !== publicState(current)) {
+      this.#counted.delete(id)
+      this.#send(current, this.#o.fanOut.ofChannel(channelNo))
+    } else if (grouped !== previous.alarm.grouped || this.#counted.has(id)) this.#counted.set(id, current)
+  }
+
+  acknowledged(current: BoardAlarm, personNo: number): void {
+    this.#send(current, this.#o.fanOut.ofPeople(current.alarm.channelNo, [personNo]))
+    this.#counted.set(current.alarm.id, current)
+  }
+
+  /** One frame stands for all of the user's alarms: the oldest urgent one, or else the oldest. */
+  ring(personNo: number, alarms: readonly AlarmView[]): void {
+    const { fanOut, directory } = this.#o
+    const alarm = alarms.find(({ priority }) => priority === 'urgent') ?? alarms[0]
+    const channel = alarm && directory.channels.get(alarm.channel)
+    if (alarm === undefined || channel === undefined) return
+    fanOut.inOrder(channel.no, fanOut.ofPeople(channel.no, [personNo]), (connection) =>
+      connection.sendFrame(frameOf({ t: 'alarm', alarm, ring: true })),
+    )
+  }
+
+  sendCountsIfDue(): void {
+    const { fanOut, directory, clock } = this.#o
+    if (this.#counted.size === 0 || clock.monotonic() - this.#countsAt < countsEveryMs) return
+    this.#countsAt = clock.monotonic()
+    for (const current of this.#counted.values()) {
+      const { channelNo, senderNo } = current.alarm
+      const people = new Set([senderNo])
+      for (const [personNo, { role }] of directory.channelsByNo.get(channelNo)?.members ?? [])
+        if (role === 'manager') people.add(personNo)
+      this.#send(current, fanOut.ofPeople(channelNo, people))
+    }
+    this.#counted.clear()
+  }
+
+  /** Serializes the frame once for each distinct view. */
+  #send(current: BoardAlarm, connections: Iterable<Connection>): void {
+    const frames = new Map<string, Buffer>()
+    this.#o.fanOut.inOrder(current.alarm.channelNo, connections, (connection) => {
+      const alarm = this.#o.board.viewFor(current, connection.personNo)
+      if (alarm === null) return
+      const variant = `${alarm.mine} ${alarm.canManage}`
+      const frame = frames.get(variant) ?? frameOf({ t: 'alarm', alarm })
+      frames.set(variant, frame)
+      connection.sendFrame(frame)
+    })
+  }
+}
+
+const frameOf = (frame: AlarmFrame): Buffer => textFrame(JSON.stringify(frame))
+
+/** A change of this value goes to every member of the channel. */
+const publicState = ({ alarm, text }: BoardAlarm): string =>
+  JSON.stringify([alarm.seq, alarm.step, alarm.taken?.personNo, alarm.closed?.reason, text])
