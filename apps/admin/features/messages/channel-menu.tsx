@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { ChannelState } from '@holdfast/api/contract/frames'
+import { AlarmSettingsItem } from './alarm-policy/entry-points.tsx'
 import { LeaveItem } from './leave-item.tsx'
 import { ChannelPreferenceItems } from './preferences/menu-items.tsx'
 
@@ -16,6 +17,7 @@ export function ChannelMenuItems(props: ChannelMenuProps) {
   return (
     <>
       <ChannelPreferenceItems channel={props.channel} />
+      {props.detail && <AlarmSettingsItem detail={props.detail} />}
       {props.detail && <LeaveItem detail={props.detail} onLeft={props.onLeft} />}
     </>
   )

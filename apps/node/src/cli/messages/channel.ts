@@ -8,6 +8,7 @@ import { age, count, facts, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findChannel, findPerson } from '../resolve.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
+import { escalationCommand, templateCommand } from './alarm-policy.ts'
 import { notifyCommand } from './notify.ts'
 
 const kinds = ['group', 'open', 'announcement'] as const
@@ -86,6 +87,8 @@ export function channelCommand(): Command {
     .addCommand(named('join', 'Join an open channel.').action(join))
     .addCommand(named('leave', 'Leave a channel.').action(leave))
     .addCommand(notifyCommand())
+    .addCommand(escalationCommand())
+    .addCommand(templateCommand())
     .addCommand(
       provenCommand(named('set', "Change a channel's name, topic or retention."))
         .option('--name <name>', 'new name')

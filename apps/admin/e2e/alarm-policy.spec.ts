@@ -1,0 +1,87 @@
+import type { Page } from '@playwright/test'
+import { asOwner } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { addChannel, addTalker, message, openChannel } from './talk.ts'
+
+const button = (page: Page, name: string) =>
+  page.getByRole('dialog').getByRole('button', { name, exact: true })
+
+test('a manager sets escalation steps and a template, and a member raises the alarm', async ({
+  browser,
+  node,
+}) => {
+  const ana = await addTalker(browser, node, 'Ana Keller')
+  const ben = await addTalker(browser, node, 'Ben Osei')
+  const cy = await addTalker(browser, node, 'Cy Nakamura')
+  const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  const supervisors = await addChannel(node, { members: [ana.id] })
+  await asOwner(node, (call) =>
+    call('channels.setMemberRole', { id: channel.id, person: ana.id, role: 'manager' }),
+  )
+  const { page } = ana
+  const dialog = page.getByRole('dialog')
+  await openChannel(page, node, channel)
+  await page.getByRole('button', { name: 'Channel menu' }).click()
+  await page.getByRole('menuitem', { name: 'Alarm settings' }).click()
+  await expect(page.getByRole('button', { name: 'Raise alarm', includeHidden: true })).toHaveCount(0)
+
+  await test.step('steps', async () => {
+    await button(page, 'Add step').click()
+    await button(page, 'Save').click()
+    await expect(dialog).toContainText('Choose at least 1 person or channel.')
+    await dialog.getByRole('searchbox').fill(cy.name)
+    await dialog.getByRole('checkbox', { name: `Cy Nakamura @${cy.name}`, exact: true }).check()
+    await button(page, 'Save').click()
+    await button(page, 'Add step').click()
+    await dialog.getByLabel('Delay after the previous step').fill('15')
+    await dialog.getByRole('checkbox', { name: `#${supervisors.name}`, exact: true }).check()
+    await expectAccessible(page)
+    await asOwner(node, (call) => call('people.suspend', { id: cy.id }))
+    await button(page, 'Save').click()
+    await expect(dialog.getByRole('listitem')).toHaveText([
+      /At the deadline.*Cy Nakamura.*the account is suspended/,
+      new RegExp(`15.min after the previous step#${supervisors.name}`),
+    ])
+  })
+
+  await test.step('the roll call preset', async () => {
+    await button(page, 'Add template').click()
+    await button(page, 'Use preset: Evacuation roll call').click()
+    await expectAccessible(page)
+    await button(page, 'Save').click()
+    await expect(button(page, 'Edit Evacuation roll call')).toBeVisible()
+    await expectAccessible(page)
+    await button(page, 'Remove Step 1').click()
+    await button(page, 'Remove').click()
+    await expect(dialog.getByRole('listitem').first()).toContainText(`At the deadline#${supervisors.name}`)
+    await page.keyboard.press('Escape')
+    await expect(page.getByRole('button', { name: 'Raise alarm' })).toBeVisible()
+  })
+
+  await test.step('the alarm button asks first, and sends once', async () => {
+    const { page } = ben
+    await page.goto(`${node.url}/messages`)
+    await page.getByRole('button', { name: 'Raise alarm' }).click()
+    const choice = button(page, `Evacuation roll call #${channel.name}`)
+    await expect(choice).toBeVisible()
+    await expectAccessible(page)
+    await choice.click()
+    await expect(page.getByRole('dialog').getByRole('definition')).toHaveText([
+      `#${channel.name}`,
+      /^Evacuate now/,
+      '2',
+      /^Everyone must acknowledge within 10.min/,
+    ])
+    await expectAccessible(page)
+    await button(page, 'Raise alarm').evaluate((element: HTMLElement) => {
+      element.click()
+      element.click()
+    })
+    await expect(message(ana.page, 'Evacuate now')).toHaveCount(1)
+    await expect(message(page, 'Evacuate now')).toHaveCount(1)
+    await page.getByRole('button', { name: 'Channel menu' }).click()
+    await expect(page.getByRole('menuitem', { name: 'Leave this channel' })).toBeVisible()
+    await expect(page.getByRole('menuitem', { name: 'Alarm settings' })).toHaveCount(0)
+  })
+  expect([...ana.faults, ...ben.faults]).toEqual([])
+})

@@ -1,0 +1,15 @@
+import type { EscalationTarget, TargetProblem } from '@holdfast/api/contract/alarm-policy'
+import { t } from '@lingui/core/macro'
+
+export function targetTitle({ kind, name, displayName }: EscalationTarget): string {
+  if (kind === 'person') return displayName ?? t`Erased person`
+  return name === null ? t`A channel that you are not in` : `#${name}`
+}
+
+export const problemTexts: Record<TargetProblem, string> = {
+  suspended: t`Unreachable: the account is suspended.`,
+  erased: t`Unreachable: the account was erased.`,
+  'no-access': t`Unreachable: this person’s role cannot read messages.`,
+  archived: t`Unreachable: the channel is archived.`,
+  'sender-removed': t`Unreachable: “Holdfast alarms” may no longer post there. Save the step again to restore it.`,
+}

@@ -1,0 +1,99 @@
+'use client'
+import { type AlarmPolicyView, alarmTemplate } from '@holdfast/api/contract/alarm-policy'
+import { prioritySchema } from '@holdfast/api/contract/names'
+import { ackRequestSchema } from '@holdfast/api/contract/operations'
+import { t } from '@lingui/core/macro'
+import { Button, TextArea } from '@patternfly/react-core'
+import * as z from 'zod'
+import { RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
+import { CustomField } from '../../../components/forms/custom-field.tsx'
+import { FormDialog } from '../../../components/forms/form-dialog.tsx'
+import { NumberField } from '../../../components/forms/number-field.tsx'
+import { TextField } from '../../../components/forms/text-field.tsx'
+import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
+import { minuteMs, minutesAsMs } from './minutes.ts'
+import { savePolicy } from './use-policy.ts'
+
+const fields = z.object({
+  text: alarmTemplate.shape.text,
+  deadline: minutesAsMs,
+  from: ackRequestSchema.shape.from,
+  priority: prioritySchema,
+})
+type Values = z.input<typeof fields> & { name: string }
+
+const blank: Values = { name: '', text: '', deadline: 10, from: 'all', priority: 'urgent' }
+const rollCall: Values = {
+  ...blank,
+  name: t`Evacuation roll call`,
+  text: t`Evacuate now and go to your assembly point. Acknowledge this alarm when you are safe.`,
+}
+
+/** Edits the template at `index`, or adds it. */
+export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; onClose: () => void }) {
+  const { policy, index, onClose } = props
+  const saved = policy.templates[index]
+  const taken = policy.templates.filter((each) => each !== saved).map(({ name }) => name.toLowerCase())
+  const form = useSchemaForm({
+    schema: fields.extend({
+      name: alarmTemplate.shape.name.refine(
+        (name) => !taken.includes(name.toLowerCase()),
+        t`This channel already has a template with this name.`,
+      ),
+    }),
+    values: saved ? { ...saved, deadline: saved.ack.withinMs / minuteMs, from: saved.ack.from } : blank,
+    send: async ({ deadline, from, ...rest }) => {
+      const template = { ...rest, ack: { withinMs: deadline, from } }
+      await savePolicy(policy, { templates: policy.templates.toSpliced(index, 1, template) })
+      onClose()
+      return undefined
+    },
+  })
+  return (
+    <FormDialog
+      form={form}
+      title={saved ? t`Edit alarm template` : t`New alarm template`}
+      confirm={t`Save`}
+      onClose={onClose}
+    >
+      {!saved && (
+        <div>
+          <Button variant="secondary" onClick={() => form.reset(rollCall, { keepDefaultValues: true })}>
+            {t`Use preset: ${{ name: rollCall.name }}`}
+          </Button>
+        </div>
+      )}
+      <TextField field={form.field('name')} label={t`Name`} isRequired />
+      <CustomField field={form.field('text')} label={t`Message`} isRequired>
+        {({ control, value, onChange }) => (
+          <TextArea
+            {...control}
+            dir="auto"
+            rows={3}
+            resizeOrientation="vertical"
+            value={value}
+            onChange={(_event, text) => onChange(text)}
+          />
+        )}
+      </CustomField>
+      <RadioField
+        field={form.field('from')}
+        label={t`Acknowledgement from`}
+        options={[
+          { value: 'all', label: t`Everyone` },
+          { value: 'any', label: t`Any one recipient` },
+        ]}
+      />
+      <NumberField field={form.field('deadline')} label={t`Deadline`} unit={t`minutes`} />
+      <SelectField
+        field={form.field('priority')}
+        label={t`Priority`}
+        options={[
+          { value: 'urgent', label: t`Urgent` },
+          { value: 'high', label: t`High` },
+          { value: 'normal', label: t`Normal` },
+        ]}
+      />
+    </FormDialog>
+  )
+}

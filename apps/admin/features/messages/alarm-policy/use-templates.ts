@@ -1,0 +1,22 @@
+'use client'
+import type { AlarmTemplateView } from '@holdfast/api/contract/alarm-policy'
+import { useQuery } from '@tanstack/react-query'
+import { trpc } from '../../../lib/api.ts'
+import { useAllowed } from '../../session/use-session.ts'
+import { useLive } from '../use-messaging.tsx'
+
+/** No frame announces a new template, so a page that stays open polls for it. */
+const refreshMs = 5 * 60_000
+
+/** The alarm templates that the user may send. The last list stays available while the node is unreachable. */
+export function useTemplates(): AlarmTemplateView[] {
+  const may = useAllowed()
+  const channels = useLive((state) => state.channels)
+  const isLive = useLive((state) => state.link.state === 'live')
+  const { data } = useQuery({
+    ...trpc.alarmPolicy.templates.queryOptions(),
+    enabled: isLive && may('alarmPolicy.templates'),
+    refetchInterval: refreshMs,
+  })
+  return data?.templates.filter(({ channel }) => channels.get(channel)?.mayPost === true) ?? []
+}

@@ -1,0 +1,192 @@
+/** `holdfast channel escalation` and `holdfast channel template`. */
+import type { Api } from '@holdfast/api/client/api'
+import {
+  type AlarmPolicyView,
+  type AlarmTemplate,
+  alarmPolicyLimits,
+  alarmTemplate,
+  type EscalationTarget,
+  type TargetProblem,
+} from '@holdfast/api/contract/alarm-policy'
+import { limits } from '@holdfast/api/contract/limits'
+import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { duration, matching, oneOf } from '../arguments.ts'
+import { CommandError, UsageError } from '../errors.ts'
+import { note, print, printJson, printRows } from '../output.ts'
+import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+
+const defaultDelayMs = 5 * 60_000
+const delay = duration(alarmPolicyLimits.minStepDelayMs, limits.ackDeadlineMs)
+
+interface TypedStep {
+  afterMs: number | null
+  people: string[]
+  channels: string[]
+}
+
+interface TemplateFlags extends RemoteFlags {
+  requireAck: number
+  ackFrom: 'any' | 'all'
+  priority: Priority
+}
+
+const channelCommand = (name: string, summary: string): Command =>
+  remoteCommand(name).description(summary).argument('<channel>', 'channel name or id')
+
+export function escalationCommand(): Command {
+  return channelCommand('escalation', "Show or set a channel's escalation steps for unacknowledged alarms.")
+    .option(
+      '--step <[delay:]targets>',
+      `@people and channels, separated by commas; repeat for up to ${alarmPolicyLimits.steps} steps, which replace all existing ones. Step 1 is due at the deadline, each later step after its delay (default 5m): --step @anna,@bo --step 10m:supervisors`,
+      parseStep,
+    )
+    .addOption(new Option('--clear', 'remove all steps').conflicts('step'))
+    .action(escalation)
+}
+
+export function templateCommand(): Command {
+  return new Command('template')
+    .description("List, add and remove a channel's alarm templates.")
+    .addCommand(channelCommand('list', "List a channel's alarm templates.").action(listTemplates))
+    .addCommand(
+      channelCommand('add', 'Add an alarm template.')
+        .argument('<name>', 'name of the template', matching(alarmTemplate.shape.name))
+        .argument('<text>', 'text of the alarm', matching(alarmTemplate.shape.text))
+        .addOption(
+          new Option('--require-ack <duration>', 'deadline for acknowledgement')
+            .argParser(delay)
+            .default(10 * 60_000, '10m'),
+        )
+        .option('--ack-from <who>', 'any (one recipient) or all', oneOf(['any', 'all']), 'all')
+        .option('--priority <priority>', priorities.join(', '), oneOf(priorities), 'urgent')
+        .action(addTemplate),
+    )
+    .addCommand(
+      channelCommand('remove', 'Remove an alarm template.')
+        .argument('<name>', 'name of the template')
+        .action(removeTemplate),
+    )
+}
+
+function parseStep(text: string, before: readonly TypedStep[] = []): TypedStep[] {
+  const colon = text.indexOf(':')
+  const targets = text
+    .slice(colon + 1)
+    .split(',')
+    .map((name) => name.trim())
+    .filter((name) => name !== '')
+  if (targets.length === 0) throw new InvalidArgumentError('Enter @people and channels, separated by commas.')
+  const step = {
+    afterMs: colon < 0 ? null : delay(text.slice(0, colon)),
+    people: targets.filter((name) => name.startsWith('@')).map((name) => name.slice(1)),
+    channels: targets.filter((name) => !name.startsWith('@')).map(channelName),
+  }
+  return [...before, step]
+}
+
+const channelName = (reference: string): string => reference.replace(/^#/, '')
+
+const policyOf = (api: Api, reference: string): Promise<AlarmPolicyView> =>
+  api.alarmPolicy.get.query({ channel: channelName(reference) })
+
+/** In the largest unit that divides it, as the flags take it. */
+function durationText(ms: number): string {
+  const units = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000 })
+  const [unit, size] = units.find(([, each]) => ms % each === 0) ?? ['s', 1000]
+  return `${ms / size}${unit}`
+}
+
+const problemTexts: Record<TargetProblem, string> = {
+  suspended: 'suspended',
+  erased: 'erased',
+  'no-access': 'the role cannot read messages',
+  archived: 'archived',
+  'sender-removed': 'Holdfast alarms may not post there; set the steps again',
+}
+
+function targetText({ kind, id, name, problem }: EscalationTarget): string {
+  const title = name === null ? id : kind === 'person' ? `@${name}` : name
+  if (problem !== null) return `${title} (unreachable: ${problemTexts[problem]})`
+  return name === null ? `${title} (a channel that you are not in)` : title
+}
+
+async function escalation(
+  reference: string,
+  flags: RemoteFlags & { step?: TypedStep[]; clear?: true },
+): Promise<void> {
+  if (flags.step?.[0]?.afterMs != null)
+    throw new UsageError("Step 1 is due at the alarm's deadline and takes no delay.")
+  const steps = flags.clear
+    ? []
+    : flags.step?.map((step) => ({ ...step, afterMs: step.afterMs ?? defaultDelayMs }))
+  await using remote = await openRemote(flags)
+  const policy = await (steps === undefined
+    ? policyOf(remote.api, reference)
+    : remote.api.alarmPolicy.set.mutate({ channel: channelName(reference), steps }))
+  printRows(
+    policy.steps.map((step, index) => ({ step: index + 1, ...step })),
+    {
+      json: flags.json,
+      empty: `${reference} has no escalation steps.`,
+      columns: [
+        { title: 'STEP', value: ({ step }) => step },
+        {
+          title: 'DUE',
+          value: ({ step, afterMs }) =>
+            step === 1 ? 'at the deadline' : `${durationText(afterMs)} after step ${step - 1}`,
+        },
+        { title: 'TARGETS', value: ({ targets }) => targets.map(targetText).join(', ') },
+      ],
+    },
+  )
+  if (policy.isSenderDisabled)
+    note(
+      'No step is posted, because the program Holdfast alarms is suspended or erased. Resume it, or set the steps again if it was erased.',
+    )
+}
+
+async function listTemplates(reference: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  printRows((await policyOf(remote.api, reference)).templates, {
+    json: flags.json,
+    empty: `${reference} has no alarm templates.`,
+    columns: [
+      { title: 'NAME', value: ({ name }) => name },
+      { title: 'DEADLINE', value: ({ ack }) => durationText(ack.withinMs) },
+      { title: 'ACK FROM', value: ({ ack }) => ack.from },
+      { title: 'PRIORITY', value: ({ priority }) => priority },
+      { title: 'TEXT', value: ({ text }) => text },
+    ],
+  })
+}
+
+const isNamed = (name: string) => (template: AlarmTemplate) =>
+  template.name.toLowerCase() === name.trim().toLowerCase()
+
+async function addTemplate(reference: string, name: string, text: string, flags: TemplateFlags) {
+  await using remote = await openRemote(flags)
+  const { channel, version, templates } = await policyOf(remote.api, reference)
+  if (templates.some(isNamed(name)))
+    throw new CommandError(`${reference} already has a template called "${name}". Remove it first.`)
+  const added = {
+    name,
+    text,
+    ack: { withinMs: flags.requireAck, from: flags.ackFrom },
+    priority: flags.priority,
+  }
+  await remote.api.alarmPolicy.set.mutate({ channel, version, templates: [...templates, added] })
+  if (flags.json) printJson(added)
+  else print(`Added the template "${name}" to ${reference}.`)
+}
+
+async function removeTemplate(reference: string, name: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { channel, version, templates } = await policyOf(remote.api, reference)
+  const removed = templates.find(isNamed(name))
+  if (removed === undefined) throw new CommandError(`${reference} has no template called "${name}".`)
+  const others = templates.filter((each) => each !== removed)
+  await remote.api.alarmPolicy.set.mutate({ channel, version, templates: others })
+  if (flags.json) printJson(removed)
+  else print(`Removed the template "${removed.name}" from ${reference}.`)
+}
