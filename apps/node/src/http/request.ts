@@ -93,6 +93,9 @@ export function pathOf(request: IncomingMessage): string {
   return end < 0 ? url : url.slice(0, end)
 }
 
+export const queryOf = ({ url = '' }: IncomingMessage): URLSearchParams =>
+  new URLSearchParams(url.replace(/^[^?]*/, ''))
+
 /** A path without its percent escapes; a broken escape gives the empty text, which names nothing. */
 export function decodePath(path: string): string {
   try {

@@ -22,17 +22,17 @@ async function webhook(name: string) {
       const entry = entries.find(({ body }) => body.includes(text))
       return entry && { body: entry.body, priority: entry.priority }
     })
-  return { url: hookAddress(node.url, channel, token), message }
+  return { url: hookAddress(node.url, channel, token), message, channel }
 }
 
 /** @returns the URL of its API */
-async function startAlertmanager(urls: { webhook: string; slack: string }): Promise<string> {
+async function startAlertmanager(urls: { webhook: string; slack: string; alarm: string }): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-alertmanager-'))
   const [caFile, configFile] = [join(folder, 'ca.pem'), join(folder, 'alertmanager.yml')]
   const common = { send_resolved: true, http_config: { tls_config: { ca_file: caFile } } }
   const receiver = {
     name: 'holdfast',
-    webhook_configs: [{ url: urls.webhook, ...common }],
+    webhook_configs: [urls.webhook, urls.alarm].map((url) => ({ url, ...common })),
     slack_configs: [{ api_url: urls.slack, ...common }],
   }
   const route = { receiver: 'holdfast', group_by: ['alertname'], group_wait: '0s', group_interval: '1s' }
@@ -55,9 +55,13 @@ async function startAlertmanager(urls: { webhook: string; slack: string }): Prom
   return url
 }
 
-test('a group fires and resolves, through the webhook and the Slack receiver', async () => {
-  const [native, slack] = [await webhook('native'), await webhook('slack')]
-  const url = await startAlertmanager({ webhook: native.url, slack: slack.url })
+test('a group fires and resolves, through the webhook, the Slack receiver and a webhook with ack', async () => {
+  const [native, slack, alarm] = [await webhook('native'), await webhook('slack'), await webhook('alarm')]
+  const url = await startAlertmanager({
+    webhook: native.url,
+    slack: slack.url,
+    alarm: `${alarm.url}?ack=10m`,
+  })
   const send = async (times: object) => {
     const alerts = ['3', '4'].map((pump) => ({
       labels: { alertname: 'PumpHot', severity: 'critical', pump },
@@ -85,8 +89,16 @@ test('a group fires and resolves, through the webhook and the Slack receiver', a
     body: `[FIRING:2] PumpHot (critical)\n${link}`,
     priority: 'urgent',
   })
+  const alarms = async () =>
+    (await shared.node.owner.api.alarms.list.query({ channel: alarm.channel, state: 'all' })).alarms
+  await alarm.message('FIRING:2')
+  expect(await alarms()).toMatchObject([
+    { priority: 'urgent', ack: { withinMs: 600_000, from: 'any' }, closed: null },
+  ])
   await send({ endsAt: new Date().toISOString() })
   expect(await native.message('[RESOLVED:2]')).toEqual({ body: listed('RESOLVED') })
+  expect(await alarm.message('[RESOLVED:2]')).toEqual({ body: listed('RESOLVED') })
+  expect(await alarms()).toMatchObject([{ closed: { reason: 'all-clear' } }])
   // Alertmanager sends a recovery only if it took the answer to the alert for a success.
   expect(await slack.message('[RESOLVED]')).toEqual({ body: `[RESOLVED] PumpHot (critical)\n${link}` })
   expect(await (await fetch(`${url}/metrics`)).text()).not.toMatch(

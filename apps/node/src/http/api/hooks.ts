@@ -10,16 +10,17 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
 import { signatureHeader } from '../../services/tokens/webhook-client.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
 import { type HookMessage, hookMessage } from '../hook-formats/message.ts'
 import type { Admission } from '../limits/admission.ts'
 import type { Routed } from '../proxy/onward.ts'
-import { decodePath, headerToken, originOf } from '../request.ts'
+import { decodePath, headerToken, originOf, queryOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
 import type { HookRefusals } from './hook-refusals.ts'
-import { answerCall } from './plain-call.ts'
+import { answerCall, type PlainCall } from './plain-call.ts'
 import { localPosts } from './site-posts.ts'
 
 export const hooksPrefix = '/hooks/'
@@ -33,30 +34,36 @@ export async function handleHook(
   if (!methodAllowed(request, response, ['POST']))
     return refusals.log(request, null, { code: 'bad-method', message: `Use POST, not ${request.method}.` })
   const [channel = '', inPath] = path.slice(hooksPrefix.length).split('/').map(decodePath)
-  const maxBytes = maxBytesOf(request)
   await answerCall(admission, {
     request,
     response,
     onward,
     isLocal: localPosts(dependencies, () => [channel]),
-    maxBytes,
-    tooLarge: () => new HoldfastError('too-large', `The request body exceeds ${maxBytes} bytes.`),
-    caller: () => callerOf(dependencies, request, inPath ?? headerToken(request)),
+    ...bodyLimit(request),
+    caller: () => postingProgram(dependencies, request, inPath ?? headerToken(request)),
     refused: (caller, error) => refusals.log(request, caller, error),
     work: async (caller, bytes) => {
       const { post, isTruncated } = await messageOf(request, channel, bytes)
-      // The token may have been revoked while the body came.
-      const lapse = dependencies.lapseOf(caller)
-      if (lapse !== null) throw lapse
-      const posted = await dependencies.services.messages.post(post, caller)
+      const posted = await postAs(dependencies, post, caller)
       // Slack clients treat a JSON answer without `ok` as a failure.
       return { ...posted, ok: true, ...(isTruncated && { truncated: true }) }
     },
   })
 }
 
+export async function postAs(
+  dependencies: HttpDependencies,
+  post: MessagePost,
+  caller: Caller,
+): Promise<PostedView> {
+  // The token may have been revoked while the body came.
+  const lapse = dependencies.lapseOf(caller)
+  if (lapse !== null) throw lapse
+  return await dependencies.services.messages.post(post, caller)
+}
+
 /** The program whose token it is. @throws HoldfastError why it may not come in */
-async function callerOf(
+export async function postingProgram(
   dependencies: HttpDependencies,
   request: IncomingMessage,
   token: string | null,
@@ -84,19 +91,20 @@ async function callerOf(
 }
 
 /** A body of unknown length reserves its whole limit in the program's quota, so that limit is lower. */
-const maxBytesOf = ({ headers }: IncomingMessage): number =>
-  headers['content-length'] === undefined ? limits.frameBytes : limits.httpBodyBytes
+export function bodyLimit({ headers }: IncomingMessage): Pick<PlainCall, 'maxBytes' | 'tooLarge'> {
+  const maxBytes = headers['content-length'] === undefined ? limits.frameBytes : limits.httpBodyBytes
+  return {
+    maxBytes,
+    tooLarge: () => new HoldfastError('too-large', `The request body exceeds ${maxBytes} bytes.`),
+  }
+}
 
-function messageOf(
-  { url = '', headers }: IncomingMessage,
-  channel: string,
-  bytes: Buffer,
-): Promise<HookMessage> {
+function messageOf(request: IncomingMessage, channel: string, bytes: Buffer): Promise<HookMessage> {
+  const { headers } = request
   if (/^(gzip|deflate|br|zstd)$/i.test(headers['content-encoding'] ?? ''))
     throw new HoldfastError(
       'bad-request',
       'Compressed bodies are not supported. Turn off compression in the sender.',
     )
-  const query = new URLSearchParams(url.replace(/^[^?]*/, ''))
-  return hookMessage({ channel, query, contentType: headers['content-type'], bytes })
+  return hookMessage({ channel, query: queryOf(request), contentType: headers['content-type'], bytes })
 }

@@ -28,6 +28,8 @@ export interface PlainCall {
   work: (caller: Caller, body: Buffer) => Promise<object>
   /** Called for each refusal by this process. */
   refused?: (caller: Caller | null, error: HoldfastError) => void
+  /** For a protocol with its own error format. */
+  errorAnswer?: (error: HoldfastError) => { status: number; body: object }
 }
 
 export async function answerCall(admission: Admission, call: PlainCall): Promise<void> {
@@ -56,13 +58,17 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     if (!isAnswered || response.destroyed) return
     sayWhen(response, error)
     const { code, message } = error
-    if (request.complete) answerJson(response, { code, message }, errorStatus[code])
+    const { status, body } = call.errorAnswer?.(error) ?? {
+      status: errorStatus[code],
+      body: { code, message },
+    }
+    if (request.complete) answerJson(response, body, status)
     else
       answerEarly(response, {
         isSignedIn: caller !== null,
-        status: errorStatus[code],
+        status,
         type: 'application/json',
-        body: `${JSON.stringify({ code, message })}\n`,
+        body: `${JSON.stringify(body)}\n`,
       })
   }
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
+import { alarmFieldsOf, alarmOptionNames, alarmOptionsIn, areValidAlarmOptions } from './alarm-options.ts'
 import { decodeBody } from './body.ts'
 import { alertGroup, grafanaLegacy, uptimeKuma } from './monitors.ts'
 import { type Fields, fieldsIn, isFields, type Notification, priorityOf, textIn } from './notification.ts'
@@ -32,18 +33,25 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
     const text = body.text || (inQuery.text ?? '')
     if (Buffer.byteLength(text) > limits.bodyBytes)
       throw new HoldfastError('too-large', `The message text exceeds ${limits.bodyBytes} bytes.`)
-    return { post: validated({ ...optionsOf(inQuery), channel, text }), isTruncated: false }
+    const alarm = alarmFieldsOf(alarmOptionsIn(inQuery))
+    const options = {
+      ...(alarm.ack && { priority: 'urgent' }),
+      ...optionsOf(inQuery),
+      ...(alarm.allClear && { priority: undefined }),
+    }
+    return { post: validated({ ...options, ...alarm, channel, text }), isTruncated: false }
   }
   const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value
-  const { text, level } = render(value, body.isSlack === true)
+  const notification = render(value, body.isSlack === true)
+  const { level } = notification
   const inBody = bodyOptions(fieldsIn(value), bytes)
   const options = { ...optionsOf(inQuery), ...inBody }
+  const alarm = alarmFieldsOf(alarmOptions(inQuery, fieldsIn(value)), notification)
   // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
-  const priority = level === 'resolved' ? inBody.priority : (options.priority ?? level)
-  const whole = text.toWellFormed().replaceAll('\0', '')
-  const isTruncated = Buffer.byteLength(whole) > limits.bodyBytes
-  const post = validated({ ...options, priority, channel, text: isTruncated ? truncated(whole) : whole })
-  return { post, isTruncated }
+  const isRecovery = level === 'resolved' || alarm.allClear
+  const priority = isRecovery ? inBody.priority : (options.priority ?? (alarm.ack ? 'urgent' : level))
+  const { text, isTruncated } = fitted(notification.text)
+  return { post: validated({ ...options, ...alarm, priority, channel, text }), isTruncated }
 }
 
 function render(value: unknown, isSlack: boolean): Notification {
@@ -54,14 +62,22 @@ function render(value: unknown, isSlack: boolean): Notification {
   // A Microsoft Teams card keeps its title and facts outside `text`.
   if (value['@type'] === 'MessageCard') return unknownJson(value)
   if (typeof value.text === 'string' && (textIn(value.text) !== '' || isNative(value)))
-    return { text: value.text, level: monitor?.level ?? (isNative(value) ? undefined : levelOf(value)) }
+    return {
+      ...monitor,
+      text: value.text,
+      level: monitor?.level ?? (isNative(value) ? undefined : levelOf(value)),
+    }
   if (typeof value.text === 'number') return { text: String(value.text) }
   return monitor ?? unknownJson(value)
 }
 
-/** Whether the body has only the fields of Holdfast's own format. */
-const isNative = (body: Fields): boolean =>
-  Object.keys(body).every((name) => Object.hasOwn(messagePost.shape, name))
+/** Whether the body has only the fields of Holdfast's own format. A `key` without `ack` or `clear` belongs to another format. */
+function isNative(body: Fields): boolean {
+  const alarmNames: readonly string[] = 'ack' in body || 'clear' in body ? alarmOptionNames : []
+  return Object.keys(body).every(
+    (name) => Object.hasOwn(messagePost.shape, name) || alarmNames.includes(name),
+  )
+}
 
 /** The options that are present, normalized but not validated. */
 function optionsOf({ priority, id, reply, files }: Fields): Fields {
@@ -97,13 +113,24 @@ function validOnly(body: Fields): Fields {
   return Object.fromEntries(valid.map((name) => [name, options[name]]))
 }
 
-function truncated(text: string): string {
-  const kept = Buffer.from(text).subarray(0, limits.bodyBytes - truncationMark.length)
-  // Streaming omits a character that was cut in the middle.
-  return new TextDecoder().decode(kept, { stream: true }) + truncationMark
+/** The body's options override the URL's. As in `bodyOptions`, invalid ones in another format are ignored. */
+function alarmOptions(query: Fields, body: Fields): Fields {
+  const inQuery = alarmOptionsIn(query)
+  const all = { ...inQuery, ...alarmOptionsIn(body) }
+  return 'text' in body && (isNative(body) || areValidAlarmOptions(all)) ? all : inQuery
 }
 
-function validated(value: Fields): MessagePost {
+/** Makes any text a valid message body. */
+export function fitted(raw: string): { text: string; isTruncated: boolean } {
+  const text = raw.toWellFormed().replaceAll('\0', '')
+  if (Buffer.byteLength(text) <= limits.bodyBytes) return { text, isTruncated: false }
+  const kept = Buffer.from(text).subarray(0, limits.bodyBytes - truncationMark.length)
+  // Streaming omits a character that was cut in the middle.
+  return { text: new TextDecoder().decode(kept, { stream: true }) + truncationMark, isTruncated: true }
+}
+
+/** @throws HoldfastError `bad-request` */
+export function validated(value: Fields): MessagePost {
   if (value.text === '') throw new HoldfastError('bad-request', 'The request contains no text.')
   const parsed = messagePost.safeParse(value)
   if (parsed.success) return parsed.data

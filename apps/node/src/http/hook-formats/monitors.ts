@@ -30,11 +30,12 @@ export function alertGroup(body: Fields): Notification | null {
   const level = hidesFiring ? (labelPriority(fieldsIn(body.commonLabels)) ?? 'high') : alerts[0]?.level
   const [title, message] = [textIn(body.title), textIn(body.message)]
   const note = omitted > 0 ? `Alerts omitted by the sender: ${omitted}` : ''
+  const key = textIn(body.groupKey) || `group ${JSON.stringify(fieldsIn(body.groupLabels))}`
   // Grafana's default message is Markdown that repeats every label. A message of the operator's own is kept.
   if (message !== '' && !/^\*\*(Firing|Resolved)\*\*\s+Value:/.test(message))
-    return { text: joined([title || headingOf(alerts), message, note]), level }
+    return { text: joined([title || headingOf(alerts), message, note]), level, key }
   const heading = title || (alerts.length > 1 ? headingOf(alerts) : '')
-  return { text: joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n'), level }
+  return { text: joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n'), level, key }
 }
 
 interface Alert extends Notification {
@@ -94,8 +95,10 @@ export function grafanaLegacy(body: Fields): Notification | null {
     pairs('Tags', tags),
     textIn(body.ruleUrl),
   ])
-  if (state === 'ok') return { text, level: 'resolved' }
-  return { text, level: ['alerting', 'no_data'].includes(state) ? (labelPriority(tags) ?? 'high') : 'normal' }
+  const key = `grafana ${textIn(body.ruleId) || textIn(body.ruleName)}`
+  if (state === 'ok') return { text, level: 'resolved', key }
+  if (state !== 'alerting' && state !== 'no_data') return { text, level: 'normal', isInformational: true }
+  return { text, level: labelPriority(tags) ?? 'high', key }
 }
 
 /** By heartbeat status: down, up, pending, maintenance. */
@@ -115,8 +118,10 @@ export function uptimeKuma(body: Fields): Notification | null {
   const [heartbeat, monitor] = [fieldsIn(body.heartbeat), fieldsIn(body.monitor)]
   const text = textIn(body.msg) || labelled(textIn(monitor.name), textIn(heartbeat.msg))
   const level = heartbeatLevels.get(textIn(heartbeat.status))
-  if (level !== 'high') return { text, level }
+  if (level === undefined) return { text }
+  const key = `uptime-kuma ${textIn(monitor.id) || textIn(heartbeat.monitorID) || textIn(monitor.name)}`
+  if (level !== 'high') return { text, level, key, isInformational: level === 'normal' }
   const tags = listIn(monitor.tags).map(fieldsIn)
   const tagged = highest(tags.map(({ name, value }) => labelPriority({ [textIn(name)]: value })))
-  return { text, level: tagged ?? level }
+  return { text, level: tagged ?? level, key }
 }

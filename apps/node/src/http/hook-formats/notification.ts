@@ -7,6 +7,10 @@ export interface Notification {
   text: string
   /** `resolved`: the notification reports a recovery. Absent: the sender gave no severity. */
   level?: Priority | 'resolved' | undefined
+  /** The monitor's name for the condition, equal in an alert and its recovery. */
+  key?: string | undefined
+  /** The monitor reports neither a problem nor a recovery, so nobody is asked to acknowledge. */
+  isInformational?: boolean
 }
 
 /** Nested values below this depth are not rendered. */

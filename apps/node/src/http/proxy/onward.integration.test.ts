@@ -76,7 +76,8 @@ describe.each(['home', 'another process'] as const)('what is handed on to %s', (
       for (const length of lengths) {
         const headers = { ...who, ...length }
         expect(await post('/trpc/auth.login', headers, overBound)).toBeOneOf([401, 413])
-        expect(await post('/a-page', headers, overBound)).toBe(405)
+        expect(await post('/a/page', headers, overBound)).toBe(405)
+        expect(await post('/a-topic', headers, overBound)).toBeOneOf([401, 403])
         expect((await server.call('/a-page', { headers, body: overBound })).status).toBe(413)
         expect((await server.call('/trpc/auth.login', { headers, body: overBound })).status).toBe(413)
       }

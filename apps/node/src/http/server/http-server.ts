@@ -10,6 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { apiPrefix, handleApi } from '../api/api.ts'
 import { HookRefusals } from '../api/hook-refusals.ts'
 import { handleHook, hooksPrefix } from '../api/hooks.ts'
+import { handlePublish, publishRouteOf } from '../api/ntfy-publish.ts'
 import { handleTrpc, trpcPrefix } from '../api/trpc-http.ts'
 import type { HttpDependencies, TlsMaterial } from '../dependencies.ts'
 import { CertificateError } from '../errors.ts'
@@ -273,6 +274,17 @@ export class HttpServer implements AsyncDisposable {
 
   async #route(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
     const isApi = [trpcPrefix, hooksPrefix, apiPrefix, filesPrefix].some((prefix) => path.startsWith(prefix))
+    const isOwnRoute = isApi || path === trpcSocketPath || this.#endpoint(path) !== null
+    const publish = isOwnRoute
+      ? null
+      : publishRouteOf(request, path, path === '/' || this.#ui?.get(path) !== undefined)
+    if (publish)
+      return handlePublish(
+        this.#dependencies,
+        this.#admission,
+        { request, response, ...publish },
+        this.#hookRefusals,
+      )
     if (!isCall(request, path)) this.#admission.takeOpen(request, response)
     if (isApi && answerPage(this.#dependencies, request, response)) return
     const { home, others } = this.#dependencies
