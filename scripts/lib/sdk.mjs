@@ -12,7 +12,7 @@ import { must } from './run.mjs'
 
 const name = 'holdfast-client'
 /** What browsers may load of the SDK, compressed. */
-const browserBytes = 20 * 1024
+const browserBytes = 22 * 1024
 const own = ['index', 'node'].map((entry) => `sdk/${entry}`)
 
 /**

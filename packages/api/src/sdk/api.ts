@@ -36,6 +36,72 @@ export interface SendOptions extends EditOptions {
   files?: readonly string[]
   /** Resolves as soon as an edge node has queued the message, instead of waiting for the end of an outage. */
   acceptQueued?: boolean
+  /** Asks for acknowledgement within this deadline, such as `30s`, `10m`, `2h` or `1d`. The default priority is then `urgent`. */
+  ack?: string
+  /** `any`: the first acknowledgement closes the alarm. Default: `all`. */
+  ackFrom?: 'any' | 'all'
+  /** Your name for the condition, of up to 200 characters. Your messages with one key belong to one alarm. */
+  alarmKey?: string
+  /** Closes your open alarm with this `alarmKey`. */
+  allClear?: boolean
+}
+
+/** A message that asks for acknowledgement, with its state. */
+export interface Alarm {
+  /** The channel's ID. */
+  channel: string
+  /** 0: it is queued at an edge node. */
+  seq: number
+  /** The beginning of the message. */
+  text: string
+  at: Date
+  /** Time until the deadline; 0: overdue. */
+  remainingMs: number
+  recipients: number
+  acknowledged: number
+  /** Display name of the first person who acknowledged. */
+  takenBy: string | null
+  /** Number of escalation steps that were posted. */
+  step: number
+  /** Null: it is open. */
+  closed: 'acknowledged' | 'all-clear' | 'cancelled' | 'expired' | null
+}
+
+export interface AlarmsOptions extends CancelOptions {
+  /** Default: all channels of the account. */
+  channel?: string
+  /** Includes closed alarms. */
+  all?: boolean
+}
+
+/** A recipient of an alarm. */
+export interface Recipient {
+  /** Login name. */
+  person: string
+  personId: string
+  displayName: string
+  site: string | null
+  received: boolean
+  read: boolean
+  acknowledged: boolean
+  acknowledgedAt: Date | null
+  /** The device that can ring now. */
+  reachable: 'pager' | 'chat' | null
+}
+
+/** The subscription to enter in the ntfy app. */
+export interface Pager {
+  id: string
+  /** URL of the topic: `server`, then `topic`. */
+  url: string
+  server: string
+  topic: string
+  user: string
+  /** The node stores only a hash. */
+  password: string
+  /** A pending pager needs an administrator's approval. */
+  status: 'pending' | 'approved'
+  approvalCode: string
 }
 
 export interface UploadOptions extends CancelOptions {
@@ -89,6 +155,10 @@ export interface Message {
   /** Whether it mentions this program: directly, by group or by `@channel`. */
   mentionsMe: boolean
   priority: Priority
+  /** Set if the message asks for acknowledgement. */
+  ack: { withinMs: number; from: 'any' | 'all' } | null
+  alarmKey: string | null
+  isAllClear: boolean
   /** Those that can be downloaded. */
   files: MessageFile[]
   at: Date
@@ -190,6 +260,17 @@ export interface Holdfast {
     emoji: string,
     options?: CancelOptions & { remove?: boolean },
   ): Promise<Stored>
+  /** Acknowledges an alarm. Only people are recipients, so this needs a `user` instead of a program's token. */
+  acknowledge(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  /** The recipients of an alarm. Like `remind` and `cancelAlarm`, it is for the sender and the channel's managers. */
+  acks(channel: string, seq: number, options?: CancelOptions): Promise<Recipient[]>
+  /** Rings the recipients who have not acknowledged. */
+  remind(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void>
+  /** Open alarms, newest first; at most 500. */
+  alarms(options?: AlarmsOptions): Promise<Alarm[]>
+  /** Registers a phone with the ntfy app as a pager of the signed-in `user`. */
+  addPager(name: string, options?: CancelOptions): Promise<Pager>
   /**
    * Sets the account's notification level for a channel; without `level` it only reads it. Resolves with the level. Handlers get
    * every message at any level.

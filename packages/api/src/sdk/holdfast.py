@@ -10,7 +10,7 @@
 
 Every node has this file at /sdk/holdfast.py. The token is made by `holdfast token create`, and `ca` is the node's /ca.pem.
 """
-import base64, hashlib, json, logging, mimetypes, os, pathlib, secrets, socket, ssl, struct, time
+import base64, hashlib, json, logging, mimetypes, os, pathlib, re, secrets, socket, ssl, struct, time
 import urllib.error, urllib.parse, urllib.request
 
 __all__ = ["Client", "Message", "Refused"]
@@ -22,6 +22,7 @@ ANSWER_SECONDS = 20  # for a call
 PART_BYTES = 4 * 1024 * 1024  # of a file in one request
 SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
+DEADLINE_UNITS = {"s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}  # ms
 PAUSES = [0.25, 0.5, 1, 2]  # between rounds in which no node could help
 
 
@@ -42,6 +43,8 @@ class Message:
 
     `format` is "plain" or "markdown". `mentions_me`: it mentions this program directly, by group or by @channel.
 
+    `ack` is {"withinMs": …, "from": …} if it asks for acknowledgement. `alarm_key` and `is_all_clear` are as in `Client.send`.
+
     With a `lost_node` it is not certain who wrote it: it came through that edge node after somebody else may have had it.
     """
 
@@ -50,7 +53,9 @@ class Message:
         self.seq, self.text, self.kind, self.at = entry["seq"], entry["body"], entry["kind"], entry["at"] / 1000
         self.priority, self.target = entry.get("priority", "normal"), entry.get("target")
         self.lost_node = entry.get("lostNode")
-        self.format, self.mentions_me = entry.get("data", {}).get("format", "plain"), mentions_me
+        data = entry.get("data", {})
+        self.format, self.mentions_me = data.get("format", "plain"), mentions_me
+        self.ack, self.alarm_key, self.is_all_clear = data.get("ack"), data.get("alarmKey"), data.get("allClear", False)
         self._replies = 0
 
     def reply(self, text, **options):
@@ -81,7 +86,8 @@ class Client:
         self._branch, self._places = kept.get("branch"), kept.get("places", {})
         self._begins_now, self._names, self._told = begin == "now", {}, None
 
-    def send(self, channel, text, priority="normal", reply=None, id=None, files=(), timeout=None, format=None):
+    def send(self, channel, text, priority=None, reply=None, id=None, files=(), timeout=None, format=None,
+             ack=None, ack_from="all", alarm_key=None, all_clear=False):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
         During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
@@ -89,13 +95,54 @@ class Client:
         Until then it is repeated with the same id, which makes the facility store it once. Give your own `id` for an alarm that
         you may send again after a restart. `files` are ids that `upload` gave. After `timeout` seconds without an answer the last
         error is raised. With `format="markdown"`, clients render the text as Markdown.
+
+        `ack="10m"` asks "all" recipients or "any" one (`ack_from`) for acknowledgement; the default priority is then "urgent" instead
+        of "normal". Your messages with one `alarm_key` belong to one alarm, which `all_clear=True` closes.
         """
+        if all_clear and not alarm_key:
+            raise Refused("all_clear needs the alarm_key of the alarm.", "bad-request")
         value = {"channel": channel.lstrip("#"), "text": text, "id": id or secrets.token_hex(16)}
-        value |= {"priority": priority} if priority != "normal" else {}
+        value |= {"priority": priority} if priority else {}
         value |= {"reply": reply} if reply is not None else {}
         value |= {"files": list(files)} if files else {}
         value |= {"format": format} if format else {}
+        value |= {"ack": {"withinMs": _deadline_ms(ack), "from": ack_from}} if ack is not None else {}
+        value |= {"alarmKey": alarm_key} if alarm_key else {}
+        value |= {"allClear": True} if all_clear else {}
         return self._insist(lambda node: self._call(node, "messages.post", value), timeout)
+
+    def acknowledge(self, channel, seq, timeout=None):
+        """Acknowledges an alarm. Only people are recipients, so this needs a person's session token."""
+        self._on_alarm("acknowledge", channel, seq, timeout)
+
+    def remind(self, channel, seq, timeout=None):
+        """Rings the recipients who have not acknowledged. Like `acks` and `cancel_alarm`, it is for the sender and the channel's managers."""
+        self._on_alarm("remind", channel, seq, timeout)
+
+    def cancel_alarm(self, channel, seq, timeout=None):
+        """Closes an alarm: it stops ringing and does not escalate."""
+        self._on_alarm("cancelAlarm", channel, seq, timeout)
+
+    def _on_alarm(self, operation, channel, seq, timeout):
+        frame = {"t": operation, "id": secrets.token_hex(16), "seq": seq}
+        self._insist(lambda node: self._perform(node, channel.lstrip("#"), frame), timeout)
+
+    def acks(self, channel, seq, timeout=None):
+        """The recipients of an alarm: [{"person": …, "acknowledged": True or False, …}]."""
+        value = {"channel": channel.lstrip("#"), "seq": seq}
+        return self._insist(lambda node: self._call(node, "alarms.recipients", value, "GET"), timeout)["recipients"]
+
+    def alarms(self, channel=None, all=False, timeout=None):
+        """Open alarms, or with `all` also closed ones, newest first: [{"channel": …, "seq": …, "acknowledged": 1, …}]."""
+        value = {"state": "all" if all else "open"} | ({"channel": channel.lstrip("#")} if channel else {})
+        return self._insist(lambda node: self._call(node, "alarms.list", value, "GET"), timeout)["alarms"]
+
+    def add_pager(self, name):
+        """Registers a phone with the ntfy app: {"url": …, "user": …, "password": …, …}. Needs a person's session token.
+
+        It asks the first node once, because a retry could register a second pager.
+        """
+        return self._call(self.nodes[0], "pagers.add", {"name": name})
 
     def mentions(self, limit=50, timeout=None):
         """The messages that mention this program, newest first; at most 500."""
@@ -362,6 +409,14 @@ class Client:
             file.flush()
             os.fsync(file.fileno())
         os.replace(beside, self._state)
+
+
+def _deadline_ms(text):
+    match = re.fullmatch(r"(\d{1,6}) ?([smhd])", str(text).strip())
+    ms = int(match[1]) * DEADLINE_UNITS[match[2]] if match else 0
+    if not 0 < ms <= 7 * DEADLINE_UNITS["d"]:
+        raise Refused(f'"{text}" is not a valid deadline. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to 7d.', "bad-request")
+    return ms
 
 
 def _base64(text):

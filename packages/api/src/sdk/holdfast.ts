@@ -8,14 +8,17 @@ import { createMessageIds } from '../client/message-id.ts'
 import type { Acknowledgement, OnDelayed, Submission } from '../client/outbox.ts'
 import { setPreferences } from '../client/preferences.ts'
 import { wholeThread } from '../client/threads.ts'
+import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
 import { HoldfastError } from '../contract/errors.ts'
-import type { FileView } from '../contract/files.ts'
 import type { ChannelState, Entry } from '../contract/frames.ts'
 import { mentionsUser } from '../contract/mentions.ts'
 import type { SearchHit, ThreadView } from '../contract/messages.ts'
 import { findNamed } from '../contract/name-text.ts'
 import { emojiOf } from '../contract/reactions.ts'
+import { alarmOf, clientSendOptions, recipientOf } from './alarms.ts'
 import type {
+  Alarm,
+  AlarmsOptions,
   CancelOptions,
   Channel,
   ConnectionStatus,
@@ -26,8 +29,9 @@ import type {
   Holdfast,
   MentionsOptions,
   Message,
-  MessageFile,
   NotifyLevel,
+  Pager,
+  Recipient,
   SearchOptions,
   SendOptions,
   Stored,
@@ -36,6 +40,8 @@ import type {
 import { callNode, credentialsOf, type Fetch } from './credentials.ts'
 import { downloadFile, type FileAccess, uploadFile } from './files.ts'
 import { loadProgress, type Progress, ProgressWriter } from './progress.ts'
+import { unlessAborted } from './unless-aborted.ts'
+import { channelOf, contentOf, nameOf } from './views.ts'
 
 /** Between two tries at a node. A facility has few programs, and an alarm has to be there soon after the node is back. */
 const backoff = { baseMs: 250, maxMs: 2000 }
@@ -153,7 +159,7 @@ class ProgramClient implements Holdfast {
       if (options.files !== undefined) this.#fail(new HoldfastError(code, message))
     }
     const send = (more = {}) =>
-      this.#client.send(this.#find(channel).id, text, { ...options, onDelayed, ...more })
+      this.#client.send(this.#find(channel).id, text, { ...clientSendOptions(options), onDelayed, ...more })
     if (!options.acceptQueued) return this.#stored(send())
     const id = options.id ?? this.#nextId()
     const sent = send({ id })
@@ -189,6 +195,36 @@ class ProgramClient implements Holdfast {
       ...(remove && { remove }),
     }
     return this.#stored(this.#client.perform({ t: 'react', ...reaction }, options))
+  }
+
+  async acknowledge(channel: string, seq: number, options?: CancelOptions): Promise<void> {
+    await this.#stored(
+      this.#client.perform({ t: 'acknowledge', channel: this.#find(channel).id, seq }, options),
+    )
+  }
+
+  async remind(channel: string, seq: number, options?: CancelOptions): Promise<void> {
+    await this.#stored(this.#client.perform({ t: 'remind', channel: this.#find(channel).id, seq }, options))
+  }
+
+  async cancelAlarm(channel: string, seq: number, options?: CancelOptions): Promise<void> {
+    await this.#stored(
+      this.#client.perform({ t: 'cancelAlarm', channel: this.#find(channel).id, seq }, options),
+    )
+  }
+
+  async acks(channel: string, seq: number, { signal }: CancelOptions = {}): Promise<Recipient[]> {
+    const answer = await this.#query('alarms.recipients', { channel: this.#find(channel).id, seq }, signal)
+    return (answer as { recipients: AlarmRecipient[] }).recipients.map(recipientOf)
+  }
+
+  async alarms({ channel, all, signal }: AlarmsOptions = {}): Promise<Alarm[]> {
+    const input = { channel: channel && this.#find(channel).id, state: all ? 'all' : 'open' }
+    return ((await this.#query('alarms.list', input, signal)) as { alarms: AlarmView[] }).alarms.map(alarmOf)
+  }
+
+  async addPager(name: string, { signal }: CancelOptions = {}): Promise<Pager> {
+    return (await this.#query('pagers.add', { name }, signal, 'POST')) as Pager
   }
 
   async notify(channel: string, level?: NotifyLevel, options: CancelOptions = {}): Promise<NotifyLevel> {
@@ -330,10 +366,15 @@ class ProgramClient implements Holdfast {
     }
   }
 
-  #query(procedure: string, input: object, signal: AbortSignal | undefined): Promise<unknown> {
+  #query(
+    procedure: string,
+    input: object,
+    signal: AbortSignal | undefined,
+    method: 'GET' | 'POST' = 'GET',
+  ): Promise<unknown> {
     const token = this.#token()
     const url = `${this.#client.node.url}/trpc/${procedure}`
-    const call = callNode(this.#fetch, url, { input, ...(token !== undefined && { token }) }).catch(
+    const call = callNode(this.#fetch, url, { input, method, ...(token !== undefined && { token }) }).catch(
       (error) => {
         // A rejected query does not end the connection.
         throw error instanceof ConnectionStoppedError ? new HoldfastError(error.code, error.message) : error
@@ -394,41 +435,14 @@ class ProgramClient implements Holdfast {
   }
 
   async #messageOf(entry: Entry): Promise<Message> {
-    const {
-      channel: id,
-      seq,
-      from,
-      body,
-      priority = 'normal',
-      target = null,
-      files = [],
-      at,
-      kind,
-      lostNode = null,
-      reactions = [],
-      data,
-    } = entry
+    const { channel: id, seq, from } = entry
     const channel = this.#client.channels.get(id)
     return {
       channel: channel ? channelOf(channel) : { id, name: id, topic: '', mayPost: false },
-      seq,
-      // Programs written before 0.3.0 know no other kinds, and take a notice's target for a request to reload.
-      kind: kind === 'reaction' ? 'notice' : kind,
-      text: body,
-      format: data?.format ?? 'plain',
+      ...contentOf(entry),
       mentionsMe: mentionsUser(entry, this.#client.person),
-      priority,
-      files: files.filter((file) => !file.expired && !file.held).map(fileOf),
-      at: new Date(at),
       from: { id: from, name: await this.#nameOf(from, id) },
       isOwn: from === this.#client.person?.id,
-      target: kind === 'reaction' ? null : target,
-      lostNode,
-      reactions,
-      reaction:
-        kind === 'reaction'
-          ? { emoji: String(data?.emoji), target: target ?? 0, isRemoved: data?.remove === true }
-          : null,
       reply: (text, options) => this.send(id, text, { ...options, ...(seq > 0 && { reply: seq }) }),
     }
   }
@@ -449,29 +463,5 @@ class ProgramClient implements Holdfast {
         this.#names.set(id, name)
     }
     return this.#names.get(person) ?? person
-  }
-}
-
-const nameOf = ({ id, name, peer }: ChannelState): string => name ?? (peer ? `@${peer.name}` : id)
-
-const channelOf = (channel: ChannelState): Channel => ({
-  id: channel.id,
-  name: nameOf(channel),
-  topic: channel.topic,
-  mayPost: channel.mayPost,
-})
-
-const fileOf = ({ id, name, size, type }: FileView): MessageFile => ({ id, name, size, type })
-
-async function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return promise
-  signal.throwIfAborted()
-  const aborted = deferred<never>()
-  const abort = () => aborted.reject(signal.reason)
-  signal.addEventListener('abort', abort)
-  try {
-    return await Promise.race([promise, aborted.promise])
-  } finally {
-    signal.removeEventListener('abort', abort)
   }
 }

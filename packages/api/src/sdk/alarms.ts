@@ -1,0 +1,35 @@
+/** Converts alarms between the SDK's types and the contract's. */
+import type { SendOptions as ClientSendOptions } from '../client/client-options.ts'
+import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
+import { parseDeadline } from '../contract/deadline.ts'
+import { HoldfastError } from '../contract/errors.ts'
+import { limits } from '../contract/limits.ts'
+import type { Alarm, Recipient, SendOptions } from './api.ts'
+
+/** @throws HoldfastError `bad-request` */
+export function clientSendOptions({ ack, ackFrom = 'all', ...options }: SendOptions): ClientSendOptions {
+  const { alarmKey, allClear } = options
+  if (alarmKey === '' || (alarmKey?.length ?? 0) > limits.alarmKeyLength || (allClear && !alarmKey))
+    throw new HoldfastError('bad-request', `Give an alarmKey of 1 to ${limits.alarmKeyLength} characters.`)
+  return ack === undefined
+    ? options
+    : { ...options, ack: { withinMs: parseDeadline(String(ack)), from: ackFrom } }
+}
+
+export const alarmOf = (view: AlarmView): Alarm => ({
+  channel: view.channel,
+  seq: view.seq,
+  text: view.text,
+  at: new Date(view.at),
+  remainingMs: view.remainingMs,
+  recipients: view.recipients,
+  acknowledged: view.acknowledged,
+  takenBy: view.takenBy?.displayName ?? null,
+  step: view.step,
+  closed: view.closed?.reason ?? null,
+})
+
+export const recipientOf = ({ acknowledgedAt, ...recipient }: AlarmRecipient): Recipient => ({
+  ...recipient,
+  acknowledgedAt: acknowledgedAt === null ? null : new Date(acknowledgedAt),
+})
