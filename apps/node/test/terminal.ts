@@ -24,8 +24,9 @@ export async function terminal(node: TestNode, user: string, ...loginFlags: stri
   const folder = tempFolder()
   const password = join(folder, 'password')
   writeFileSync(password, testPassword, { mode: 0o600 })
+  const result = (...args: string[]) => runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
   const run = async (...args: string[]): Promise<string> => {
-    const { code, out, err } = await runCommand(args, { env: { XDG_CONFIG_HOME: folder } })
+    const { code, out, err } = await result(...args)
     if (code !== 0) throw new Error(err + out)
     return out
   }
@@ -35,5 +36,5 @@ export async function terminal(node: TestNode, user: string, ...loginFlags: stri
   const who = ['--user', user, '--password-file', password, ...loginFlags]
   const login = () => run('login', '--url', node.url, '--ca', caFile(node), ...who)
   await login()
-  return Object.assign(run, { login, json })
+  return Object.assign(run, { login, json, result })
 }

@@ -50,6 +50,18 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'send a message and print its sequence number',
     load: async () => (await import('./messages/send.ts')).sendCommand(),
   },
+  ack: {
+    summary: 'acknowledge an alarm',
+    load: async () => (await import('./messages/alarms.ts')).ackCommand(),
+  },
+  acks: {
+    summary: 'show who has acknowledged an alarm, remind the others, or cancel it',
+    load: async () => (await import('./messages/alarms.ts')).acksCommand(),
+  },
+  alarms: {
+    summary: 'list open alarms: messages that ask for acknowledgement',
+    load: async () => (await import('./messages/alarms.ts')).alarmsCommand(),
+  },
   files: {
     summary: 'list, download and delete the files of a channel',
     load: async () => (await import('./messages/files.ts')).filesCommand(),

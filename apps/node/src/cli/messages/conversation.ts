@@ -6,6 +6,7 @@ import { MissingEntryError } from '@holdfast/api/client/errors'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { MessageRef } from '@holdfast/api/client/queued'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
@@ -13,7 +14,7 @@ import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-tex
 import type { QueuedTarget } from '@holdfast/api/contract/operations'
 import type { OperationKind } from '@holdfast/api/contract/protocol'
 import { CommandError } from '../errors.ts'
-import { bold, bytes, count, dateTime, dim, note, print, printJson, red } from '../output.ts'
+import { bold, bytes, count, dateTime, dim, green, note, print, printJson, red } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { allRows, directNames, openDirect } from '../resolve.ts'
 import { findMessage, type TypedMessage } from './message-argument.ts'
@@ -258,5 +259,12 @@ function lineOf(entry: ShownEntry, name: string): string {
   if (entry.kind !== 'text') return `${head}  ${dim(body)}`
   const reply = target === undefined ? '' : `${dim(`(reply to ${target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
-  return `${head}  ${urgent}${reply}${body}${written}`
+  return `${head}  ${urgent}${alarmMark(entry)}${reply}${body}${written}`
+}
+
+function alarmMark({ data }: ShownEntry): string {
+  if (data?.allClear) return `${green('[all-clear]')} `
+  if (!data?.ack) return ''
+  const kind = data.escalates ? `escalation step ${data.escalates.step}` : 'alarm'
+  return `${red(`[${kind}: acknowledge within ${formatDeadline(data.ack.withinMs)}]`)} `
 }

@@ -6,20 +6,24 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import type { Command } from 'commander'
-import { integer, oneOf } from '../arguments.ts'
+import { type Command, Option } from 'commander'
+import { characters, integer, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { directNames, findPerson } from '../resolve.ts'
 import { readStdin } from '../secrets.ts'
+import { type AckFlags, ackOf, withAckFlags } from './ack-flags.ts'
+import { tellOfUnreachable } from './alarms.ts'
 import { channelId, demandStore, submitAndTell } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
 import { WaitingEntries } from './waiting-entries.ts'
 
-interface SendFlags extends RemoteFlags {
+interface SendFlags extends RemoteFlags, AckFlags {
+  alarmKey?: string
+  allClear?: true
   id?: string
   priority?: Priority
   reply?: TypedMessage
@@ -32,13 +36,25 @@ interface SendFlags extends RemoteFlags {
 const timeoutSeconds = { text: 30, files: 300 }
 
 export function sendCommand(): Command {
-  return remoteCommand('send')
+  return withAckFlags(remoteCommand('send'), 'all')
     .argument('<channel>', 'channel name or id, or @name or @ann,@bo for a direct message')
     .argument('[text]', 'message text; - reads standard input; default with --file: the file names')
+    .option(
+      '--alarm-key <key>',
+      'name of the condition: your messages with the same key belong to one alarm',
+      characters(1, limits.alarmKeyLength),
+    )
+    .addOption(
+      new Option('--all-clear', 'close your open alarm with this --alarm-key').conflicts('requireAck'),
+    )
     .option('--file <path...>', 'files to attach')
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
     .option('--markdown', 'format the text as Markdown; default: plain text')
-    .option('--priority <priority>', priorities.join(', '), oneOf(priorities))
+    .option(
+      '--priority <priority>',
+      `${priorities.join(', ')}; default: normal, or urgent with --require-ack`,
+      oneOf(priorities),
+    )
     .option(
       '--reply <seq>',
       'sequence number of the message to reply to, or ID of a queued message',
@@ -46,7 +62,7 @@ export function sendCommand(): Command {
     )
     .option(
       '--timeout <seconds>',
-      `time to wait for the acknowledgement; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
+      `time to wait until the node has stored the message; default: ${timeoutSeconds.text} s, or with files ${timeoutSeconds.files} s plus 1 s per MB`,
       integer(1, 3600),
     )
     .addHelpText(
@@ -57,6 +73,10 @@ export function sendCommand(): Command {
 }
 
 async function send(channel: string, text: string | undefined, flags: SendFlags): Promise<void> {
+  const { alarmKey, allClear } = flags
+  const ack = ackOf(flags, 'all')
+  if (allClear && alarmKey === undefined)
+    throw new UsageError('--all-clear needs the --alarm-key of the alarm.')
   const paths = flags.file ?? []
   const names = fileNames(paths.map((path) => ({ name: uploadName(path) })))
   const body = text === '-' ? (await readStdin()).replace(/\r?\n$/, '') : (text ?? names)
@@ -110,6 +130,9 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     client.send(to, body, {
       id,
       signal,
+      ack,
+      alarmKey,
+      allClear,
       ...(priority === undefined ? {} : { priority }),
       ...(reply === undefined ? {} : { reply }),
       ...(flags.markdown && text !== undefined && { format: 'markdown' }),
@@ -123,6 +146,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     if (error instanceof HoldfastError && !isUnsure) await withdraw()
     throw error
   }
+  if (ack) await tellOfUnreachable(remote.api, to)
 }
 
 function tellOnce(): (refusal: { message: string }) => void {

@@ -1,0 +1,186 @@
+/** `holdfast ack`, `acks` and `alarms`. */
+import type { Api } from '@holdfast/api/client/api'
+import { csvLines } from '@holdfast/api/client/csv-lines'
+import { handOver } from '@holdfast/api/client/hand-over'
+import { createMessageIds } from '@holdfast/api/client/message-id'
+import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
+import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { type Command, Option } from 'commander'
+import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
+import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { changeTimeoutMs, channelId, demandStore, queuedText } from './conversation.ts'
+import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
+import { WaitingEntries } from './waiting-entries.ts'
+
+const channelText = 'channel name or id, or @name for a direct conversation'
+/** Characters of an alarm's text in the table. */
+const previewLength = 50
+
+interface AcksFlags extends RemoteFlags {
+  csv?: true
+  remind?: true
+  cancel?: true
+}
+
+const onAlarm = (name: string): Command =>
+  remoteCommand(name)
+    .argument('<channel>', channelText)
+    .argument('<seq>', 'sequence number of the alarm, or ID of a queued message', messageArgument)
+
+export const ackCommand = (): Command =>
+  onAlarm('ack').action((reference: string, typed: TypedMessage, flags: RemoteFlags) =>
+    perform('acknowledge', { reference, typed }, flags),
+  )
+
+export const acksCommand = (): Command =>
+  onAlarm('acks')
+    .addOption(new Option('--csv', 'print the recipients as CSV').conflicts(['json', 'remind', 'cancel']))
+    .addOption(new Option('--remind', 'ring the recipients who have not acknowledged').conflicts('cancel'))
+    .option('--cancel', 'cancel the alarm: it stops ringing and does not escalate')
+    .addHelpText('after', "\nOnly the sender and the channel's managers can use this command.")
+    .action((reference: string, typed: TypedMessage, flags: AcksFlags) =>
+      flags.remind || flags.cancel
+        ? perform(flags.remind ? 'remind' : 'cancelAlarm', { reference, typed }, flags)
+        : listRecipients({ reference, typed }, flags),
+    )
+
+export const alarmsCommand = (): Command =>
+  remoteCommand('alarms')
+    .argument('[channel]', `${channelText}; default: all your channels`)
+    .option('--all', 'include closed alarms')
+    .action(listAlarms)
+
+interface TypedAlarm {
+  reference: string
+  typed: TypedMessage
+}
+
+async function locate(remote: Awaited<ReturnType<typeof openRemote>>, { reference, typed }: TypedAlarm) {
+  const waiting = new WaitingEntries()
+  const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
+  const channel = await channelId(client, remote.api, reference)
+  const message: MessageRef = await findMessage(client, waiting, channel, typed)
+  return { client, channel, message }
+}
+
+const doneTexts = {
+  acknowledge: 'Acknowledged.',
+  remind: 'Reminded the recipients who have not acknowledged.',
+  cancelAlarm: 'Cancelled the alarm.',
+} as const
+
+async function perform(t: keyof typeof doneTexts, alarm: TypedAlarm, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { client, channel, message } = await locate(remote, alarm)
+  demandStore(client)
+  const target = { channel, ...targetFields(message) }
+  const signal = AbortSignal.timeout(changeTimeoutMs)
+  const done = await handOver(client, createMessageIds()(), (id) =>
+    client.perform({ t, ...target }, { id, signal }),
+  )
+  const isQueued = 'pending' in done
+  if (flags.json) printJson({ ...target, at: done.at, ...(isQueued && { pending: true }) })
+  else print(isQueued ? `${doneTexts[t]} ${queuedText}` : doneTexts[t])
+}
+
+async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { channel, message } = await locate(remote, typed)
+  const target = typeof message === 'number' ? { channel, seq: message } : { channel, ...message }
+  const { alarm, recipients } = await remote.api.alarms.recipients.query(target)
+  if (flags.csv) return printExact(recipientsCsv(recipients))
+  if (!flags.json)
+    print(`Alarm ${stateText(alarm)}; ${alarm.acknowledged} of ${alarm.recipients} acknowledged.`)
+  printRows<AlarmRecipient>(recipients, {
+    json: flags.json,
+    empty: 'This alarm has no recipients.',
+    columns: [
+      { title: 'person', value: (row) => row.person },
+      { title: 'site', value: (row) => row.site },
+      { title: 'received', value: (row) => (row.received ? 'yes' : 'no') },
+      { title: 'read', value: (row) => (row.read ? 'yes' : 'no') },
+      {
+        title: 'acknowledged',
+        value: (row) => (row.acknowledgedAt === null ? 'no' : dateTime(row.acknowledgedAt)),
+      },
+      { title: 'reachable', value: (row) => row.reachable ?? 'no' },
+    ],
+  })
+}
+
+function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
+  const columns = [
+    'person',
+    'displayName',
+    'site',
+    'received',
+    'read',
+    'acknowledged',
+    'acknowledgedAt',
+    'reachable',
+  ] as const
+  const rows = recipients.map((each) => ({
+    ...each,
+    acknowledgedAt: each.acknowledgedAt === null ? null : new Date(each.acknowledgedAt).toISOString(),
+  }))
+  return csvLines([[...columns], ...rows.map((row) => columns.map((column) => row[column]))])
+}
+
+async function listAlarms(reference: string | undefined, flags: RemoteFlags & { all?: true }): Promise<void> {
+  await using remote = await openRemote(flags)
+  const channel =
+    reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
+  const { alarms } = await remote.api.alarms.list.query({
+    state: flags.all ? 'all' : 'open',
+    ...(channel && { channel }),
+  })
+  printRows<AlarmView>(alarms, {
+    json: flags.json,
+    empty: flags.all ? 'There are no alarms.' : 'There are no open alarms.',
+    columns: [
+      { title: 'channel', value: (row) => row.channelName ?? row.channel },
+      { title: 'seq', value: (row) => row.seq || row.id, right: true },
+      { title: 'sent', value: (row) => dateTime(row.at) },
+      { title: 'sender', value: (row) => row.senderName },
+      { title: 'state', value: stateText },
+      { title: 'acknowledged', value: (row) => `${row.acknowledged} of ${row.recipients}`, right: true },
+      { title: 'you', value: (row) => row.mine },
+      { title: 'text', value: preview },
+    ],
+  })
+}
+
+function preview({ text, grouped }: AlarmView): string {
+  const characters = [...text.replaceAll(/\s+/g, ' ')]
+  const shown = characters.slice(0, previewLength).join('') + (characters.length > previewLength ? '…' : '')
+  return grouped > 0 ? `${shown} (+${grouped})` : shown
+}
+
+function stateText({ closed, remainingMs, step, ack, takenBy }: AlarmView): string {
+  if (closed?.reason === 'all-clear') return 'cleared'
+  if (closed?.reason === 'acknowledged' && ack.from === 'any' && takenBy)
+    return `taken by ${takenBy.displayName}`
+  if (closed !== null) return closed.reason
+  if (step > 0) return `escalated to step ${step}`
+  if (remainingMs === 0) return 'overdue'
+  const unitMs = remainingMs > 7_200_000 ? 3_600_000 : remainingMs > 120_000 ? 60_000 : 1000
+  return `due in ${formatDeadline(Math.round(remainingMs / unitMs) * unitMs)}`
+}
+
+/** The alarm is already sent, so a failure of this query is no failure of the command. */
+export async function tellOfUnreachable(api: Api, channel: string): Promise<void> {
+  const signal = AbortSignal.timeout(changeTimeoutMs)
+  const found = await api.alarms.unreachable.query({ channel }, { signal }).catch(() => null)
+  if (found?.recipients === 0)
+    note('holdfast: This channel has no other people, so nobody can acknowledge the alarm.')
+  if (found === null || found.total === 0) return
+  const { recipients, total, people } = found
+  const names = [
+    ...people.map(({ displayName }) => displayName),
+    ...(total > people.length ? [`${total - people.length} more`] : []),
+  ]
+  note(
+    `holdfast: ${total} of ${count(recipients, 'recipient')} cannot be rung now (no connected pager or chat): ${names.join(', ')}`,
+  )
+}

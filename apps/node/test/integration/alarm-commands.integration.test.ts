@@ -1,0 +1,110 @@
+/** Alarms from the command line and both SDKs. */
+import { execFile } from 'node:child_process'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { connect } from '@holdfast/api/sdk/node'
+import { expect, onTestFinished, test } from 'vitest'
+import { sharedNode, testPassword } from '../harness.ts'
+import { repoRoot } from '../source-files.ts'
+import { caFile, terminal } from '../terminal.ts'
+
+const shared = sharedNode()
+
+async function crew() {
+  const { node } = shared
+  const member = async () => node.signIn((await node.newPerson()).name)
+  const [sender, ann, bo] = [await member(), await member(), await member()]
+  return { node, sender, ann, bo, channel: await node.newChannel([sender, ann, bo]) }
+}
+
+test('send, ack, acks and alarms', async () => {
+  const { node, sender, ann, bo, channel } = await crew()
+  const [asSender, asAnn] = await Promise.all([terminal(node, sender.name), terminal(node, ann.name)])
+  const { out, err } = await asSender.result(
+    'send',
+    channel,
+    'Muster',
+    '--require-ack',
+    '10m',
+    '--alarm-key',
+    'drill',
+  )
+  expect(err).toMatch(/\d of 3 recipients cannot be rung now/)
+  const seq = out.trim()
+  expect(await asAnn('alarms')).toMatch(/due in \d+m +0 of 3 +waiting +Muster/)
+  expect(await asAnn('ack', channel, seq)).toBe('Acknowledged.\n')
+  expect(await asSender.json('acks', channel, seq)).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ person: ann.name, acknowledged: true }),
+      expect.objectContaining({ person: bo.name, acknowledged: false }),
+    ]),
+  )
+  expect(await asSender('acks', channel, seq)).toContain('1 of 3 acknowledged')
+  expect(await asSender('acks', channel, seq, '--csv')).toMatch(/^person,displayName,.*\r\n(.+\r\n){3}$/)
+  await expect(asAnn('acks', channel, seq, '--cancel')).rejects.toThrow('sender')
+  expect(await asSender('acks', channel, seq, '--remind')).toContain('Reminded')
+  await asSender('send', channel, 'Over', '--alarm-key', 'drill', '--all-clear')
+  expect(await asAnn.json('alarms', channel)).toEqual([])
+  expect(await asAnn('alarms', '--all')).toContain('cleared')
+  await expect(asSender('send', channel, 'x', '--require-ack', '10')).rejects.toThrow('such as 30s')
+})
+
+test('the TypeScript and Python SDKs', async () => {
+  const { node, ann, bo, channel } = await crew()
+  const { token } = await node.owner.api.tokens.create.mutate({
+    name: 'plc',
+    channels: [channel],
+    can: ['read', 'post'],
+  })
+  const program = await connect({ url: node.url, ca: node.ca, token })
+  const person = await connect({
+    url: node.url,
+    ca: node.ca,
+    user: { name: ann.name, password: testPassword },
+  })
+  onTestFinished(async () => void (await Promise.all([program.close(), person.close()])))
+  await expect(program.send(channel, 'x', { ack: 'soon' })).rejects.toThrow('not a valid deadline')
+  const { seq } = await program.send(channel, 'Hot', { ack: '2h', alarmKey: 'p3' })
+  expect((await person.history(channel)).at(-1)).toMatchObject({
+    priority: 'urgent',
+    ack: { withinMs: 7_200_000, from: 'all' },
+    alarmKey: 'p3',
+  })
+  await person.acknowledge(channel, seq)
+  await program.remind(channel, seq)
+  expect((await program.acks(channel, seq)).filter((each) => each.acknowledged)).toMatchObject([
+    { person: ann.name, acknowledgedAt: expect.any(Date) },
+  ])
+  expect(await program.alarms()).toMatchObject([{ seq, acknowledged: 1, closed: null }])
+  await program.cancelAlarm(channel, seq)
+  expect(await program.alarms({ channel, all: true })).toMatchObject([{ seq, closed: 'cancelled' }])
+  expect((await person.addPager('Phone')).url).toContain('/pager-')
+
+  const script = `
+import holdfast, json, sys
+url, ca, channel, *tokens = sys.argv[1:]
+program, person = [holdfast.Client(url, token, ca=ca) for token in tokens]
+seq = program.send(channel, "Hot", ack="10m", alarm_key="p4")["seq"]
+person.acknowledge(channel, seq)
+program.remind(channel, seq)
+acknowledged = [each["person"] for each in program.acks(channel, seq) if each["acknowledged"]]
+program.send(channel, "Cool", alarm_key="p4", all_clear=True)
+program.cancel_alarm(channel, program.send(channel, "Oops", ack="1d", ack_from="any", priority="normal")["seq"])
+alarms = [[each["priority"], each["closed"]["reason"]] for each in program.alarms(channel, all=True)[:2]]
+print(json.dumps([acknowledged, alarms, person.add_pager("Phone")["url"]]))`
+  const { stdout } = await promisify(execFile)(
+    '/usr/bin/python3',
+    ['-Bc', script, node.url, caFile(node), channel, token, bo.token],
+    {
+      cwd: join(repoRoot, 'packages/api/src/sdk'),
+    },
+  )
+  expect(JSON.parse(stdout)).toEqual([
+    [bo.name],
+    [
+      ['normal', 'cancelled'],
+      ['urgent', 'all-clear'],
+    ],
+    expect.stringContaining('/pager-'),
+  ])
+})
