@@ -27,6 +27,14 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Tokens revoked`,
     meaning: t`The tokens are no longer valid, and connections that used them were closed.`,
   },
+  'token.alarm-rule-set': {
+    title: t`Alarm rule set`,
+    meaning: t`The device’s alarms ask for acknowledgement.`,
+  },
+  'token.alarm-rule-removed': {
+    title: t`Alarm rule removed`,
+    meaning: t`The device’s alarms are posted as ordinary messages.`,
+  },
   'token.snmp-user-set': {
     title: t`SNMPv3 user set`,
     meaning: t`The device can send SNMP traps and informs as this user. The passwords are not recorded here.`,

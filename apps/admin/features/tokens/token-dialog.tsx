@@ -9,6 +9,7 @@ import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
 import { InputSummary } from '../nodes/inputs/input-summary.tsx'
+import { AlarmRuleFields } from './alarm-rule-dialog.tsx'
 import { ChannelsField } from './channels-field.tsx'
 import { NewTokenDialog } from './new-token.tsx'
 import { refreshTokens } from './refresh.ts'
@@ -71,6 +72,14 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
         }
         isRequired={isDevice}
       />
+      {isDevice && (
+        <AlarmRuleFields
+          deadline={form.field('deadline')}
+          ackFrom={form.field('ackFrom')}
+          minPriority={form.field('minPriority')}
+          hasDeadline={form.watch('deadline') !== ''}
+        />
+      )}
       <SelectField field={form.field('days')} label={t`Token lifetime`} options={lives} />
     </FormDialog>
   )

@@ -2,6 +2,7 @@ import { type Ability, abilities } from '@holdfast/api/contract/policy'
 import { type TokenCreate, tokenCreate } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { ruleFields, ruleOf, ruleValues } from './alarm-rule-form.ts'
 
 const dayMs = 86_400_000
 
@@ -41,6 +42,7 @@ const fields = z.object({
   channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
   networks: z.string(),
   days: z.number(),
+  ...ruleFields.shape,
 })
 export type TokenForm = z.input<typeof fields>
 
@@ -51,6 +53,7 @@ export const noToken: TokenForm = {
   channels: [],
   networks: '',
   days: 0,
+  ...ruleValues(null),
 }
 
 export const tokenForm = fields.transform((form, context): TokenCreate => {
@@ -60,7 +63,9 @@ export const tokenForm = fields.transform((form, context): TokenCreate => {
     context.addIssue({ code: 'custom', path: ['networks'], message: from.error.issues[0]?.message ?? '' })
   if (!shown.success)
     context.addIssue({ code: 'custom', path: ['displayName'], message: shown.error.issues[0]?.message ?? '' })
+  const alarmRule = form.purpose === 'post device' ? ruleOf(form, context) : null
   return {
+    ...(alarmRule && { alarmRule }),
     name: form.name,
     displayName: shown.data,
     channels: form.channels,

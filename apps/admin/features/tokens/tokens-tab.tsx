@@ -1,5 +1,6 @@
 'use client'
 
+import { formatDeadline } from '@holdfast/api/contract/deadline'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -13,6 +14,7 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { api, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { useAllowed } from '../session/use-session.ts'
+import { AlarmRuleDialog } from './alarm-rule-dialog.tsx'
 import { OutgoingDialog } from './outgoing-dialog.tsx'
 import { PushCaDialog } from './push-ca-dialog.tsx'
 import { refreshTokens } from './refresh.ts'
@@ -39,6 +41,9 @@ const columns: Column<ProgramView>[] = [
     cell: (program) => (
       <>
         <Purpose program={program} />
+        {program.alarmRule && (
+          <div className="hf-subtle">{t`Acknowledgement within ${{ deadline: formatDeadline(program.alarmRule.ack.withinMs) }}`}</div>
+        )}
         {program.snmpUser && (
           <div className="hf-subtle">{t`SNMPv3 user ${{ name: program.snmpUser.name }}`}</div>
         )}
@@ -91,10 +96,14 @@ export function TokensTab() {
   const [rotating, setRotating] = useState<ProgramView | null>(null)
   const [revoking, setRevoking] = useState<ProgramView | null>(null)
   const [snmpDevice, setSnmpDevice] = useState<ProgramView | null>(null)
+  const [ruledDevice, setRuledDevice] = useState<ProgramView | null>(null)
   const actionsOf = (program: ProgramView) => [
     ...(may('tokens.rotate') ? [{ title: t`New token…`, onClick: () => setRotating(program) }] : []),
     ...(may('tokens.setPushCa') && /^https:/i.test(program.pushTo ?? '')
       ? [{ title: t`Trusted CA…`, onClick: () => setTrusting(program) }]
+      : []),
+    ...(may('tokens.setAlarmRule') && program.can.includes('device')
+      ? [{ title: t`Alarm rule…`, onClick: () => setRuledDevice(program) }]
       : []),
     ...(may('tokens.setSnmpUser') && program.can.includes('device')
       ? [{ title: t`SNMPv3 user…`, onClick: () => setSnmpDevice(program) }]
@@ -146,6 +155,7 @@ export function TokensTab() {
       {trusting !== null && <PushCaDialog program={trusting} onClose={() => setTrusting(null)} />}
       {rotating !== null && <RotateDialog program={rotating} onClose={() => setRotating(null)} />}
       {snmpDevice !== null && <SnmpUserDialog program={snmpDevice} onClose={() => setSnmpDevice(null)} />}
+      {ruledDevice !== null && <AlarmRuleDialog program={ruledDevice} onClose={() => setRuledDevice(null)} />}
       {revoking !== null && (
         <ConfirmDialog
           isDanger

@@ -9,6 +9,7 @@ const token = fc.record({
   lifeMs: fc.constantFrom(null, 1_000_000, -1),
 })
 const pushCa = fc.constant({ pem: 'PEM', fingerprints: ['AB:CD'] })
+const alarmRule = fc.constant({ ack: { withinMs: 60_000, from: 'any' }, minPriority: 'high' } as const)
 
 /** Payloads of the commands about tokens and copies; their programs, sessions and channels are those of the other commands. */
 export const tokenPayloads = {
@@ -33,6 +34,17 @@ export const tokenPayloads = {
     pushCa,
     token,
   }),
+  'token.createWithAlarmRule': fc.record({
+    id: program,
+    name: fc.constantFrom('eva', 'ups'),
+    displayName: fc.constant('UPS'),
+    channels: fc.uniqueArray(pick('c', 4), { maxLength: 2 }),
+    can: fc.constantFrom(['post'], ['post', 'device']),
+    networks: fc.constant(['10.0.0.0/8']),
+    alarmRule,
+    token,
+  }),
+  'token.setAlarmRule': fc.record({ program, alarmRule: fc.option(alarmRule) }),
   'token.setPushCa': fc.record({ program, pushCa: fc.option(pushCa) }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),
   'token.setSnmpUser': fc.record({

@@ -113,6 +113,7 @@ export const policy = {
   'tokens.create': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.rotate': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.setPushCa': { who: ['owner', 'security'], result: 'appoints' },
+  'tokens.setAlarmRule': { who: ['owner', 'security'], result: 'runs' },
   'tokens.setSnmpUser': { who: ['owner', 'security'], result: 'appoints' },
   'tokens.revoke': { who: ['owner', 'security', 'helpdesk'], result: 'runs' },
   'groups.list': { who: talkers, result: 'shows' },

@@ -1,9 +1,11 @@
 /** Tokens, by which programs come in: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
+import type { AckRequest } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
 import { limits } from './limits.ts'
-import { displayNameSchema, idSchema, nameSchema } from './names.ts'
+import { displayNameSchema, idSchema, nameSchema, type Priority, prioritySchema } from './names.ts'
 import { networkSchema } from './networks.ts'
+import { ackRequestSchema } from './operations.ts'
 import { type Ability, abilities } from './policy.ts'
 import { type SnmpUserView, snmpUser } from './snmp-users.ts'
 
@@ -28,6 +30,14 @@ export const pushCaSchema = z
   .refine((pem) => !pem.includes('PRIVATE KEY'), 'contains a private key; provide only the certificate')
   .refine((pem) => pem.includes('-----BEGIN CERTIFICATE-----'), 'must be a certificate in PEM format')
 
+/** A device's alarms of at least `minPriority` ask for acknowledgement. */
+export interface DeviceRule {
+  ack: AckRequest
+  minPriority: Priority
+}
+
+const deviceRule = z.object({ ack: ackRequestSchema, minPriority: prioritySchema.default('normal') })
+
 export const tokenCreate = z.object({
   /** Login name of the new program; nobody has had it before. */
   name: nameSchema,
@@ -45,6 +55,8 @@ export const tokenCreate = z.object({
     .optional(),
   /** PEM certificates to trust for `pushTo`, in addition to the default CAs. */
   pushCa: pushCaSchema.optional(),
+  /** Only for a device. */
+  alarmRule: deviceRule.optional(),
 })
 export type TokenCreate = z.output<typeof tokenCreate>
 
@@ -79,6 +91,13 @@ export const tokenSetSnmpUser = z.object({
 })
 export type TokenSetSnmpUser = z.output<typeof tokenSetSnmpUser>
 
+export const tokenSetAlarmRule = z.object({
+  program: reference,
+  /** Replaces the device's rule; null removes it. */
+  alarmRule: deviceRule.nullable(),
+})
+export type TokenSetAlarmRule = z.output<typeof tokenSetAlarmRule>
+
 export interface TokenView {
   id: string
   createdAt: number
@@ -105,6 +124,8 @@ export interface ProgramView {
   waiting: number
   /** The SNMPv3 user of a device, without its passwords; null: it has none. */
   snmpUser: SnmpUserView | null
+  /** Null: its alarms are ordinary messages. */
+  alarmRule: DeviceRule | null
   /** Newest first; empty: the program cannot come in. */
   tokens: TokenView[]
 }
@@ -126,5 +147,6 @@ export interface TokensApi {
   rotate(value: TokenRotate, caller: Caller): Promise<NewToken>
   setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView>
   revoke(value: TokenRevoke, caller: Caller): Promise<ProgramView>
+  setAlarmRule(value: TokenSetAlarmRule, caller: Caller): Promise<ProgramView>
   setSnmpUser(value: TokenSetSnmpUser, caller: Caller): Promise<ProgramView>
 }

@@ -2,6 +2,7 @@ import {
   tokenCreate,
   tokenRevoke,
   tokenRotate,
+  tokenSetAlarmRule,
   tokenSetPushCa,
   tokenSetSnmpUser,
 } from '../contract/tokens.ts'
@@ -21,6 +22,9 @@ export const tokens = router({
   revoke: procedure
     .input(tokenRevoke)
     .mutation(({ ctx, input }) => ctx.services.tokens.revoke(input, ctx.caller)),
+  setAlarmRule: procedure
+    .input(tokenSetAlarmRule)
+    .mutation(({ ctx, input }) => ctx.services.tokens.setAlarmRule(input, ctx.caller)),
   setSnmpUser: procedure
     .input(tokenSetSnmpUser)
     .mutation(({ ctx, input }) => ctx.services.tokens.setSnmpUser(input, ctx.caller)),

@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import { duration, matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { alarmRuleCommand, type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
 import { snmpUserCommand } from './token-snmp-user.ts'
 
 /** What says where and for how long a new token is good. */
@@ -17,7 +18,7 @@ export interface TokenFlags extends RemoteFlags {
 export function tokenCommand(): Command {
   return new Command('token')
     .addCommand(
-      makingToken('create', 'Add a program and create its token.')
+      withRuleFlags(makingToken('create', 'Add a program and create its token.'))
         .argument('<name>', 'login name of the program', matching(nameSchema))
         .requiredOption('--channels <names>', 'channels to add the program to, separated by commas', names)
         .requiredOption(
@@ -50,6 +51,7 @@ export function tokenCommand(): Command {
         .action(revoke),
     )
     .addCommand(snmpUserCommand())
+    .addCommand(alarmRuleCommand())
 }
 
 const withLife = (command: Command): Command =>
@@ -83,8 +85,9 @@ function abilityList(text: string): Ability[] {
 
 async function create(
   name: string,
-  flags: TokenFlags & { channels: string[]; can: Ability[]; displayName?: string },
+  flags: TokenFlags & RuleFlags & { channels: string[]; can: Ability[]; displayName?: string },
 ): Promise<void> {
+  const alarmRule = ruleOf(flags)
   await using remote = await openRemote(flags)
   const { can, displayName } = flags
   const channels = flags.channels.map((channel) => channel.replace(/^#/, ''))
@@ -93,6 +96,7 @@ async function create(
     can,
     channels,
     ...madeFor(flags),
+    ...(alarmRule && { alarmRule }),
     ...(displayName !== undefined && { displayName }),
   })
   show(made, flags)
@@ -139,6 +143,7 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'last used', value: (row) => age(lastUse(row)), right: true },
       { title: 'expires', value: endOf },
       { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
+      { title: 'alarm rule', value: (row) => (row.alarmRule ? ruleText(row.alarmRule) : null) },
     ],
   })
 }

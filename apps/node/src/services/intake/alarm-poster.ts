@@ -129,7 +129,14 @@ export class AlarmPoster {
           text: alarm.text,
           notes: [...notes, ...more, ...delivery.notes],
         })
-        const message = { channel, id, text, priority: alarm.priority, ...(files.length > 0 && { files }) }
+        const message = {
+          channel,
+          id,
+          text,
+          priority: alarm.priority,
+          ...alarm.ruled,
+          ...(files.length > 0 && { files }),
+        }
         return { ...(await this.#store(message, alarm)), isTruncated }
       }
       const { seq, duplicate, isTruncated } = await send(ids).catch(async (error: unknown) => {

@@ -38,8 +38,8 @@ export class AlarmQueue {
 
   /** @returns whether the alarm is stored */
   add(alarm: Received): Promise<boolean> {
-    const { address, protocol, device, topic, to, priority, fingerprint } = alarm
-    const key = JSON.stringify([address, protocol, device, topic, to, priority])
+    const { address, protocol, device, topic, to, priority, fingerprint, ruled } = alarm
+    const key = JSON.stringify([address, protocol, device, topic, to, priority, ruled?.alarmKey])
     const previous = this.#waiting.findLast((each) => each.alarm.address === address)
     if (previous?.key === key && previous.alarm.fingerprint === fingerprint) {
       this.#o.drops.add(alarm, 'repeat', device)

@@ -67,6 +67,7 @@ export class TestFacility {
       directory: {
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.#program]]) },
         channelsOf: () => this.channels,
+        setting: (_key: string, fallback: unknown) => fallback,
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
       sleep: (ms: number) => nextTurn().then(() => clock.advance(ms)),

@@ -9,6 +9,7 @@ import type { Logger } from '../../platform/logger.ts'
 import type { Metrics } from '../../platform/metrics.ts'
 import { Networks } from '../../platform/networks.ts'
 import { bridgeFor, knownNames } from '../../state/ca-change.ts'
+import { deviceRuleOf } from '../../state/device-rule.ts'
 import type { Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
 import { newestToken } from '../../state/newest-token.ts'
 import type { Trust } from '../../trust/files.ts'
@@ -113,7 +114,8 @@ export class Intake implements Part {
       const { program, token } = entry
       this.#o.use.used(token)
       const receivedAt = this.#o.clock.monotonic()
-      const received = receive(alarm, { address: plain(address), protocol, program, receivedAt })
+      const rule = deviceRuleOf(this.#o.directory, program.id)
+      const received = receive(alarm, { address: plain(address), protocol, program, receivedAt }, rule)
       this.activity.received(received, program.name)
       if (received.text !== '') return await this.#queueOf(program).add(received)
       drop(address, 'empty', 'the alarm has no text')

@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer'
 import { priorities } from '@holdfast/api/contract/names'
-import type { Alarm } from './alarm.ts'
+import type { Alarm, Condition } from './alarm.ts'
 
 /** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
 export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
   const decoded = decodePayload(payload)
-  const { text, priority, id } = fromJson(decoded) ?? { text: decoded, priority: 'normal' }
-  return { text: `${topic}: ${text.trim() || '(empty)'}`, priority, id, topic, to: topic.split('/', 1) }
+  const { text, ...fields } = fromJson(decoded, topic) ?? { text: decoded, priority: 'normal' }
+  return { text: `${topic}: ${text.trim() || '(empty)'}`, ...fields, topic, to: topic.split('/', 1) }
 }
 
 /** UTF-8, UTF-16 with a byte order mark, or Windows-1252. Binary data is shown in hexadecimal. */
@@ -30,25 +30,34 @@ function encodingOf(payload: Buffer): string {
   return mark === 0xfeff ? 'utf-16be' : 'windows-1252'
 }
 
-/** An object's `text`, `priority` and `id` have the names of a webhook's fields. Its other fields follow the text. */
-function fromJson(json: string): Pick<Alarm, 'text' | 'priority' | 'id'> | null {
+/** An object's `text`, `priority`, `id`, `key` and `clear` have the names of a webhook's fields. Fields other than the first 3 follow the text. */
+function fromJson(json: string, topic: string): Pick<Alarm, 'text' | 'priority' | 'id' | 'condition'> | null {
   if (!json.trimStart().startsWith('{')) return null
   try {
     const { text, id, ...fields } = JSON.parse(json, keepDigits) as Record<string, unknown>
     const priority = priorities.find((each) => each === show(fields.priority ?? '').toLowerCase())
-    if (typeof text !== 'string' || text.trim() === '') return { text: json, priority: priority ?? 'normal' }
+    const common = {
+      priority: priority ?? 'normal',
+      ...(('key' in fields || 'clear' in fields) && { condition: conditionOf(fields, topic) }),
+    }
+    if (typeof text !== 'string' || text.trim() === '') return { text: json, ...common }
     const others = Object.entries(fields)
       .filter(([name]) => name !== 'priority' || priority === undefined)
       .map(([name, value]) => `${name}=${show(value)}`)
     return {
       text: others.length === 0 ? text : `${text} (${others.join(', ')})`,
-      priority: priority ?? 'normal',
+      ...common,
       id: id === undefined ? undefined : show(id),
     }
   } catch {
     return null
   }
 }
+
+const conditionOf = ({ key, clear }: Record<string, unknown>, topic: string): Condition => ({
+  name: show(key ?? topic),
+  isCleared: /^(true|yes|1)$/i.test(show(clear ?? '')),
+})
 
 const show = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
 

@@ -4,9 +4,15 @@ import type { Priority } from '@holdfast/api/contract/names'
 export type Meaning = readonly [name: string, priority: Priority]
 
 const standard = '1.3.6.1.6.3.1.1.5'
-const interfaces = '1.3.6.1.2.1.2.2.1'
+export const interfaces = '1.3.6.1.2.1.2.2.1'
 const ups = '1.3.6.1.2.1.33'
 
+/** The translation from version 1 inserts a 0 before the last number. */
+export const standardOidOf = (oid: string): string => oid.replace(/\.0(\.\d+)$/, '$1')
+
+export const linkDown = `${standard}.3`
+export const linkUp = `${standard}.4`
+export const upsOnBattery = { trap: `${ups}.2.1`, alarm: `${ups}.1.6.3.2` } as const
 export const upsAlarmAdded = `${ups}.2.3`
 export const upsAlarmRemoved = `${ups}.2.4`
 
@@ -14,11 +20,11 @@ export const traps: Readonly<Record<string, Meaning>> = {
   [`${standard}.1`]: ['cold start', 'normal'],
   [`${standard}.2`]: ['warm start', 'normal'],
   // Access ports go down whenever a computer is switched off.
-  [`${standard}.3`]: ['link down', 'normal'],
-  [`${standard}.4`]: ['link up', 'normal'],
+  [linkDown]: ['link down', 'normal'],
+  [linkUp]: ['link up', 'normal'],
   [`${standard}.5`]: ['authentication failure', 'normal'],
   [`${standard}.6`]: ['EGP neighbour lost', 'normal'],
-  [`${ups}.2.1`]: ['UPS on battery', 'high'],
+  [upsOnBattery.trap]: ['UPS on battery', 'high'],
   [`${ups}.2.2`]: ['UPS test completed', 'normal'],
   [upsAlarmAdded]: ['UPS alarm', 'high'],
   [upsAlarmRemoved]: ['UPS alarm cleared', 'normal'],

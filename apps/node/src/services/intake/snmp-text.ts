@@ -1,12 +1,11 @@
 /** Turns a trap into an alarm: its name, then every variable in the sender's order. */
 import type { Alarm } from './alarm.ts'
-import { objects, traps, upsAlarmAdded, upsAlarms } from './snmp-mibs.ts'
+import { objects, standardOidOf, traps, upsAlarmAdded, upsAlarms } from './snmp-mibs.ts'
 import type { Notification, Varbind } from './snmp-pdu.ts'
 import { formatValue, textOf } from './snmp-values.ts'
 
 export function alarmOfTrap({ oid, agent, varbinds }: Notification): Alarm {
-  // The translation from version 1 inserts a 0 before the last number.
-  const standardOid = oid.replace(/\.0(\.\d+)$/, '$1')
+  const standardOid = standardOidOf(oid)
   const known = traps[standardOid]
   const [name, usual] = known ?? [`Trap ${oid}`.trim(), 'normal']
   const values = varbinds.map(

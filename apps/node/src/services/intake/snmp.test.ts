@@ -66,8 +66,21 @@ function receiving(store: () => Promise<boolean> = async () => true, known: Snmp
 async function alarmOf(datagram: Buffer): Promise<Alarm | undefined> {
   const { receive, alarms } = receiving()
   expect(await receive(datagram)).toBeNull()
-  return alarms[0]
+  return alarms.map(({ condition: _, ...alarm }) => alarm)[0]
 }
+
+test('link up clears the link down of the same interface, in any SNMP version', async () => {
+  const { receive, alarms } = receiving()
+  const link = (trap: number, ...variables: Variables) => receive(v2c(`1.3.6.1.6.3.1.1.5.${trap}`, variables))
+  await link(3, ['1.3.6.1.2.1.2.2.1.1.7', encodeInteger(7)])
+  await link(4, ['1.3.6.1.2.1.2.2.1.8.7', encodeInteger(1)])
+  await receive(v1(maker, '0a000001', 3, 0))
+  expect(alarms.map(({ condition }) => condition)).toEqual([
+    { name: 'link 7', isCleared: false },
+    { name: 'link 7', isCleared: true },
+    { name: 'link ', isCleared: true },
+  ])
+})
 
 test.each<[string, Buffer]>([
   ['-41', encodeInteger(-41)],

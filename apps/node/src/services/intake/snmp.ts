@@ -3,6 +3,7 @@ import { createSocket, type RemoteInfo } from 'node:dgram'
 import { bindUdp } from './bind-udp.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
+import { conditionOfTrap } from './snmp-condition.ts'
 import { openMessage } from './snmp-message.ts'
 import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'
 import { alarmOfTrap } from './snmp-text.ts'
@@ -62,7 +63,8 @@ export class SnmpReceiver {
   }
 
   #store(pdu: Element, address: string): Promise<boolean> {
-    const alarm = alarmOfTrap(readNotification(pdu))
+    const trap = readNotification(pdu)
+    const alarm = { ...alarmOfTrap(trap), condition: conditionOfTrap(trap) }
     return this.#intake.take(
       pdu.tag === pduTags.inform ? { ...alarm, awaitsConfirmation: true } : alarm,
       address,

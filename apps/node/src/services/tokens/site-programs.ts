@@ -1,5 +1,6 @@
 /** The records that an edge node needs to accept a program's posts during an outage, even the first. See DESIGN.md. */
 import { columns, type WireRecord } from '../../edge/link/protocol.ts'
+import { deviceRuleKey, deviceRuleOf, programOfDeviceRule } from '../../state/device-rule.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../state/directory.ts'
 import { programOfSnmpUser, snmpUserKey, snmpUserOf } from '../../state/snmp-user.ts'
 import { verifierOf } from '../../trust/tokens.ts'
@@ -38,7 +39,9 @@ export class SitePrograms {
     for (const id of added) this.#sent.add(id)
     const tokens = [...directory.sessions.values()].filter(({ personId }) => added.has(personId))
     const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
+    const rules = [...added].map(deviceRuleKey).filter((key) => directory.settings.has(key))
     return [
+      ...rules.map((id) => ({ kind: 'setting' as const, id })),
       ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
       ...withUser.map((id) => ({ kind: 'setting' as const, id: snmpUserKey(id) })),
     ]
@@ -52,13 +55,17 @@ export class SitePrograms {
     return [['session', columns.session.map((name) => row[name])]]
   }
 
-  /** The keys of a device's SNMPv3 user; null: this is another setting. */
+  /** A device's alarm rule, or the keys of its SNMPv3 user; null: this is another setting. */
   setting(key: string): WireRecord[] | null {
-    const program = programOfSnmpUser(key)
+    const { directory, snmpUsers } = this.#o
+    const ruled = programOfDeviceRule(key)
+    const program = ruled ?? programOfSnmpUser(key)
     if (program === null) return null
-    const user = this.#postsAtSite(program) ? this.#o.snmpUsers?.forEdge(program) : null
-    if (!user) return [['gone', 'setting', key]]
-    const row = { key, value: JSON.stringify(user), version: 1, updatedAt: 0 }
+    const value =
+      this.#postsAtSite(program) &&
+      (ruled === null ? snmpUsers?.forEdge(program) : deviceRuleOf(directory, program))
+    if (!value) return [['gone', 'setting', key]]
+    const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
     return [['setting', columns.setting.map((name) => row[name])]]
   }
 

@@ -6,6 +6,7 @@ import type {
   TokenCreate,
   TokenRevoke,
   TokenRotate,
+  TokenSetAlarmRule,
   TokenSetPushCa,
   TokenSetSnmpUser,
   TokensApi,
@@ -14,6 +15,7 @@ import type { Part } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { newId } from '../../platform/random.ts'
 import { callerActor } from '../../state/commands.ts'
+import { deviceRuleOf } from '../../state/device-rule.ts'
 import type { Directory, PersonRecord } from '../../state/directory.ts'
 import { endless } from '../../state/session-life.ts'
 import { snmpUserOf } from '../../state/snmp-user.ts'
@@ -52,7 +54,7 @@ export class TokensService implements Part, TokensApi {
   }
 
   async create(value: TokenCreate, caller: Caller): Promise<NewToken> {
-    const { name, displayName = name, can, networks, lifeMs, pushTo } = value
+    const { name, displayName = name, can, networks, lifeMs, pushTo, alarmRule } = value
     if (pushTo !== undefined && can.join() !== 'read')
       throw new HoldfastError(
         'bad-request',
@@ -79,7 +81,9 @@ export class TokensService implements Part, TokensApi {
       token: { id: newId('t'), hash, lifeMs },
     }
     const actor = callerActor(caller)
-    if (pushTo === undefined || pushCa === null) await this.#proposer.propose('token.create', actor, program)
+    if (alarmRule) await this.#proposer.propose('token.createWithAlarmRule', actor, { ...program, alarmRule })
+    else if (pushTo === undefined || pushCa === null)
+      await this.#proposer.propose('token.create', actor, program)
     else await this.#proposer.propose('token.createWithPushCa', actor, { ...program, pushTo, pushCa })
     return { token, program: this.#program(id) }
   }
@@ -105,6 +109,12 @@ export class TokensService implements Part, TokensApi {
   async revoke({ program, token }: TokenRevoke, caller: Caller): Promise<ProgramView> {
     const { id } = this.#program(program)
     await this.#proposer.propose('token.revoke', callerActor(caller), { program: id, token })
+    return this.#program(id)
+  }
+
+  async setAlarmRule({ program, alarmRule }: TokenSetAlarmRule, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setAlarmRule', callerActor(caller), { program: id, alarmRule })
     return this.#program(id)
   }
 
@@ -172,6 +182,7 @@ export class TokensService implements Part, TokensApi {
       pushCa,
       waiting,
       snmpUser,
+      alarmRule: deviceRuleOf(this.#directory, id),
       tokens,
     }
   }

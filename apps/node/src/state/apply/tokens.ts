@@ -3,12 +3,14 @@
  * account, where it can do it is where the account is a member, and each token is one more key to the same.
  */
 import { type Ability, maySpeakForServices } from '@holdfast/api/contract/policy'
-import { maxTokens } from '@holdfast/api/contract/tokens'
+import { type DeviceRule, maxTokens } from '@holdfast/api/contract/tokens'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
+import { deviceRuleKey } from '../device-rule.ts'
 import type { PersonRecord } from '../directory.ts'
 import { endless } from '../session-life.ts'
 import { dropSnmpUser, type StoredSnmpUser, snmpUserOf, storeSnmpUser } from '../snmp-user.ts'
+import { storeSetting } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { closePast } from './past.ts'
@@ -185,6 +187,38 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
   })
 }
 
+function demandDevice({ name, can }: Pick<PersonRecord, 'name' | 'can'>): void {
+  if (!can?.includes('device'))
+    refuse(
+      'conflict',
+      `${name} is not a device, so it cannot have an alarm rule. For a webhook, add ack=10m to its URL.`,
+    )
+}
+
+const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> = (applying, p, actor) => {
+  demandSpeaker(applying, actor)
+  const program = programOf(applying, p.program)
+  demandDevice(program)
+  const { alarmRule: rule } = p
+  storeSetting(applying, deviceRuleKey(program.id), rule)
+  applying.audit(actor, {
+    action: rule === null ? 'token.alarm-rule-removed' : 'token.alarm-rule-set',
+    target: program.id,
+    detail: { name: program.name, ...(rule && { ...rule.ack, minPriority: rule.minPriority }) },
+  })
+}
+
+/** A command of its own, because version 0.2 would apply `token.create` and ignore the rule. */
+const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: DeviceRule }> = (
+  applying,
+  p,
+  actor,
+) => {
+  demandDevice(p)
+  create(applying, p, actor)
+  setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
+}
+
 export const tokenHandlers = {
   'token.create': { apply: create, by: 'person', since: '0.2.0' },
   'token.rotate': { apply: rotate, by: 'person', since: '0.2.0' },
@@ -192,4 +226,6 @@ export const tokenHandlers = {
   'token.createWithPushCa': { apply: createWithPushCa, by: 'person', since: '0.3.0' },
   'token.setPushCa': { apply: setPushCa, by: 'person', since: '0.3.0' },
   'token.setSnmpUser': { apply: setSnmpUser, by: 'person', since: '0.3.0' },
+  'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', since: '0.3.0' },
+  'token.setAlarmRule': { apply: setAlarmRule, by: 'person', since: '0.3.0' },
 } satisfies Handlers

@@ -1,0 +1,51 @@
+/** `holdfast token alarm-rule`: makes a device's alarms ask for acknowledgement. */
+import { formatDeadline } from '@holdfast/api/contract/deadline'
+import { type Priority, priorities } from '@holdfast/api/contract/names'
+import type { DeviceRule } from '@holdfast/api/contract/tokens'
+import type { Command } from 'commander'
+import { oneOf } from '../arguments.ts'
+import { UsageError } from '../errors.ts'
+import { type AckFlags, ackOf, withAckFlags } from '../messages/ack-flags.ts'
+import { print, printJson } from '../output.ts'
+import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+
+export interface RuleFlags extends AckFlags {
+  minPriority?: Priority
+}
+
+export const withRuleFlags = (command: Command): Command =>
+  withAckFlags(command, 'any').option(
+    '--min-priority <priority>',
+    `lowest priority of a device's alarm that asks for acknowledgement: ${priorities.join(', ')}; default: normal`,
+    oneOf(priorities),
+  )
+
+/** @throws UsageError */
+export function ruleOf(flags: RuleFlags): DeviceRule | null {
+  const ack = ackOf(flags, 'any')
+  if (ack !== undefined) return { ack, minPriority: flags.minPriority ?? 'normal' }
+  if (flags.minPriority !== undefined)
+    throw new UsageError('--min-priority needs --require-ack, such as --require-ack 10m.')
+  return null
+}
+
+export const ruleText = ({ ack, minPriority }: DeviceRule): string =>
+  `${formatDeadline(ack.withinMs)}, from ${ack.from}, priority ${minPriority}${minPriority === 'urgent' ? '' : ' or higher'}`
+
+export const alarmRuleCommand = (): Command =>
+  withRuleFlags(provenCommand(remoteCommand('alarm-rule')))
+    .description("Set or remove the rule by which a device's alarms ask for acknowledgement.")
+    .argument('<name>', 'name of the program')
+    .option('--remove', 'remove the rule')
+    .action(setRule)
+
+async function setRule(name: string, flags: RemoteFlags & RuleFlags & { remove?: true }): Promise<void> {
+  const alarmRule = ruleOf(flags)
+  if ((alarmRule === null) !== (flags.remove === true))
+    throw new UsageError('Specify either --require-ack, such as --require-ack 10m, or --remove.')
+  await using remote = await openRemote(flags)
+  const program = await remote.api.tokens.setAlarmRule.mutate({ program: name, alarmRule })
+  if (flags.json) printJson(program)
+  else if (alarmRule === null) print(`Removed the alarm rule of ${program.name}.`)
+  else print(`Alarms from ${program.name} ask for acknowledgement within ${ruleText(alarmRule)}.`)
+}
