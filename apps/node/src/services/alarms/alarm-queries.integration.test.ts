@@ -74,7 +74,7 @@ test('alarms are acknowledged, grouped, cleared and audited, and survive a resta
     closed: { reason: 'acknowledged' },
   })
   expect(await byOwner('remind', first)).toMatchObject({ code: 'conflict' })
-  const { events } = await owner.api.audit.search.query({ action: 'alarm.' })
+  const { rows: events } = await owner.api.audit.search.query({ action: 'alarm.' })
   expect(events.map(({ action }) => action).sort()).toEqual(
     ['acknowledged', 'acknowledged', 'closed', 'opened', 'reminded'].map((name) => `alarm.${name}`),
   )
@@ -140,8 +140,9 @@ test('a site has the alarms of its channels, and queues acknowledgements during 
   ])
   expect(await byBen('cancelAlarm', copied)).toMatchObject({ code: 'forbidden' })
   expect(await byBen('acknowledge', copied)).toMatchObject({ t: 'pending', kind: 'acknowledgement' })
-  const { id } = await anna.api.messages.post.mutate({ channel, text: 'Gas leak', ack: any })
-  const queued = { from: anna.id, id }
+  const queued = { from: anna.id, id: 'leak' }
+  byAnna.client.send({ t: 'send', channel, id: queued.id, body: 'Gas leak', ack: any })
+  await byBen.client.next('pending', ({ id }) => id === queued.id)
   expect(await byBen('acknowledge', 0, { queued })).toMatchObject({ t: 'pending' })
   const answered = async ({ api }: Person, target: { seq: number } | typeof queued) =>
     (await api.alarms.recipients.query({ channel, ...target })).recipients.filter((each) => each.acknowledged)
