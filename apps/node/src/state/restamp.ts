@@ -32,6 +32,8 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   { table: 'setting', columns: ['updatedAt'] },
   { table: 'branch', columns: ['at'] },
   { table: 'set_aside', kind: 'set_aside', columns: ['at'] },
+  { table: 'alarm', kind: 'alarm', columns: ['at', 'takenAt', 'closedAt'] },
+  { table: 'acknowledgement', kind: 'acknowledgement', columns: ['at'] },
   { table: 'factor', columns: ['createdAt', 'usedAt'] },
   { table: 'file', columns: ['at'] },
   { table: 'file_key', columns: ['at'] },

@@ -146,7 +146,10 @@ test('a site has the alarms of its channels, and queues acknowledgements during 
   expect(await byBen('acknowledge', 0, { queued })).toMatchObject({ t: 'pending' })
   const answered = async ({ api }: Person, target: { seq: number } | typeof queued) =>
     (await api.alarms.recipients.query({ channel, ...target })).recipients.filter((each) => each.acknowledged)
-  //QUEUED
+  for (const target of [queued, { seq: copied }])
+    await eventually('the queued acknowledgement', async () =>
+      (await answered(anna, target)).some(({ person }) => person === 'ben'),
+    )
 
   edge.line.repair()
   await byBen.client.next('pending', (frame) => frame.applied === true && frame.queued !== undefined)

@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OperationName } from '@holdfast/api/contract/operations'
 import { alarmSenderId } from '../alarm-policy.ts'
 import { isManager, type Participant } from '../conversation.ts'
-import type { Directory, PersonRecord } from '../directory.ts'
+import { type Directory, type PersonRecord, readsNothing } from '../directory.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Alarm, AlarmSource } from './alarm.ts'
 import type { Audience } from './alarm-rules.ts'
@@ -21,8 +21,9 @@ export const audienceOf = (directory: Directory): Audience => ({
       .sort((a, b) => a - b),
 })
 
+/** A program that may only post must not see the text of other senders' alarms. */
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
-  alarm.senderNo === person.no || isManager(channel, person)
+  alarm.senderNo === person.no || (isManager(channel, person) && !readsNothing(person))
 
 export const notAnAlarm = (seq: number): HoldfastError =>
   new HoldfastError(
