@@ -1,6 +1,8 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { operationOf, operationText } from '../../../state/operations/codec.ts'
 import type { SessionGuard } from '../../auth/session-guard.ts'
 import type { Conversations, Settled } from '../../messages/conversations.ts'
 import { ForwardedWrites } from './forwarded-writes.ts'
@@ -62,6 +64,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
   const sessions = {
     find: async () => ({ id: idOf('s', 1), deviceId: null }),
     authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
+    admitsAlarms: () => false,
   }
   const setAside: string[] = []
   const speakers = new ForwardedWrites({
@@ -95,4 +98,44 @@ test('an edge node is not believed: no other command, no other channel, and noth
   for (const session of [undefined, null, 'invented', idOf('s', 1)])
     expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
   expect(setAside).toEqual(['elsewhere'])
+})
+
+test("a pager's credential authorizes only acknowledgements, and only while the pager is approved", async () => {
+  using machine = new TestMachine().setUp().populate()
+  const { directory } = machine.machine
+  const pager = {
+    id: idOf('d', 9),
+    name: 'phone',
+    thumbprint: 'pager',
+    credentialHash: 'c',
+    isApproved: true,
+  }
+  machine.control('pager.add', { ...pager, session: idOf('s', 1) }, { id: anna, name: 'anna', remote: '' })
+  const conversations = {
+    perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
+  }
+  const speakers = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} }, clock: { now: () => 0 } },
+    sessions: { find: async () => directory.sessionsByHash.get('c') } as unknown as SessionGuard,
+    conversations: conversations as unknown as Conversations,
+    wasThere: () => true,
+    wasSetAside: () => false,
+    noteShown: async () => {},
+    endSession: async () => {},
+    openDirect: async () => {},
+    setAside: async () => {},
+  })
+  await speakers.show({ tokenHash: 'c', proof: null, nonce: '' })
+  const say = (frame: OperationFrame) =>
+    new Promise((resolve) => {
+      const settled: Settled = (error) => resolve(error?.code ?? 'stored')
+      const command = JSON.parse(operationText(operationOf(frame, 1, 2)))
+      void speakers.say(command, { writtenAt: null, proof: null, writer: null, settled, isOpen: () => true })
+    })
+  const target = { channel: idOf('c', 1), id: 'id', seq: 1 }
+  expect(await say({ t: 'acknowledge', ...target })).toBe('stored')
+  expect(await say({ t: 'delete', ...target })).toBe('unauthenticated')
+  machine.control('device.revoke', { id: pager.id, reason: '' })
+  speakers.revalidate()
+  expect(await say({ t: 'acknowledge', ...target })).toBe('unauthenticated')
 })
