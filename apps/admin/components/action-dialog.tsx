@@ -11,6 +11,8 @@ export interface ActionDialogProps {
   title: string
   /** The verb of the action, as on the button that led here. */
   confirm: string
+  /** Replaces "Cancel" where the action itself cancels something. */
+  dismiss?: string
   variant?: 'small' | 'medium'
   isDanger?: boolean
   /** Its text is read out when it opens. */
@@ -61,7 +63,7 @@ export function ActionDialog(props: ActionDialogProps) {
         </BusyButton>
         {props.actions}
         <Button variant="link" onClick={close} isDisabled={isPending}>
-          <Trans>Cancel</Trans>
+          {props.dismiss ?? <Trans>Cancel</Trans>}
         </Button>
       </ModalFooter>
     </Dialog>

@@ -12,6 +12,7 @@ interface ConfirmDialogProps {
   children?: ReactNode
   /** The verb of the action, as on the button that led here. */
   confirm: string
+  dismiss?: string
   isDanger?: boolean
   /** Text that has to be typed first; for what can never be undone. */
   typed?: string

@@ -39,6 +39,7 @@ export const paths = {
   direct: (person: string) => `/messages?person=${encodeURIComponent(person)}`,
   /** One message in its channel. */
   message: (channel: string, seq: number) => `${withId('/messages', channel)}&seq=${seq}`,
+  alarms: () => '/messages?view=alarms',
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),

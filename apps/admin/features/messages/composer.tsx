@@ -1,14 +1,17 @@
 'use client'
 import type { MessageRef } from '@holdfast/api/client/queued'
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
+import { CheckDoubleIcon } from '@patternfly/react-icons/dist/esm/icons/check-double-icon'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
+import { type KeyboardEvent, lazy, type ReactNode, type RefObject, useEffect, useRef, useState } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
 import css from './composer.module.css'
 import { isInputMethodKey } from './input-method.ts'
 import { typingMs } from './live-state.ts'
@@ -17,6 +20,10 @@ import { IconButton } from './ui/icon-button.tsx'
 import { Menu, MenuItem } from './ui/menu.tsx'
 import { Tag } from './ui/tag.tsx'
 import { WritingAids } from './writing/writing-aids.tsx'
+
+const SendOptions = lazy(async () => ({ default: (await import('./alarms/send-options.tsx')).SendOptions }))
+
+const defaultAck: AckRequest = { withinMs: 600_000, from: 'all' }
 
 export type ComposerMode =
   | { kind: 'new' }
@@ -37,7 +44,7 @@ interface ComposerProps {
   /** The buttons beside the field, given a function that inserts text at the caret. */
   tools: (insert: (text: string) => void) => ReactNode
   onText: (text: string) => void
-  onSend: (text: string, priority: Priority) => void
+  onSend: (text: string, priority: Priority, ack: AckRequest | undefined) => void
   onCancelMode: () => void
   onEditLast: () => void
   onTyping: () => void
@@ -113,7 +120,9 @@ function Context({ mode, onCancel }: { mode: ComposerMode; onCancel: () => void 
 /** Where a message is written. Enter sends, Shift+Enter begins a line, Escape leaves a reply or an edit. */
 export function Composer(props: ComposerProps) {
   const { text, mode, inputRef } = props
-  const [priority, setPriority] = useState<Priority>('normal')
+  const [chosenPriority, setPriority] = useState<Priority>()
+  const [ack, setAck] = useState<AckRequest>()
+  const priority = chosenPriority ?? (ack ? 'urgent' : 'normal')
   const lastTyping = useRef(0)
   const bytes = bytesOf(text)
   const excessBytes = bytes - limits.bodyBytes
@@ -127,8 +136,9 @@ export function Composer(props: ComposerProps) {
 
   const send = () => {
     if (!maySend) return
-    props.onSend(text, priority)
-    setPriority('normal')
+    props.onSend(text, priority, ack)
+    setPriority(undefined)
+    setAck(undefined)
     inputRef.current?.focus()
   }
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
@@ -184,6 +194,15 @@ export function Composer(props: ComposerProps) {
         <div className={css.composerBar}>
           {mode.kind !== 'edit' && props.tools(insert)}
           {mode.kind !== 'edit' && <PrioritySelect priority={priority} onSelect={setPriority} />}
+          {mode.kind !== 'edit' && (
+            <IconButton
+              className={css.ack}
+              label={t`Ask for acknowledgement`}
+              icon={<CheckDoubleIcon />}
+              aria-pressed={ack !== undefined}
+              onClick={() => setAck(ack ? undefined : defaultAck)}
+            />
+          )}
           <IconButton
             className={css.send}
             label={mode.kind === 'edit' ? t`Save` : t`Send`}
@@ -194,6 +213,11 @@ export function Composer(props: ComposerProps) {
             onClick={send}
           />
         </div>
+        {mode.kind !== 'edit' && (ack || priority === 'urgent') && (
+          <OnDemand>
+            <SendOptions channel={props.channel} ack={ack} onAck={setAck} />
+          </OnDemand>
+        )}
         {isTooLong && (
           <p className={css.tooLong} role="alert">
             {plural(excessBytes, {

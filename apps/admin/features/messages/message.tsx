@@ -7,6 +7,7 @@ import { Trans } from '@lingui/react/macro'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { memo, useContext, useState } from 'react'
 import { MessageFiles } from '../files/message-files.tsx'
+import { MessageAlarm } from './alarms/message-alarm.tsx'
 import type { Author } from './author.tsx'
 import { MessageBody } from './message-body.tsx'
 import css from './messages.module.css'
@@ -88,6 +89,7 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
+      <MessageAlarm entry={entry} tabIndex={active ? 0 : -1} />
       <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />
     </>
   )

@@ -2,7 +2,8 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useMutation } from '@tanstack/react-query'
-import { useCallback, useContext, useEffect, useRef, useState } from 'react'
+import { lazy, useCallback, useContext, useEffect, useRef, useState } from 'react'
+import { OnDemand } from '../../components/on-demand.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
@@ -22,6 +23,8 @@ import { SetAsideBanner } from './set-aside.tsx'
 import { DialogHost } from './ui/dialogs.tsx'
 import { showMessage } from './ui/panel-address.ts'
 import { MessagingContext, useLive } from './use-messaging.tsx'
+
+const AlarmsPage = lazy(async () => ({ default: (await import('./alarms/alarms-page.tsx')).AlarmsPage }))
 
 /** At this width and below, either the sidebar or the conversation is shown. The same width is in the style sheets. */
 const phoneQuery = '(max-width: 48rem)'
@@ -48,6 +51,7 @@ function useAddress() {
   const seq = Number(query.get('seq') ?? Number.NaN)
   return {
     id: query.get('id'),
+    isAlarms: query.get('view') === 'alarms',
     panel: query.get('panel'),
     person: query.get('person'),
     seq: Number.isSafeInteger(seq) && seq > 0 ? seq : null,
@@ -86,7 +90,7 @@ const open = (channel: string) => changeQuery(paths.messages(channel))
 const showList = () => changeQuery(paths.messages())
 
 function Chat() {
-  const { id, panel, person, seq } = useAddress()
+  const { id, isAlarms, panel, person, seq } = useAddress()
   const channel = useLive((state) => (id === null ? undefined : state.channels.get(id)))
   /** Opened by the keyboard, which then writes there. */
   const [entered, setEntered] = useState<string | null>(null)
@@ -110,7 +114,7 @@ function Chat() {
   return (
     <>
       <SetAsideBanner />
-      <div className={css.layout} data-open={id !== null} data-panel={isPanel(panel)}>
+      <div className={css.layout} data-open={id !== null || isAlarms} data-panel={isPanel(panel)}>
         <h1 className="pf-v6-screen-reader">
           <Trans>Messages</Trans>
         </h1>
@@ -118,7 +122,7 @@ function Chat() {
         <section
           ref={conversation}
           className={css.conversation}
-          aria-label={channel ? channelTitle(channel) : t`Conversation`}
+          aria-label={channel ? channelTitle(channel) : isAlarms ? t`Alarms` : t`Conversation`}
         >
           {channel !== undefined ? (
             <ConversationView
@@ -129,6 +133,10 @@ function Chat() {
               onJump={onJump}
               onBack={showList}
             />
+          ) : isAlarms ? (
+            <OnDemand onFailure={showList}>
+              <AlarmsPage onBack={showList} />
+            </OnDemand>
           ) : (
             <>
               <ConnectionBanner />

@@ -10,6 +10,8 @@ import { removeFile, sendFile } from '../files/send-file.ts'
 import { UploadShelf } from '../files/upload-shelf.ts'
 import { Uploads } from '../files/uploads.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
+import { AlarmStore } from './alarms/alarm-store.ts'
+import { AlarmsContext } from './alarms/use-alarms.ts'
 import type { LiveState } from './live-state.ts'
 import { Messaging } from './messaging.ts'
 import { releaseEvicted } from './offline/retention.ts'
@@ -31,6 +33,7 @@ const backoffMaxMs = 5_000
 interface Stores {
   messaging: Messaging
   urgent: UrgentInbox
+  alarms: AlarmStore
 }
 
 /** One connection for messages under all pages, so that each can say that there is news. */
@@ -42,7 +45,9 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
   return (
     <MessagingContext value={stores?.messaging ?? null}>
       {may('frame.sync') && !isRefused && <Connection onChange={setStores} />}
-      <UrgentContext value={stores?.urgent ?? null}>{children}</UrgentContext>
+      <UrgentContext value={stores?.urgent ?? null}>
+        <AlarmsContext value={stores?.alarms ?? null}>{children}</AlarmsContext>
+      </UrgentContext>
       <SignOutQuestion />
     </MessagingContext>
   )
@@ -77,6 +82,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const made = new Messaging(client, { unsent: new Unsent(personId, sessionStorage, outbox), uploads })
     releaseEvicted()
     const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
+    const alarms = new AlarmStore({ client, list: (query) => api.alarms.list.query(query) })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
     const onLinkUp = () => {
@@ -88,6 +94,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
     const endings = [
       () => window.removeEventListener('storage', onStorage),
       urgent.start(),
+      alarms.start(),
       followProfiles(client),
       connectStore({ person: personId, client, messaging: made, outbox }),
       // A lost connection means a cut line or an ended session; asking who is signed in tells which.
@@ -111,7 +118,7 @@ function Connection({ onChange }: { onChange: (stores: Stores | null) => void })
       onRecovery(() => made.retryNow()),
     ]
     made.start()
-    onChange({ messaging: made, urgent })
+    onChange({ messaging: made, urgent, alarms })
     return () => {
       for (const end of endings) end()
       made.stop()

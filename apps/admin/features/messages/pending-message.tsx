@@ -5,6 +5,7 @@ import { Trans } from '@lingui/react/macro'
 import { Button, Spinner } from '@patternfly/react-core'
 import { MessageFiles } from '../files/message-files.tsx'
 import { UploadList, useUploads } from '../files/upload-list.tsx'
+import { AckRequested, MessageAlarm } from './alarms/message-alarm.tsx'
 import { type Author, AuthorDisc } from './author.tsx'
 import type { WaitingMessage as Waiting } from './live-state.ts'
 import { PriorityLabel } from './message.tsx'
@@ -56,6 +57,7 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
           {send.body !== fileNames(files) && (
             <MessageBody text={send.body} data={send.format && { format: send.format }} />
           )}
+          {send.ack && <AckRequested />}
         </div>
         <UploadList uploads={uploads} place={send.id} isDraft={false} />
         {isFailed ? (
@@ -130,6 +132,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             {files.length > 0 && (
               <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />
             )}
+            <MessageAlarm entry={entry} tabIndex={0} />
           </>
         )}
         {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}

@@ -1,6 +1,7 @@
 'use client'
 import type { ComponentType } from 'react'
 import { RaiseAlarmButton } from './alarm-policy/entry-points.tsx'
+import { AlarmsLink } from './alarms/alarms-link.tsx'
 import { SavedLink } from './preferences/saved-link.tsx'
 import { MentionsLink } from './writing/mention-counts.tsx'
 
@@ -8,6 +9,7 @@ import { MentionsLink } from './writing/mention-counts.tsx'
 const links: Record<string, ComponentType> = {
   // name: Component,
   raiseAlarm: RaiseAlarmButton,
+  alarms: AlarmsLink,
   mentions: MentionsLink,
   saved: SavedLink,
 }

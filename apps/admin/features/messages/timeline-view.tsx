@@ -16,6 +16,7 @@ import {
   useState,
 } from 'react'
 import { nodeNow } from '../../lib/clock.ts'
+import { useAlarms } from './alarms/use-alarms.ts'
 import { type Conversation, hasOlder, reachesHead } from './conversation.ts'
 import { unreadText, type WaitingMessage as Waiting } from './live-state.ts'
 import { Message } from './message.tsx'
@@ -80,7 +81,9 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   )
   const queued = waiting.filter(({ kind }) => kind === 'text')
   const unqueued = sends.filter(({ id }) => !queued.some((entry) => entry.id === id && entry.from === me))
-  const content = useMemo(() => [items, sends, waiting], [items, sends, waiting])
+  // An alarm's state arrives after its message, and changes the message's height.
+  const alarms = useAlarms(({ all }) => all)
+  const content = useMemo(() => [items, sends, waiting, alarms], [items, sends, waiting, alarms])
   const { scroller, onScroll, toEnd, toElement } = useAnchoredScroll({
     content,
     isAtHead,

@@ -1,6 +1,7 @@
 'use client'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
 import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/queued'
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
@@ -113,14 +114,14 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     }
   }
   const reply = mode.kind === 'reply' ? mode.message : (thread?.root ?? null)
-  const send = (text: string, priority: Priority) => {
+  const send = (text: string, priority: Priority, ack: AckRequest | undefined) => {
     setMode({ kind: 'new' })
     if (mode.kind === 'edit') {
       void change(mode, text)
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
-    messaging.send(id, { body, priority, reply, place })
+    messaging.send(id, { body, priority, ack, reply, place })
     onDraft('')
     onSent?.()
   }

@@ -62,3 +62,9 @@ export async function announceUrgent(notification: SystemNotification): Promise<
   if (await claim(`notification ${notification.tag}`, claimMs))
     await showNotification({ ...notification, isUrgent: true }, false)
 }
+
+/** Removes the service worker's notifications with this tag. One that the page has shown stays until the user closes it. */
+export async function closeNotifications(tag: string): Promise<void> {
+  const registration = await navigator.serviceWorker?.getRegistration().catch(() => undefined)
+  for (const shown of (await registration?.getNotifications?.({ tag })) ?? []) shown.close()
+}

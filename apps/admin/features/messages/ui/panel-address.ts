@@ -1,4 +1,4 @@
-/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id` and `seq` are the panel's. */
+/** The side panel is part of the address: `?panel=NAME`, and any parameters other than `id`, `seq` and `view` are the panel's. */
 import { changeQuery } from '../../../lib/page-query.ts'
 
 /** At this width and below, a panel covers the conversation. The same width is in `messages.module.css`. */
@@ -12,7 +12,7 @@ function go(query: URLSearchParams): void {
 }
 
 const withoutPanel = () =>
-  new URLSearchParams([...current()].filter(([name]) => name === 'id' || name === 'seq'))
+  new URLSearchParams([...current()].filter(([name]) => ['id', 'seq', 'view'].includes(name)))
 
 /** Opens a panel of `panels.tsx`, which reads its parameters with `usePageQuery`. */
 export function openPanel(name: string, parameters: Record<string, string> = {}): void {
@@ -26,6 +26,7 @@ export const closePanel = (): void => go(withoutPanel())
 /** Shows a message in its channel, or the channel's end. The panel stays open unless it covers the conversation. */
 export function showMessage(channel: string, seq: number | null): void {
   const query = matchMedia(coversQuery).matches ? withoutPanel() : current()
+  query.delete('view')
   query.set('id', channel)
   if (seq === null) query.delete('seq')
   else query.set('seq', String(seq))

@@ -3,7 +3,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { useRouter } from 'next/navigation'
-import { useContext, useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react'
+import { type ReactNode, useContext, useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react'
 import { closeOverlays } from '../../../components/overlays.ts'
 import { confirmLeave } from '../../../components/unsaved-changes.ts'
 import { useNow } from '../../../components/use-now.ts'
@@ -12,6 +12,8 @@ import { queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../people/use-directory.ts'
+import { AlarmBanner, useAlarmRings } from '../alarms/alarm-banner.tsx'
+import { useAlarms } from '../alarms/use-alarms.ts'
 import { channelTitle } from '../channel-looks.tsx'
 import { unreadText } from '../live-state.ts'
 import { announceUrgent } from '../notifications/system-notifications.ts'
@@ -20,7 +22,7 @@ import { usePlainText } from '../writing/use-tree.ts'
 import css from './urgent.module.css'
 import type { UrgentMessage } from './urgent-inbox.ts'
 import { useAlarm } from './use-alarm.ts'
-import { UrgentContext, useUrgent, useUrgentCount } from './use-urgent.ts'
+import { UrgentContext, useUrgent } from './use-urgent.ts'
 
 /** The banner shows and reads out this much; the conversation has the whole text. */
 const shownCharacters = 300
@@ -29,26 +31,23 @@ const settleMs = 1_000
 /** An older message is shown with its date. */
 const recentMs = 12 * 3600_000
 
-/** The banner, sound and desktop notification for urgent messages, on every page. */
+/** The banners, sound and desktop notifications for alarms and urgent messages, on every page. */
 export function UrgentAlert() {
   const newest = useUrgent(({ messages }) => messages.at(-1))
   const isSoundBlocked = useAlarm(useUrgent(({ sounding }) => sounding))
-  return newest === undefined ? null : <UrgentBanner message={newest} isSoundBlocked={isSoundBlocked} />
+  const alarm = useAlarms(({ waiting }) => waiting[0])
+  const isRingBlocked = useAlarmRings()
+  if (newest === undefined && alarm === undefined) return null
+  return (
+    <Banners>
+      {alarm && <AlarmBanner alarm={alarm} isSoundBlocked={isRingBlocked} />}
+      {newest && <UrgentBanner message={newest} isSoundBlocked={isSoundBlocked} />}
+    </Banners>
+  )
 }
 
-function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isSoundBlocked: boolean }) {
-  const router = useRouter()
-  const inbox = useContext(UrgentContext)
-  const count = useUrgentCount()
-  const isSounding = useUrgent(({ sounding }) => sounding !== null)
-  const channel = useLiveOr(undefined, (state) => state.channels.get(message.channel))
-  const sender = useSenderName(message.from)
-  const now = useNow()
+function Banners({ children }: { children: ReactNode }) {
   const banner = useOnTop()
-  const openButton = useRef<HTMLButtonElement>(null)
-  const title = channel === undefined ? '' : channelTitle(channel)
-  const isDirect = channel?.kind === 'direct'
-
   // The page, dialogs and toasts move down by the banner's height, so that it covers nothing.
   useLayoutEffect(() => {
     const element = banner.current
@@ -63,6 +62,25 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
       style.removeProperty('--hf-urgent-height')
     }
   }, [banner])
+
+  return (
+    <div ref={banner} className={css.banners}>
+      {children}
+    </div>
+  )
+}
+
+function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isSoundBlocked: boolean }) {
+  const router = useRouter()
+  const inbox = useContext(UrgentContext)
+  const count = useUrgent(({ messages }) => messages.length)
+  const isSounding = useUrgent(({ sounding }) => sounding !== null)
+  const channel = useLiveOr(undefined, (state) => state.channels.get(message.channel))
+  const sender = useSenderName(message.from)
+  const now = useNow()
+  const openButton = useRef<HTMLButtonElement>(null)
+  const title = channel === undefined ? '' : channelTitle(channel)
+  const isDirect = channel?.kind === 'direct'
 
   const url =
     message.seq === null ? paths.messages(message.channel) : paths.message(message.channel, message.seq)
@@ -92,7 +110,7 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
   const body = usePlainText(message)
   const isCut = body.length > shownCharacters
   return (
-    <div ref={banner} role="alert" className={css.banner}>
+    <div role="alert" className={css.banner}>
       <ExclamationTriangleIcon className={css.icon} />
       <div className={css.text}>
         <p className={css.heading}>
@@ -105,7 +123,7 @@ function UrgentBanner({ message, isSoundBlocked }: { message: UrgentMessage; isS
         </p>
         <p className={css.body}>{isCut ? `${body.slice(0, shownCharacters).toWellFormed()}…` : body}</p>
         {isSoundBlocked && (
-          <p className={css.blocked}>
+          <p className={css.detail}>
             <Trans>The browser is blocking sound. Click or tap the page to allow it.</Trans>
           </p>
         )}

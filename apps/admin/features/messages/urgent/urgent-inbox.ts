@@ -1,5 +1,6 @@
 /**
- * The urgent messages of other people that the user has neither read nor opened.
+ * The urgent messages of other people that the user has neither read nor opened. Alarms are left to
+ * `AlarmStore`, because reading does not end them.
  *
  * 1. After connecting, each channel with unread entries is asked for its unread urgent messages.
  * 2. Live entries add, edit and delete messages. Messages queued at an edge node count too.
@@ -150,6 +151,7 @@ export class UrgentInbox {
   #add(entry: Entry | WaitingMessage, seq: number | null): boolean {
     const { channel, from, at, body, data } = entry
     if (entry.kind !== 'text' || entry.priority !== 'urgent' || from === this.#o.personId) return false
+    if (data?.ack) return false
     const key = messageKey(entry)
     const known = this.#known.get(channel) ?? new Map<string, UrgentMessage>()
     this.#known.set(channel, known)

@@ -1,0 +1,134 @@
+import { readFile } from 'node:fs/promises'
+import type { Page } from '@playwright/test'
+import { addPerson, mutate } from './calls.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
+import { addChannel, addTalker, message, openChannel } from './talk.ts'
+
+const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
+const acknowledge = { name: 'Acknowledge', exact: true }
+
+/** In the page. */
+declare const sound: { tones: number }
+
+function countTones() {
+  const counts = { tones: 0 }
+  Object.assign(window, { sound: counts })
+  OscillatorNode.prototype.start = new Proxy(OscillatorNode.prototype.start, {
+    apply: (start, tone, when) => {
+      counts.tones += 1
+      Reflect.apply(start, tone, when)
+    },
+  })
+}
+
+async function expectAccessibleAtBothWidths(page: Page) {
+  for (const size of [
+    { width: 390, height: 844 },
+    { width: 1280, height: 720 },
+  ]) {
+    await page.setViewportSize(size)
+    await expectAccessible(page)
+  }
+}
+
+test('a roll call rings until it is acknowledged, and its sender follows the answers', async ({
+  browser,
+  node,
+}) => {
+  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const absent = await addPerson(node, { displayName: '=Maximiliane Konstantinopoulou-Featherstonehaugh' })
+  const channel = await addChannel(node, { members: [sigrid.id, ingrid.id, absent.id] })
+  const { page } = ingrid
+  await page.addInitScript(countTones)
+  await openChannel(page, node, channel)
+  await page.getByRole('button', { name: 'Alarms' }).click()
+  await expect(page.getByRole('heading', { name: 'No alarms' })).toBeVisible()
+
+  await openChannel(sigrid.page, node, channel)
+  const field = sigrid.page.getByRole('textbox', { name: `Message ${channel.name}` })
+  await field.fill('Evacuate berth 4')
+  await sigrid.page.getByRole('button', { name: 'Ask for acknowledgement' }).press('Enter')
+  await expect(sigrid.page.getByRole('button', { name: 'Priority: Urgent' })).toBeVisible()
+  await sigrid.page.getByRole('combobox', { name: 'Deadline' }).selectOption('1 h')
+  await expect(sigrid.page.getByText(/Cannot be rung now \(2 of 3\).*Maximiliane/)).toBeVisible()
+  await expectAccessibleAtBothWidths(sigrid.page)
+  await field.press('Enter')
+
+  // Reading is not acknowledging, and the banner is on every page.
+  await expect(banner(page)).toContainText(`1 alarm to acknowledge · From Sigrid Berg in ${channel.name}`)
+  await expect(page).toHaveTitle(/^\(Urgent\)/)
+  await expect.poll(() => page.evaluate(() => sound.tones)).toBeGreaterThan(0)
+  await banner(page).getByRole('button', { name: 'Open message' }).click()
+  await expect(message(page, 'Evacuate').getByRole('timer')).toContainText('Due in')
+  await expectAccessibleAtBothWidths(page)
+
+  await message(sigrid.page, 'Evacuate').getByRole('button', { name: 'Recipients' }).click()
+  const panel = sigrid.page.getByRole('region', { name: 'Recipients' })
+  const row = (name: string) => panel.getByRole('listitem').filter({ hasText: name })
+  await expect(row('Ingrid')).toContainText(/Read.*Chat open/)
+  await expect(row('Maximiliane')).toContainText(/Not received.*Cannot be rung/)
+  const tones = await page.evaluate(() => sound.tones)
+  // A ring within 3 s of the previous one is silent.
+  await expect(async () => {
+    await panel.getByRole('button', { name: 'Remind' }).click()
+    await expect.poll(() => page.evaluate(() => sound.tones), { timeout: 3_000 }).toBeGreaterThan(tones)
+  }).toPass()
+
+  await page.goto(`${node.url}/account`)
+  await expect(banner(page)).toContainText('Evacuate berth 4')
+  await banner(page).getByRole('button', acknowledge).press('Enter')
+  await expect(banner(page)).toHaveCount(0)
+  await expect(row('Ingrid')).toContainText('Acknowledged at')
+  await expect(message(sigrid.page, 'Evacuate')).toContainText('1 of 3 acknowledged')
+  await expectAccessibleAtBothWidths(sigrid.page)
+
+  const download = sigrid.page.waitForEvent('download')
+  await panel.getByRole('button', { name: 'Export CSV' }).click()
+  const csv = await readFile(await (await download).path(), 'utf8')
+  expect(csv).toContain("'=Maximiliane")
+  expect(csv).toMatch(/Ingrid Holm.*true.*true.*true/)
+
+  await panel.getByRole('button', { name: 'Cancel alarm' }).click()
+  await sigrid.page.getByRole('dialog').getByRole('button', { name: 'Cancel alarm' }).click()
+  await openChannel(page, node, channel)
+  await expect(message(page, 'Evacuate')).toContainText(/Cancelled by .Sigrid Berg. at/)
+  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
+})
+
+test('several alarms share one banner, and each is taken or cleared', async ({ browser, node }) => {
+  const sigrid = await addTalker(browser, node, 'Sigrid Berg')
+  const ingrid = await addTalker(browser, node, 'Ingrid Holm')
+  const channel = await addChannel(node, { members: [sigrid.id, ingrid.id] })
+  const { page } = ingrid
+  const ack = { withinMs: 600_000, from: 'any' }
+  const post = (text: string, fields: object) =>
+    mutate(sigrid.page.context().request, node, 'messages.post', { channel: channel.id, text, ...fields })
+  await openChannel(page, node, channel)
+  await openChannel(sigrid.page, node, channel)
+  await post('Door open', { ack, priority: 'normal' })
+  await post('Smoke in the store', { ack: { ...ack, withinMs: 1_000 } })
+  await post('Tank level high', { ack, alarmKey: 'tank' })
+  await post('Pump failed', { ack, alarmKey: 'pump' })
+  await post('Pump still failed', { ack, alarmKey: 'pump' })
+  await expect(banner(page)).toContainText(/4 alarms to acknowledge.*Pump failed.*1 more message grouped/)
+  await expect(page.getByRole('alert').filter({ hasText: /urgent message/i })).toHaveCount(0)
+  await expect(message(page, 'Smoke')).toContainText('Overdue')
+  await expect(message(page, 'Pump still').getByRole('button', acknowledge)).toBeInViewport()
+
+  await message(page, 'Pump still').getByRole('button', acknowledge).press('Enter')
+  await expect(message(sigrid.page, 'Pump failed')).toContainText(/Taken by .Ingrid Holm. at/)
+  await post('Tank level normal', { alarmKey: 'tank', allClear: true })
+  await expect(message(page, 'Tank level high')).toContainText('All-clear at')
+
+  await banner(page).getByRole('button', { name: 'View all' }).click()
+  await expect(page.getByRole('button', { name: 'Alarms 2' })).toBeVisible()
+  const closed = page.getByRole('region', { name: 'Recently closed' }).getByRole('listitem')
+  await expect(closed).toHaveCount(2)
+  await expectAccessibleAtBothWidths(page)
+  await page.getByRole('button', { name: 'Acknowledge all' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Acknowledge all' }).click()
+  await expect(closed).toHaveCount(4)
+  await expect(banner(page)).toHaveCount(0)
+  expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
+})

@@ -1,0 +1,21 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
+import { changeQuery, usePageQuery } from '../../../lib/page-query.ts'
+import { paths } from '../../../lib/paths.ts'
+import { SidebarLink } from '../ui/sidebar-link.tsx'
+import { useAlarms } from './use-alarms.ts'
+
+export function AlarmsLink() {
+  const count = useAlarms(({ all }) => all.filter(({ closed }) => closed === null).length)
+  return (
+    <SidebarLink
+      icon={<BellIcon />}
+      count={count}
+      isCurrent={usePageQuery().get('view') === 'alarms'}
+      onClick={() => changeQuery(paths.alarms())}
+    >
+      {t`Alarms`}
+    </SidebarLink>
+  )
+}

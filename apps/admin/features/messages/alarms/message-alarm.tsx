@@ -1,0 +1,76 @@
+'use client'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { t } from '@lingui/core/macro'
+import { useContext, useEffect } from 'react'
+import { Tag } from '../ui/tag.tsx'
+import { useMessaging } from '../use-messaging.tsx'
+import { AlarmCard } from './alarm-card.tsx'
+import type { AlarmMessage } from './alarm-store.ts'
+import css from './alarms.module.css'
+import { showRecipients } from './use-alarm-actions.ts'
+import { AlarmsContext, useAlarms } from './use-alarms.ts'
+
+interface MessageAlarmProps {
+  entry: AlarmMessage & Pick<Entry, 'data'>
+  tabIndex: number
+}
+
+/** Below a stored or queued message: the alarm that it opened or joined, or its all-clear label. */
+export function MessageAlarm(props: MessageAlarmProps) {
+  const { data } = props.entry
+  if (data?.allClear) return <Note>{t`All-clear`}</Note>
+  return data?.ack ? <LiveAlarm {...props} /> : null
+}
+
+export const AckRequested = () => <Note>{t`Acknowledgement requested`}</Note>
+
+const Note = ({ children }: { children: string }) => (
+  <p className={css.note}>
+    <Tag>{children}</Tag>
+  </p>
+)
+
+function LiveAlarm({ entry, tabIndex }: MessageAlarmProps) {
+  const store = useContext(AlarmsContext)
+  const messaging = useMessaging()
+  const connects = useAlarms((state) => state.connects)
+  const alarm = useAlarms(({ all }) => {
+    const own = store?.of(entry)
+    if (own !== undefined || entry.seq !== undefined) return own
+    // A queued message cannot be looked up. It has joined the sender's alarm with the same key, or else the newest.
+    const { conversations, waiting } = messaging.state
+    const messages = [
+      ...(conversations.get(entry.channel)?.entries ?? []),
+      ...(waiting.get(entry.channel) ?? []),
+    ]
+    const earlier = messages.slice(
+      0,
+      Math.max(
+        0,
+        messages.findLastIndex(({ id }) => id === entry.id),
+      ),
+    )
+    const key = entry.data?.alarmKey
+    const groups = all.filter(({ channel, from }) => channel === entry.channel && from === entry.from)
+    const hasKey = ({ id }: AlarmMessage) =>
+      earlier.some((each) => each.id === id && each.data?.alarmKey === key)
+    return (key === undefined ? undefined : groups.find(hasKey)) ?? groups.find(({ grouped }) => grouped > 0)
+  })
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect
+  useEffect(() => store?.lookUp(entry), [store, entry, connects])
+  if (alarm === undefined) return <AckRequested />
+  const step = entry.data?.escalates?.step
+  return (
+    <>
+      {step !== undefined && <Note>{t`Escalation step ${step}`}</Note>}
+      {alarm.id !== entry.id && <Note>{t`Grouped with an earlier alarm`}</Note>}
+      <AlarmCard alarm={alarm} tabIndex={tabIndex}>
+        {alarm.canManage && (
+          <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
+            {t`Recipients`}
+          </button>
+        )}
+      </AlarmCard>
+    </>
+  )
+}
