@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import type { Page } from '@playwright/test'
-import { addPerson, mutate } from './calls.ts'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { runHoldfast, startNode } from './node.ts'
 import { addChannel, addTalker, message, openChannel } from './talk.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
@@ -131,4 +132,45 @@ test('several alarms share one banner, and each is taken or cleared', async ({ b
   await expect(closed).toHaveCount(4)
   await expect(banner(page)).toHaveCount(0)
   expect([...sigrid.faults, ...ingrid.faults]).toEqual([])
+})
+
+test('an alarm that is queued at a site rings and is taken there', async ({
+  page: ana,
+  context,
+  browser,
+}) => {
+  await using core = await startNode()
+  const people = [
+    await addPerson(core, { displayName: 'Ana Keller' }),
+    await addPerson(core, { displayName: 'Ben Dahl' }),
+  ] as const
+  const quay = await addChannel(core, { members: people.map(({ id }) => id) })
+  const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', { name: 'pier' }))
+  const dataDir = test.info().outputPath('pier')
+  await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'pier'])
+  await using pier = await startNode({ dataDir, isSetUp: false })
+  const ben = await (await browser.newContext({ ignoreHTTPSErrors: true })).newPage()
+  await signIn(context, pier, people[0])
+  await signIn(ben.context(), pier, people[1])
+  for (const page of [ana, ben]) await openChannel(page, pier, quay)
+  await core.stop()
+  await expect(ana.getByText('Link to the core is down').first()).toBeVisible()
+
+  await ana.locator('textarea').fill('Close valve 3')
+  await ana.getByRole('button', { name: 'Ask for acknowledgement' }).click()
+  await ana.getByRole('combobox', { name: 'Acknowledgement from' }).selectOption('Anyone')
+  await ana.locator('textarea').press('Enter')
+  await expect(banner(ben)).toContainText('Close valve 3')
+  await ben.reload()
+  await expect(banner(ben)).toContainText('Close valve 3')
+  await ana.locator('[data-queued]').getByRole('button', { name: 'Recipients' }).click()
+  await ben.locator('[data-queued]').getByRole('button', acknowledge).click()
+  await expect(banner(ben)).toHaveCount(0)
+  await expect(ana.locator('[data-queued]')).toContainText(/Taken by .Ben Dahl. at/)
+  await expect(ana.getByRole('region', { name: 'Recipients' })).toContainText(/Ben Dahl.*Acknowledged at/)
+
+  await core.start()
+  for (const page of [ana, ben])
+    await expect(message(page, 'valve 3')).toContainText(/Taken by .Ben Dahl. at/)
+  await expect(banner(ben)).toHaveCount(0)
 })

@@ -17,7 +17,7 @@ export interface SiteRecipients {
   shown: AlarmRecipient[]
 }
 
-const { compare } = new Intl.Collator()
+const { compare } = new Intl.Collator(undefined, { numeric: true })
 
 /** Sites by name, the unknown site last. Within a site, recipients who have not acknowledged come first. */
 export function bySite(
