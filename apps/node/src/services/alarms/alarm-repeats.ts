@@ -4,6 +4,7 @@ import { notifies } from '@holdfast/api/contract/notifications'
 import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
 import type Database from 'better-sqlite3'
 import type { Clock } from '../../platform/clock.ts'
+import { isDirectGroup } from '../../state/direct-pairs.ts'
 import type { Directory } from '../../state/directory.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from './alarm-board.ts'
@@ -58,7 +59,7 @@ export class AlarmRepeats implements BoardListener {
       personId,
       level: read(ref.channel).notify,
       quietHours: read(accountScope).quietHours,
-      isDirect: channel?.kind === 'direct' && channel.members.size <= 2,
+      isDirect: channel?.kind === 'direct' && !isDirectGroup(channel),
       isMentioned: mentionsUser(entry, { id: personId, groups: directory.groupIdsOf(personId) }),
     }
     return notifies(entry, recipient, clock.now())
