@@ -5,6 +5,7 @@ import { Ellipsis } from '../../components/ellipsis.tsx'
 import { type CsvColumns, csvTime } from '../../components/export-button.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { StatusLabel } from '../../components/status-label.tsx'
+import { platformOf } from './platform-of.ts'
 
 const text = (
   key: string,
@@ -47,7 +48,7 @@ export const deviceColumns: Column<DeviceView>[] = [
   },
   text('site', t`Site`, 15, deviceSite),
   text('address', t`Address`, 15, (row) => row.lastConnection?.address ?? ''),
-  text('platform', t`Platform`, 10, (row) => row.platform),
+  text('platform', t`Platform`, 10, platformOf),
 ]
 
 export const deviceCsv: CsvColumns<DeviceView> = {

@@ -19,6 +19,7 @@ import { formatDateTime } from '../../lib/format.ts'
 import { paths } from '../../lib/paths.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { holderOf } from './device-dialogs.tsx'
+import { platformOf } from './platform-of.ts'
 
 /** A certificate that ends within this is pointed out. */
 const expiresSoonMs = 30 * 24 * 3600_000
@@ -78,7 +79,7 @@ export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number
         label={t`Device`}
         facts={[
           { term: t`Person`, value: <Link href={paths.people(device.personId)}>{holderOf(device)}</Link> },
-          { term: t`Platform`, value: device.platform },
+          { term: t`Platform`, value: platformOf(device) },
           { term: t`Site`, value: deviceSite(device) },
           { term: t`Last address`, value: lastConnection?.address },
           { term: t`Node`, value: lastConnection?.node },

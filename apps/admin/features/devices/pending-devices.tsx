@@ -9,6 +9,7 @@ import { RelativeTime } from '../../components/relative-time.tsx'
 import { ApprovalCode } from './approval-code.tsx'
 import { holderOf } from './device-dialogs.tsx'
 import css from './devices.module.css'
+import { platformOf } from './platform-of.ts'
 
 interface PendingDevicesProps {
   devices: DeviceView[]
@@ -40,7 +41,7 @@ export function PendingDevices(props: PendingDevicesProps) {
                 <Ellipsis text={device.name} />
               </Button>
               <div className="hf-subtle" dir="auto">
-                {[holderOf(device), device.platform].filter((part) => part !== '').join(' · ')}
+                {[holderOf(device), platformOf(device)].filter((part) => part !== '').join(' · ')}
               </div>
             </div>
             <ApprovalCode thumbprint={device.thumbprint} />

@@ -14,6 +14,7 @@ import { paths } from '../../lib/paths.ts'
 import { roleTitles } from '../../lib/role-titles.ts'
 import { describeUserAgent } from '../../lib/user-agent.ts'
 import { TargetHistory } from '../audit/target-history.tsx'
+import { platformOf } from '../devices/platform-of.ts'
 import { factorTitles } from '../factors/factor-titles.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { ClosedPast } from './closed-past.tsx'
@@ -105,7 +106,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
               <Link href={paths.devices(device.id)}>{device.name}</Link>{' '}
               <StatusLabel status={device.status} />
               <div className="hf-subtle">
-                {device.platform !== '' && `${device.platform} · `}
+                {device.platform !== '' && `${platformOf(device)} · `}
                 <Trans>
                   Last seen <RelativeTime at={device.lastSeenAt} />
                 </Trans>

@@ -1,5 +1,6 @@
 'use client'
 
+import { isPager } from '@holdfast/api/contract/pager-link'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Label, LabelGroup, Tooltip } from '@patternfly/react-core'
@@ -8,8 +9,9 @@ import type { PresentPerson } from './summary.ts'
 
 const shown = 3
 
-/** What a connection is called that is no enrolled device: by its program, as far as people know it. */
-function nameOf({ id, name }: PresentPerson['devices'][number]): string {
+/** A connection without an enrolled device is named after its client program. */
+function nameOf({ id, name, platform }: PresentPerson['devices'][number]): string {
+  if (isPager({ platform })) return t`${name} (pager)`
   if (id === null && name.startsWith('holdfast-browser')) return t`Browser`
   return name || t`Browser or terminal`
 }

@@ -6,12 +6,13 @@ import { Card, CardBody, CardTitle, Stack, StackItem } from '@patternfly/react-c
 import { Facts } from '../../components/facts.tsx'
 import { roleTitles } from '../../lib/role-titles.ts'
 import { FactorsCard } from '../factors/factors-card.tsx'
+import { PagersCard } from '../pagers/pagers-card.tsx'
 import { RenewCodes } from '../recovery/renew-codes.tsx'
 import { useSession } from '../session/use-session.ts'
 import { ChangePasswordForm } from './change-password-form.tsx'
 import { SessionsTable } from './sessions-table.tsx'
 
-/** One's own account: name and role, password, and sessions. */
+/** The user's own account: profile, password, second factors, pagers, sessions and recovery codes. */
 export function AccountTab() {
   const session = useSession()
   return (
@@ -45,6 +46,9 @@ export function AccountTab() {
       </StackItem>
       <StackItem>
         <FactorsCard />
+      </StackItem>
+      <StackItem>
+        <PagersCard />
       </StackItem>
       <StackItem>
         <Card>
