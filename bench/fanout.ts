@@ -9,7 +9,7 @@ import { freePort } from '../apps/node/test/free-ports.ts'
 import { connectors } from './driver/connectors.ts'
 import { percentile } from './driver/meter.ts'
 import type { Endpoint, Member } from './driver/plan.ts'
-import { Crowd } from './fanout/crowd-driver.ts'
+import { Crowd, everybodyHeard } from './fanout/crowd-driver.ts'
 import { fillChannel } from './fanout/fill-channel.ts'
 import { micros, numbered } from './fanout/numbered.ts'
 import { BenchError } from './lib/bench-error.ts'
@@ -31,7 +31,6 @@ const drivers = 2
 const calm = { perSecond: 1, seconds: 20 }
 const busy = { perSecond: 20, seconds: 15 }
 const settleMs = 3_000
-const patienceMs = 60_000
 
 const options = parseArgs({
   options: {
@@ -98,22 +97,6 @@ async function measure(server: Running, { perSecond, seconds }: typeof calm): Pr
     p50Ms: percentile(lastMs, 50),
     p99Ms: percentile(lastMs, 99),
     microsPerDelivery: (used * 1e6) / (sentAt.length * members.length),
-  }
-}
-
-/** When the last member had each message. */
-async function everybodyHeard(crowds: Crowd[], messages: number, members: number): Promise<number[]> {
-  const deadline = performance.now() + patienceMs
-  for (;;) {
-    const parts = await Promise.all(crowds.map((crowd) => crowd.heard()))
-    const counts = Array.from({ length: messages }, (_, n) =>
-      parts.reduce((sum, part) => sum + (part[n]?.count ?? 0), 0),
-    )
-    if (counts.every((count) => count === members))
-      return counts.map((_, n) => Math.max(...parts.map((part) => part[n]?.lastAt ?? 0)))
-    if (performance.now() > deadline)
-      throw new BenchError(`not everybody got everything: ${Math.min(...counts)} of ${members}`)
-    await sleep(200)
   }
 }
 

@@ -1,10 +1,12 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { BenchError } from '../lib/bench-error.ts'
 import type { CrowdCommand, CrowdMessage, CrowdPlan, Heard } from './crowd-plan.ts'
 
 const script = fileURLToPath(new URL('./crowd.ts', import.meta.url))
+const patienceMs = 60_000
 
 /** The parent's side of a process that holds many members who only listen. */
 export class Crowd implements AsyncDisposable {
@@ -31,5 +33,21 @@ export class Crowd implements AsyncDisposable {
     if (this.#child.exitCode !== null) return
     this.#child.kill('SIGKILL')
     await once(this.#child, 'exit')
+  }
+}
+
+/** When the last member had each message. */
+export async function everybodyHeard(crowds: Crowd[], messages: number, members: number): Promise<number[]> {
+  const deadline = performance.now() + patienceMs
+  for (;;) {
+    const parts = await Promise.all(crowds.map((crowd) => crowd.heard()))
+    const counts = Array.from({ length: messages }, (_, n) =>
+      parts.reduce((sum, part) => sum + (part[n]?.count ?? 0), 0),
+    )
+    if (counts.every((count) => count === members))
+      return counts.map((_, n) => Math.max(...parts.map((part) => part[n]?.lastAt ?? 0)))
+    if (performance.now() > deadline)
+      throw new BenchError(`not everybody got everything: ${Math.min(...counts)} of ${members}`)
+    await sleep(200)
   }
 }

@@ -1,9 +1,12 @@
 import type { Endpoint, Member } from '../driver/plan.ts'
 
+/** With a topic, it subscribes as an ntfy client instead of joining the room. An empty name sends no credentials. */
+export type Listener = Member & { topic?: string }
+
 export interface CrowdPlan {
   /** The members take turns with them. */
   endpoints: Endpoint[]
-  members: Member[]
+  members: Listener[]
   roomAddress: string
 }
 

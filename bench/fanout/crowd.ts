@@ -3,7 +3,7 @@
 import { connect, type TLSSocket } from 'node:tls'
 import { connectXmpp } from '../driver/xmpp-connection.ts'
 import { loopback } from '../lib/network.ts'
-import type { CrowdCommand, CrowdMessage, CrowdPlan, Heard } from './crowd-plan.ts'
+import type { CrowdCommand, CrowdMessage, CrowdPlan, Heard, Listener } from './crowd-plan.ts'
 import { micros, NumberReader } from './numbered.ts'
 
 const concurrency = 32
@@ -39,18 +39,39 @@ const [textCode, pingCode, pongCode] = [1, 9, 10]
 /** Later handshakes are short ones (RFC 8446, section 2.2). */
 let session: Buffer | undefined
 
+function dial(port: number, localAddress: string): TLSSocket {
+  const socket = connect({
+    ...{ host: loopback, port, localAddress, rejectUnauthorized: false },
+    ...(session && { session }),
+  })
+  socket.once('session', (ticket) => {
+    session ??= ticket
+  })
+  socket.on('close', () => tell({ event: 'failed', reason: 'a member was disconnected' }))
+  return socket
+}
+
+/** Opens an ntfy JSON stream, and resolves at its `open` event. */
+function subscribe(port: number, { name, secret, topic }: Listener, localAddress: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = dial(port, localAddress).on('error', reject)
+    const login = name === '' ? '' : `Authorization: Basic ${btoa(`${name}:${secret}`)}\r\n`
+    socket.write(`GET /${topic}/json?since=none HTTP/1.1\r\nHost: localhost:${port}\r\n${login}\r\n`)
+    const greet = (bytes: Buffer) => {
+      if (/^HTTP\/1\.1 [^2]/.test(bytes.toString('latin1'))) reject(new Error(bytes.toString()))
+      if (!bytes.includes('"event":"open"')) return
+      const received = listener()
+      socket.off('data', greet).on('data', (later: Buffer) => received(later.toString('latin1')))
+      resolve()
+    }
+    socket.on('data', greet)
+  })
+}
+
 /** Resolves when the server says that the member is ready. */
 function listen(port: number, token: string, localAddress: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const socket: TLSSocket = connect({
-      ...{ host: loopback, port, localAddress, rejectUnauthorized: false },
-      ...(session && { session }),
-    })
-    socket.once('session', (ticket) => {
-      session ??= ticket
-    })
-    socket.on('error', reject)
-    socket.on('close', () => tell({ event: 'failed', reason: 'a member was disconnected' }))
+    const socket = dial(port, localAddress).on('error', reject)
     const key = Buffer.alloc(16).toString('base64')
     socket.write(
       `GET /client/v1 HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13\r\n\r\n`,
@@ -78,8 +99,9 @@ async function open({ endpoints, members, roomAddress }: CrowdPlan): Promise<voi
       const index = next++
       const member = members[index]!
       const endpoint = endpoints[index % endpoints.length]!
-      if (endpoint.protocol === 'holdfast')
-        await listen(endpoint.port, member.secret, `127.0.0.${2 + (index % addresses)}`)
+      const localAddress = `127.0.0.${2 + (index % addresses)}`
+      if (member.topic !== undefined) await subscribe(endpoint.port, member, localAddress)
+      else if (endpoint.protocol === 'holdfast') await listen(endpoint.port, member.secret, localAddress)
       else
         await connectXmpp({
           ...{ endpoint, member, roomAddress },

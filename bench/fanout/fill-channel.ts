@@ -1,11 +1,8 @@
-import { join } from 'node:path'
-import { acquireLock, openDatabase } from '@holdfast/db'
 import { newId } from '../../apps/node/src/platform/random.ts'
-import { commandTypes, encodeBatch } from '../../apps/node/src/state/commands.ts'
-import { StateMachine } from '../../apps/node/src/state/machine.ts'
 import { operationText } from '../../apps/node/src/state/operations/codec.ts'
 import { newSessionToken } from '../../apps/node/src/trust/tokens.ts'
 import type { Member } from '../driver/plan.ts'
+import { commandText, withStoppedNode } from '../lib/stopped-node.ts'
 
 const batchPeople = 100
 const batchMessages = 1000
@@ -22,21 +19,11 @@ export function fillChannel(
   count: number,
   messages = 0,
 ): { members: Member[]; roomAddress: string; channelId: string } {
-  using _lock = acquireLock(dataDirectory)
-  const database = openDatabase(join(dataDirectory, 'cluster.db'), { role: 'writer', synchronous: 'NORMAL' })
-  try {
-    const machine = new StateMachine(database)
-    machine.load()
+  return withStoppedNode(dataDirectory, (machine, applyTexts) => {
     const owner = [...machine.directory.people.values()].find(({ role }) => role === 'owner')
     const actor = { id: owner?.id ?? '', name: owner?.name ?? '', remote: '' }
-    const apply = (commands: [name: string, payload: unknown][]) => {
-      const texts = commands.map(([name, payload]) =>
-        JSON.stringify([commandTypes.control, name, actor, payload]),
-      )
-      const { outcomes } = machine.apply(encodeBatch('bench', machine.index + 1, Date.now(), texts))
-      const refused = outcomes.find((outcome) => typeof outcome === 'object' && 'refused' in outcome)
-      if (refused) throw new Error(`the state machine refused: ${JSON.stringify(refused)}`)
-    }
+    const apply = (commands: [name: string, payload: unknown][]) =>
+      applyTexts(commands.map(([name, payload]) => commandText(name, actor, payload)))
     const people = Array.from({ length: count }, (_, i) => ({ id: newId('p'), name: `listener-${i}` }))
     const members: Member[] = []
     for (let from = 0; from < count; from += batchPeople)
@@ -76,11 +63,8 @@ export function fillChannel(
       const texts = Array.from({ length: Math.min(batchMessages, messages - from) }, (_, i) =>
         messageText(from + i),
       )
-      machine.apply(encodeBatch('bench', machine.index + 1, Date.now(), texts))
+      applyTexts(texts)
     }
-    database.pragma('wal_checkpoint(TRUNCATE)')
     return { members, roomAddress, channelId: channel.id }
-  } finally {
-    database.close()
-  }
+  })
 }
