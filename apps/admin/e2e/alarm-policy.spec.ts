@@ -72,6 +72,7 @@ test('a manager sets escalation steps and a template, and a member raises the al
       '2',
       /^Everyone must acknowledge within 10.min/,
     ])
+    await expect(button(page, 'Raise alarm')).toBeEnabled()
     await expectAccessible(page)
     await button(page, 'Raise alarm').evaluate((element: HTMLElement) => {
       element.click()

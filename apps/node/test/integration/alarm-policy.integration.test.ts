@@ -107,7 +107,7 @@ test('a manager can neither target nor learn about a channel in which they may n
   expect((await manager.api.alarmPolicy.templates.query()).templates).toEqual([])
 })
 
-test('an edge node gets the policies of its channels only, and lists templates during an outage', async () => {
+test('an edge node gets the policies of its channels only, and uses them during an outage', async () => {
   const { api } = node.owner
   const { id: group } = await api.groups.create.mutate({ name: 'crew', members: [anna.id] })
   const [pier, office, later] = [
@@ -118,6 +118,7 @@ test('an edge node gets the policies of its channels only, and lists templates d
   for (const channel of [office, later]) await api.alarmPolicy.set.mutate({ channel, templates: [fire] })
   await using edge = await startEdge(node, { groups: [group] })
   const atSite = await edge.node.signIn('anna')
+  const sender = await edge.node.connect(await edge.node.signIn('mara'))
   await api.alarmPolicy.set.mutate({ channel: pier, templates: [fire], steps: [{ people: ['anna'] }] })
   await api.channels.addMembers.mutate({ id: later, members: [anna.id] })
 
@@ -133,6 +134,20 @@ test('an edge node gets the policies of its channels only, and lists templates d
   await eventually('the site lists the templates', async () => {
     const listed = await atSite.api.alarmPolicy.templates.query().catch(() => null)
     return listed?.templates.map(({ channelName }) => channelName).join() === 'later,pier'
+  })
+
+  // The program has no token, and the core still accepts its queued message.
+  const recipient = await edge.node.connect(atSite)
+  const direct = [...recipient.channels.values()].find(({ peer }) => peer?.name === 'holdfast-alarms')
+  const channel = direct?.id ?? ''
+  const frames: string[] = []
+  recipient.on('pending', (frame) => frames.push(frame.channel))
+  void sender.send(pier, fire.text, { ack: { withinMs: 1000, from: 'any' } }).catch(() => {})
+  await eventually('the site escalates', async () => frames.includes(channel))
+  edge.line.repair()
+  await eventually('the core stores the escalation', async () => {
+    const { entries } = await anna.api.messages.page.query({ channel })
+    return entries.some(({ body }) => body.includes(fire.text))
   })
 })
 

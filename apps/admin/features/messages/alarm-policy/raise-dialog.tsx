@@ -3,7 +3,7 @@ import type { AlarmTemplateView } from '@holdfast/api/contract/alarm-policy'
 import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
 import { useRouter } from 'next/navigation'
-import { useRef, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -12,6 +12,9 @@ import { ackText } from './ack-text.ts'
 import css from './alarm-policy.module.css'
 import { ListDialog } from './list-dialog.tsx'
 import { useTemplates } from './use-templates.ts'
+
+/** The second click of a double click on a template must not confirm it. */
+const armMs = 500
 
 export function RaiseDialog({ onClose }: { onClose: () => void }) {
   const templates = useTemplates()
@@ -39,6 +42,11 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
   const router = useRouter()
   const isConnected = useLive((state) => state.link.state === 'live')
   const isOutage = useLive((state) => state.home?.isConnected === false)
+  const [isArmed, setArmed] = useState(false)
+  useEffect(() => {
+    const timer = setTimeout(() => setArmed(true), armMs)
+    return () => clearTimeout(timer)
+  }, [])
   const isSent = useRef(false)
   const send = async () => {
     if (isSent.current) return
@@ -48,7 +56,14 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
     router.push(paths.messages(channel))
   }
   return (
-    <ConfirmDialog title={t`Raise “${name}”?`} confirm={t`Raise alarm`} isDanger run={send} onClose={onClose}>
+    <ConfirmDialog
+      title={t`Raise “${name}”?`}
+      confirm={t`Raise alarm`}
+      isDanger
+      isReady={isArmed}
+      run={send}
+      onClose={onClose}
+    >
       <dl className={css.facts}>
         <dt>{t`Channel`}</dt>
         <dd>

@@ -8,16 +8,23 @@ import {
   type EscalationTarget,
   type TargetProblem,
 } from '@holdfast/api/contract/alarm-policy'
-import { limits } from '@holdfast/api/contract/limits'
+import { formatDeadline, parseDeadline } from '@holdfast/api/contract/deadline'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { duration, matching, oneOf } from '../arguments.ts'
+import { matching, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 const defaultDelayMs = 5 * 60_000
-const delay = duration(alarmPolicyLimits.minStepDelayMs, limits.ackDeadlineMs)
+
+function delay(text: string): number {
+  try {
+    return parseDeadline(text)
+  } catch {
+    throw new InvalidArgumentError('Enter a duration such as 30s, 10m, 2h or 1d, up to 7d.')
+  }
+}
 
 interface TypedStep {
   afterMs: number | null
@@ -90,13 +97,6 @@ const channelName = (reference: string): string => reference.replace(/^#/, '')
 const policyOf = (api: Api, reference: string): Promise<AlarmPolicyView> =>
   api.alarmPolicy.get.query({ channel: channelName(reference) })
 
-/** In the largest unit that divides it, as the flags take it. */
-function durationText(ms: number): string {
-  const units = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000 })
-  const [unit, size] = units.find(([, each]) => ms % each === 0) ?? ['s', 1000]
-  return `${ms / size}${unit}`
-}
-
 const problemTexts: Record<TargetProblem, string> = {
   suspended: 'suspended',
   erased: 'erased',
@@ -134,7 +134,7 @@ async function escalation(
         {
           title: 'DUE',
           value: ({ step, afterMs }) =>
-            step === 1 ? 'at the deadline' : `${durationText(afterMs)} after step ${step - 1}`,
+            step === 1 ? 'at the deadline' : `${formatDeadline(afterMs)} after step ${step - 1}`,
         },
         { title: 'TARGETS', value: ({ targets }) => targets.map(targetText).join(', ') },
       ],
@@ -153,7 +153,7 @@ async function listTemplates(reference: string, flags: RemoteFlags): Promise<voi
     empty: `${reference} has no alarm templates.`,
     columns: [
       { title: 'NAME', value: ({ name }) => name },
-      { title: 'DEADLINE', value: ({ ack }) => durationText(ack.withinMs) },
+      { title: 'DEADLINE', value: ({ ack }) => formatDeadline(ack.withinMs) },
       { title: 'ACK FROM', value: ({ ack }) => ack.from },
       { title: 'PRIORITY', value: ({ priority }) => priority },
       { title: 'TEXT', value: ({ text }) => text },

@@ -287,7 +287,7 @@ export class ForwardedWrites {
       !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || operation.name === 'acknowledge')
     if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
-    if (isValid && operation.name === 'send' && sessions.admitsAlarms(person)) {
+    if (isValid && (isAlarm(operation, person) || isEscalation(operation)) && sessions.admitsAlarms(person)) {
       this.#speakerOf(person.id)
       return false
     }
@@ -420,6 +420,8 @@ export class ForwardedWrites {
     answer(await setAside({ from: from.id, channel, id, at, ...text, ...format }).then(() => refusal, putOff))
   }
 }
+
+const isEscalation = ({ name, data }: Operation): boolean => name === 'send' && data?.escalates !== undefined
 
 const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)
