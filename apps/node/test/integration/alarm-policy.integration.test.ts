@@ -138,12 +138,9 @@ test('an edge node gets the policies of its channels only, and uses them during 
 
   // The program has no token, and the core still accepts its queued message.
   const recipient = await edge.node.connect(atSite)
-  const direct = [...recipient.channels.values()].find(({ peer }) => peer?.name === 'holdfast-alarms')
-  const channel = direct?.id ?? ''
-  const frames: string[] = []
-  recipient.on('pending', (frame) => frames.push(frame.channel))
-  void sender.send(pier, fire.text, { ack: { withinMs: 1000, from: 'any' } }).catch(() => {})
-  await eventually('the site escalates', async () => frames.includes(channel))
+  const ack = { withinMs: 1000, from: 'any' }
+  sender.send({ t: 'send', channel: pier, id: 'fire', body: fire.text, ack })
+  const { channel } = await recipient.next('pending', (frame) => frame.channel !== pier)
   edge.line.repair()
   await eventually('the core stores the escalation', async () => {
     const { entries } = await anna.api.messages.page.query({ channel })
