@@ -78,12 +78,14 @@ function authorizationOf(request: IncomingMessage): string {
 function tokenOf(dependencies: HttpDependencies, request: IncomingMessage): string {
   const advice = "Send a program's token as a Bearer token or as the password."
   const authorization = authorizationOf(request)
-  if (authorization === '') throw new HoldfastError('forbidden', advice)
+  // Not `forbidden`, which an edge node would forward to the core.
+  const refusal = (message: string) => new PublishError(40301, message, 'unauthenticated')
+  if (authorization === '') throw refusal(advice)
   const [, scheme = '', value = ''] = /^(bearer|basic) +(\S+) *$/i.exec(authorization) ?? []
   const isBasic = scheme.toLowerCase() === 'basic'
   // A browser may remember Basic credentials and add them to another site's requests, as it does with cookies.
   if (isBasic && isForeign(dependencies, request))
-    throw new HoldfastError('forbidden', 'Basic credentials are refused in requests from other sites.')
+    throw refusal('Basic credentials are refused in requests from other sites.')
   const token = isBasic
     ? Buffer.from(value, 'base64')
         .toString()
@@ -96,7 +98,8 @@ function tokenOf(dependencies: HttpDependencies, request: IncomingMessage): stri
 
 /** ntfy's code is the HTTP status followed by 2 digits. It refuses an unknown topic like a forbidden one. */
 function errorAnswer(error: HoldfastError): { status: number; body: object } {
-  const http = error.code === 'not-found' ? 403 : errorStatus[error.code]
-  const code = error instanceof PublishError ? error.ntfyCode : http * 100 + (http === 400 ? 0 : 1)
+  const status = error.code === 'not-found' ? 403 : errorStatus[error.code]
+  const code = error instanceof PublishError ? error.ntfyCode : status * 100 + (status === 400 ? 0 : 1)
+  const http = Math.floor(code / 100)
   return { status: http, body: { code, http, error: error.message } }
 }

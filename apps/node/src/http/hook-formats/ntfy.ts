@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { parseJson } from '../../platform/parse-json.ts'
 import { alarmFieldsOf, alarmOptionsIn } from './alarm-options.ts'
@@ -23,12 +23,12 @@ export interface Publication {
   echo: Fields
 }
 
-/** A bad request for which ntfy has an error code of its own. */
+/** A refusal for which ntfy has an error code of its own. */
 export class PublishError extends HoldfastError {
   readonly ntfyCode: number
 
-  constructor(ntfyCode: number, message: string) {
-    super('bad-request', message)
+  constructor(ntfyCode: number, message: string, code: ErrorCode = 'bad-request') {
+    super(code, message)
     this.ntfyCode = ntfyCode
   }
 }
