@@ -11,6 +11,7 @@ import type { KeptBackup } from '../services/backup/kept-backups.ts'
 import type { Budgets } from '../services/budgets/budgets.ts'
 import type { Files } from '../services/files/files.ts'
 import type { SiteFiles } from '../services/files/site/site-files.ts'
+import type { PagerFeed } from '../services/pagers/feed/pager-feed.ts'
 import type { CoreProxy, WorkerProxy } from './proxy/upstream.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
 
@@ -111,6 +112,8 @@ export interface HttpDependencies {
     readable: Pick<Files['readable'], 'find'>
     uploads: Pick<Files['uploads'], 'begin' | 'progress' | 'append' | 'cancel'>
   }
+  /** Absent in a worker process: the main process serves pagers. */
+  pagerFeed?: PagerFeed
   /** An edge node's file cache. */
   site?: SiteFiles
   /** Takes over a WebSocket of the client protocol. */

@@ -50,7 +50,7 @@ export interface WebOptions {
 export interface WebRoutes
   extends Pick<
     HttpDependencies,
-    'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'site' | 'home' | 'isSiteMember'
+    'listeningSockets' | 'socketPath' | 'backups' | 'files' | 'site' | 'pagerFeed' | 'home' | 'isSiteMember'
   > {
   /** Takes the lines of edge nodes. */
   edges?: Pick<EdgeLinks, 'accept'>

@@ -65,6 +65,11 @@ export interface MentionsAnswer {
   /** How long it took. */
   ms: number
 }
+export interface PagerMessagesQuestion extends MentionsQuestion {
+  channels: (MentionsQuestion['channels'][number] & { isDirect: boolean })[]
+  /** Milliseconds since 1970, inclusive. */
+  from: number
+}
 export interface StatsAnswer {
   messages: number
   files: { count: number; bytes: number }
@@ -78,6 +83,7 @@ export type ReaderCalls = {
   /** `ms`: how long it took. */
   search: { question: SearchQuestion; answer: SearchAnswer & { ms: number } }
   mentions: { question: MentionsQuestion; answer: MentionsAnswer }
+  pagerMessages: { question: PagerMessagesQuestion; answer: string[] }
   stats: { question: null; answer: StatsAnswer }
   pauseIndex: { question: boolean; answer: null }
 }

@@ -6,6 +6,7 @@ import { answerCalls } from '../platform/thread-calls.ts'
 import { isDamage, isFull } from './index-faults.ts'
 import { indexPauseMs } from './index-pace.ts'
 import { MentionReader } from './mentions.ts'
+import { PagerMessages } from './pager-messages.ts'
 import { Pages } from './pages.ts'
 import type { Dirty, ReaderCalls, ReaderData, StatsAnswer } from './protocol.ts'
 import { OutdatedIndexError, SearchIndex } from './search-index.ts'
@@ -22,6 +23,7 @@ const cluster = openDatabase(databaseFile, { role: 'reader' })
 let index = openRepaired()
 const pages = new Pages(cluster)
 const mentions = new MentionReader(cluster)
+const pagerMessages = new PagerMessages(cluster)
 const pageCount = cluster
   .prepare('SELECT page_count * page_size FROM pragma_page_count(), pragma_page_size()')
   .pluck()
@@ -106,6 +108,7 @@ answerCalls<ReaderCalls>({
       return { ...withRepair(() => index.search(question)), ms: performance.now() - startedAt }
     },
     mentions: (question) => mentions.newest(question),
+    pagerMessages: (question) => pagerMessages.read(question),
     stats: () => ({
       messages: entryCount.get() as number,
       files: fileSums.get() as StatsAnswer['files'],

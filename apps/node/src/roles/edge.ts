@@ -38,6 +38,7 @@ import { edgeCallsPart } from '../services/nodes/edge-calls.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { PagerFeed } from '../services/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { edgeClock } from '../services/time/edge-clock.ts'
@@ -107,7 +108,8 @@ export async function edge(
   const alarms = isGateway ? null : siteIntake(shared)
   if (isGateway) warnOfInputs(config, logger, 'gateway')
   const routes = { ...alarms?.routes, ...(site && { site, files: site }) }
-  const web: Web = new Web(shared, { listeningSockets, home: requests, ...routes })
+  const pagerFeed = new PagerFeed(shared)
+  const web: Web = new Web(shared, { pagerFeed, listeningSockets, home: requests, ...routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
   const nodeConfig = nodeConfigPart(shared, alarms?.intake ?? null)
@@ -129,6 +131,7 @@ export async function edge(
     messagesPart(shared, null),
     new AlarmQueries(shared),
     alarmRuntimePart(shared),
+    pagerFeed,
     ...(alarms?.parts ?? []),
     fileListPart(core),
     site !== null && site,

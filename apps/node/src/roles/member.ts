@@ -51,6 +51,7 @@ import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { PagerFeed } from '../services/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { SettingsService } from '../services/settings/settings.ts'
@@ -112,7 +113,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
       return address === null || port === null ? null : { address, port }
     },
   })
-  const web: Web = new Web(shared, { listeningSockets, files, backups, edges })
+  const pagerFeed = new PagerFeed(shared)
+  const web: Web = new Web(shared, { pagerFeed, listeningSockets, files, backups, edges })
   const pace = () => shared.overview.pace.latest
   const service = new MemberCluster({ ...shared, cluster, startedAt: clock.now(), pace, restart })
   const others = () =>
@@ -148,6 +150,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     messagesPart(shared, lost),
     new AlarmQueries(shared),
     alarmRuntimePart(shared),
+    pagerFeed,
     lost,
     files,
     fileCopies,

@@ -45,6 +45,7 @@ import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
 import { overviewPart } from '../services/overview/overview.ts'
+import { PagerFeed } from '../services/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
 import { processesPart } from '../services/processes/processes.ts'
@@ -107,7 +108,8 @@ export function single({
     leave: null,
   })
   const processes = processesPart(shared, copies)
-  const web: Web = new Web(shared, { listeningSockets, files, backups, edges, processes })
+  const pagerFeed = new PagerFeed(shared)
+  const web: Web = new Web(shared, { pagerFeed, listeningSockets, files, backups, edges, processes })
   const cluster = new SingleCluster({ ...shared, startedAt: clock.now(), restart })
   const nodeConfig = nodeConfigPart(shared, intake)
   const list = [
@@ -136,6 +138,7 @@ export function single({
     messagesPart(shared, lost),
     new AlarmQueries(shared),
     alarmRuntimePart(shared),
+    pagerFeed,
     lost,
     files,
     intake,

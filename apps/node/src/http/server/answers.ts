@@ -53,7 +53,12 @@ export function methodAllowed(
 }
 
 /** Answers on a bare socket, where there is no response object, and closes it. */
-export function answerRaw(socket: Duplex, status: number, text: string): void {
+export function answerRaw(
+  socket: Duplex,
+  status: number,
+  text: string,
+  type = 'text/plain; charset=utf-8',
+): void {
   const body = `${text}\n`
   // Nobody reads from it any more, so that not even the end of its client would be noticed.
   const timer = setTimeout(() => socket.destroy(), httpBounds.lingerMs).unref()
@@ -61,7 +66,7 @@ export function answerRaw(socket: Duplex, status: number, text: string): void {
   socket.end(
     `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n` +
       'Connection: close\r\n' +
-      'Content-Type: text/plain; charset=utf-8\r\n' +
+      `Content-Type: ${type}\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
   )
 }

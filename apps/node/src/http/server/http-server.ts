@@ -21,6 +21,7 @@ import { Connections } from '../limits/connections.ts'
 import { Handshakes } from '../limits/handshakes.ts'
 import { OpenConnections } from '../limits/open-connections.ts'
 import { watchBody } from '../limits/unread-bodies.ts'
+import { NtfySubscribe } from '../ntfy/subscribe.ts'
 import { handOn, handOnTransfer, onwardOf } from '../proxy/onward.ts'
 import { takeRequests } from '../proxy/service-requests.ts'
 import { pathOf } from '../request.ts'
@@ -56,6 +57,7 @@ export class HttpServer implements AsyncDisposable {
   readonly #downloads: Downloads
   readonly #transfers: FileTransfers
   readonly #site: SiteTransfers | undefined
+  readonly #pagers: NtfySubscribe | undefined
   #tls: TlsMaterial
   #byName: ContextsByName = () => undefined
   #server: Server | null = null
@@ -85,6 +87,7 @@ export class HttpServer implements AsyncDisposable {
       relayKeys: dependencies.relayKeys,
       holdSilent: this.#admission.holdSilent,
     })
+    this.#pagers = dependencies.pagerFeed && new NtfySubscribe(dependencies.pagerFeed, dependencies)
     this.#downloads = new Downloads(dependencies)
     this.#transfers = new FileTransfers(dependencies)
     this.#site = dependencies.site && new SiteTransfers(dependencies.site, dependencies.clock)
@@ -144,6 +147,7 @@ export class HttpServer implements AsyncDisposable {
   /** Cuts all subscriptions. */
   closeSockets(): void {
     this.#upgrades.trpc.closeAll()
+    this.#pagers?.closeStreams()
   }
 
   /** Looks at every subscriber's session now; it also happens at an interval. */
@@ -161,6 +165,7 @@ export class HttpServer implements AsyncDisposable {
     this.#managed?.close()
     this.#local?.close()
     this.#admission.exchanges.stop()
+    this.#pagers?.stop()
     this.#upgrades.goAway(closeCodes.shuttingDown)
     const { clock } = this.#dependencies
     const deadline = clock.monotonic() + httpBounds.shutdownMs
@@ -218,7 +223,8 @@ export class HttpServer implements AsyncDisposable {
     server.on('upgrade', (request, socket, head) => {
       this.#open.use(socket)
       this.#proxies.heard(request)
-      this.#upgrades.handle(request, socket, head)
+      if (this.#pagers?.serves(pathOf(request))) void this.#pagers.upgrade(request, socket, head)
+      else this.#upgrades.handle(request, socket, head)
     })
     this.#hearProxies(server)
     return server
@@ -273,6 +279,8 @@ export class HttpServer implements AsyncDisposable {
   }
 
   async #route(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
+    if (this.#pagers?.serves(path))
+      return this.#pagers.handle(request, response, () => this.#admission.takeOpen(request, response))
     const isApi = [trpcPrefix, hooksPrefix, apiPrefix, filesPrefix].some((prefix) => path.startsWith(prefix))
     const isOwnRoute = isApi || path === trpcSocketPath || this.#endpoint(path) !== null
     const publish = isOwnRoute

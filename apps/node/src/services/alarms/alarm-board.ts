@@ -86,6 +86,11 @@ export class AlarmBoard {
     return this.#open
   }
 
+  /** Includes queued acknowledgements, but only of the alarms in memory. */
+  hasAcknowledged(id: string, personNo: number): boolean {
+    return (this.#open.get(id) ?? this.#closed.get(id))?.acknowledged.has(personNo) ?? false
+  }
+
   async start(listener: BoardListener): Promise<void> {
     this.#listener = listener
     await this.#reload()

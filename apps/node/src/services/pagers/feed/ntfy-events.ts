@@ -1,0 +1,42 @@
+/** Serializes the events of ntfy's subscribe protocol. */
+import type { Pager } from '../pager-registry.ts'
+import { ackToken } from './ack-token.ts'
+import type { Notification } from './notifications.ts'
+
+export interface EventHead {
+  id: string
+  /** Milliseconds since 1970. */
+  at: number
+}
+
+/** IDs and topics consist of characters that need no escaping. */
+const head = ({ id, at }: EventHead, event: string, topic: string): string =>
+  `{"id":"${id}","time":${Math.floor(at / 1000)},"event":"${event}","topic":"${topic}"`
+
+export const controlEvent = (event: EventHead, name: 'open' | 'keepalive', topic: string): string =>
+  `${head(event, name, topic)}}`
+
+export const clearEvent = (event: EventHead, topic: string, sequenceId: string): string =>
+  `${head(event, 'message_clear', topic)},"sequence_id":"${sequenceId}"}`
+
+/** The fields that all recipients share are serialized once. */
+const sharedFields = new WeakMap<Notification, string>()
+
+/** @param origin the address at which the phone reached this node; it needs no escaping */
+export function messageEvent(
+  event: EventHead,
+  notification: Notification,
+  pager: Pager,
+  origin: string,
+): string {
+  const { title, message, priority, path, alarm } = notification
+  let shared = sharedFields.get(notification)
+  if (shared === undefined) {
+    shared = JSON.stringify({ title, message, priority }).slice(1, -1)
+    sharedFields.set(notification, shared)
+  }
+  const text = `${head(event, 'message', pager.topic)},"sequence_id":"${event.id}",${shared},"click":"${origin}${path}"`
+  if (alarm === undefined) return `${text}}`
+  const request = `"url":"${origin}/${pager.topic}/ack","method":"POST","headers":{"Authorization":"Bearer ${ackToken(pager, alarm.encoded)}"}`
+  return `${text},"actions":[{"id":"acknowledge","action":"http","label":"Acknowledge","clear":true,${request}}]}`
+}

@@ -1,0 +1,182 @@
+import { expect, test } from 'vitest'
+import { startEdge } from '../edge-harness.ts'
+import { eventually, type Person, sharedNode, type TestNode } from '../harness.ts'
+import { type NtfyEvent, Phone } from '../pager-client.ts'
+
+const shared = sharedNode()
+const ack = { withinMs: 20_000, from: 'all' } as const
+type Post = Parameters<Person['api']['messages']['post']['mutate']>[0]
+
+async function setUp(node: TestNode = shared.node) {
+  const person = await node.newPerson()
+  const channel = await node.newChannel([person])
+  const post = (body: string, more: Partial<Post> = {}) =>
+    node.owner.api.messages.post.mutate({ channel, text: body, ...more })
+  await post('before the pager', { priority: 'urgent' })
+  const pager = await person.api.pagers.add.mutate({ name: 'Phone' })
+  await node.owner.api.devices.approve.mutate({ id: pager.id })
+  return { node, person, channel, pager, post, phone: new Phone(node, pager) }
+}
+
+const texts = (events: NtfyEvent[]) => events.map(({ message }) => message)
+const counted = (events: NtfyEvent[]) =>
+  events.reduce((sum, { title = '' }) => sum + Number(/^(\d+) new messages$/.exec(title)?.[1] ?? 1), 0)
+
+test('rings by the notification rules, and a poll returns the same events', async () => {
+  const { node, person, channel, post, phone } = await setUp()
+  const [welcome, ...older] = await phone.poll()
+  expect(older).toEqual([])
+  const [live, socket] = [await phone.stream(), await phone.socket()]
+  const direct = await node.owner.api.channels.direct.mutate({ person: person.id })
+  await post('ordinary')
+  await post('high', { priority: 'high' })
+  await post('not a member', { channel: await node.newChannel([]), priority: 'urgent' })
+  await person.api.messages.post.mutate({ channel, text: 'own', priority: 'urgent' })
+  const { seq } = await post('**urgent**', { priority: 'urgent', format: 'markdown' })
+  await post(`@${person.name} mention`, { priority: 'high' })
+  await post('direct', { channel: direct.id })
+  await live.until('direct')
+  await person.api.messages.post.mutate({ channel: direct.id, text: 'answer' })
+  await post('é'.repeat(3000), { priority: 'urgent' })
+  await Promise.all([live, socket].map((log) => log.until(({ message }) => message?.endsWith('é…') === true)))
+
+  expect(live.messages.slice(0, 3)).toMatchObject([
+    { message: 'urgent', priority: 5, click: `${node.url}/messages?id=${channel}&seq=${seq}` },
+    { message: `@${person.name} mention`, priority: 4, title: expect.stringMatching(/ in #channel\d+$/) },
+    { message: 'direct', priority: 3 },
+  ])
+  expect(socket.messages).toEqual(live.messages)
+  expect(await phone.poll(welcome!.id)).toEqual(live.messages)
+  expect(await phone.poll(live.messages[1]!.id)).toEqual(live.messages.slice(2))
+  const resumed = await phone.stream(live.messages[2]!.id)
+  await resumed.until(({ event }) => event === 'message')
+  expect(resumed.messages).toEqual(live.messages.slice(3))
+
+  const client = node.sdk(person)
+  await client.perform({ t: 'prefer', channel, notify: 'none' })
+  await post(`@${person.name} muted`)
+  await post('urgent despite muting', { priority: 'urgent' })
+  await live.until('urgent despite muting')
+  expect(live.messages).toHaveLength(5)
+})
+
+test('an alarm repeats until its button is pressed; a replay, a forged token and a revoked pager change nothing', async () => {
+  const { node, person, pager, post, phone } = await setUp()
+  const live = await phone.stream()
+  await post('Fire', { ack })
+  const alarm = await live.until('Fire')
+  const repeat = await live.until(({ title }) => title?.startsWith('Reminder') === true)
+  const cleared = (event: NtfyEvent) =>
+    live.until((each) => each.event === 'message_clear' && each.sequence_id === event.sequence_id)
+  expect(repeat).toMatchObject({ message: 'Fire', priority: 5 })
+  expect(repeat.sequence_id).not.toBe(alarm.sequence_id)
+  await cleared(alarm)
+
+  await post('Flood', { ack: { ...ack, withinMs: 600_000 } })
+  const other = await live.until('Flood')
+  const parts = (event: NtfyEvent) => event.actions![0]!.headers.Authorization!.split('.')
+  const forged = parts(alarm).with(1, parts(other)[1]!).join('.')
+  for (const headers of [{ Authorization: forged }, { Authorization: 'Bearer x' }, {}])
+    expect(await phone.press(alarm, headers)).toMatchObject({ status: 401, code: 40101 })
+  expect(await phone.press(repeat)).toEqual({ status: 200, success: true, duplicate: false })
+  expect(await phone.press(alarm)).toEqual({ status: 200, success: true, duplicate: true })
+  await cleared(live.messages.findLast(({ message }) => message === 'Fire')!)
+  const [, ended, open] = await phone.poll()
+  expect([ended?.priority, ended?.actions, open?.priority, open?.actions?.length]).toEqual([
+    3,
+    undefined,
+    5,
+    1,
+  ])
+
+  const socket = await phone.socket()
+  await node.owner.api.devices.revoke.mutate({ id: pager.id })
+  await eventually('both streams end', () => live.isClosed && socket.isClosed)
+  expect(await phone.get('/TOPIC/json')).toMatchObject({ status: 403 })
+  await expect(phone.socket()).rejects.toThrow('403')
+  expect(await phone.press(other)).toMatchObject({ status: 401 })
+  expect(await person.api.pagers.mine.query()).toEqual([])
+})
+
+test('a storm of 100 alarms is grouped, live and on resume', async () => {
+  const { node, channel, phone } = await setUp()
+  const [welcome] = await phone.poll()
+  const live = await phone.stream()
+  const client = node.sdk(node.owner)
+  const sent = Array.from({ length: 100 }, (_, n) =>
+    client.send(channel, `Sensor ${n}`, { ack: { ...ack, withinMs: 600_000 } }),
+  )
+  await Promise.all(sent)
+  await eventually('every alarm is counted', () => counted(live.messages) === 100)
+  expect(live.messages.length).toBeLessThan(12)
+  expect(live.messages.at(-1)).toMatchObject({ priority: 5, actions: [{}] })
+  const missed = await phone.poll(welcome!.id)
+  expect([missed.length, counted(missed)]).toEqual([5, 100])
+  expect(await phone.poll(live.messages.at(-1)!.id)).toEqual([])
+})
+
+test('a test rings, a fifth stream replaces the oldest, and the policy leaves the text out', async () => {
+  const { node, person, pager, post, phone } = await setUp()
+  const oldest = await phone.stream()
+  const [live] = await Promise.all([1, 2, 3, 4].map(() => phone.stream()))
+  await eventually('the oldest stream ends', () => oldest.isClosed)
+  await person.api.pagers.test.mutate({ id: pager.id })
+  await live!.until(({ title }) => title === 'Test alarm')
+
+  await setPagerText(node, false)
+  await post('Secret', { ack })
+  await live!.until(({ title }) => title === 'Reminder: Alarm')
+  expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)
+  await setPagerText(node, true)
+})
+
+test("a site rings during an outage, only once, and resumes with the core's older messages", async () => {
+  const { node, person, channel, pager, post } = await setUp()
+  await using edge = await startEdge(node)
+  const sender = await eventually('the site is ready', () =>
+    edge.node.signIn(node.owner.name).catch(() => null),
+  )
+  const phone = new Phone(edge.node, pager)
+  const [live, away] = [await phone.stream(), await phone.stream()]
+  const client = edge.node.sdk(sender)
+  await client.send(channel, 'before the outage', { priority: 'urgent' })
+  await live.until('before the outage')
+
+  edge.line.cut()
+  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await post('at the core', { priority: 'urgent' })
+  const stored = client.send(channel, 'at the site', { ack: { ...ack, withinMs: 600_000 } })
+  const alarm = await away.until('at the site')
+  away.close()
+  expect((await phone.poll()).at(-1)).toEqual(alarm)
+  expect(await phone.press(alarm)).toMatchObject({ status: 200, duplicate: false })
+  expect(await phone.press(alarm)).toMatchObject({ status: 200, duplicate: true })
+  await live.until(({ event }) => event === 'message_clear')
+
+  edge.line.repair()
+  await stored
+  await eventually('the core has the alarm', async () =>
+    texts(await new Phone(node, pager).poll()).includes('at the site'),
+  )
+  await post('after the outage', { priority: 'urgent' })
+  await live.until('after the outage')
+  expect(texts(live.messages)).toEqual([
+    'before the outage',
+    'at the site',
+    'at the core',
+    'after the outage',
+  ])
+  expect(texts(await phone.poll(alarm.id))).toEqual(['at the core', 'after the outage'])
+  const atCore = new Phone(node, pager)
+  expect((await atCore.poll()).map(({ id }) => id)).toContain(alarm.id)
+  await eventually('the core has the acknowledgement', async () => {
+    const { alarms } = await person.api.alarms.list.query({})
+    return alarms.every(({ mine }) => mine !== 'waiting')
+  })
+  expect(await atCore.press(alarm)).toMatchObject({ status: 200, duplicate: true })
+})
+
+async function setPagerText({ owner }: TestNode, pagerText: boolean): Promise<void> {
+  const { version } = await owner.api.settings.get.query()
+  await owner.api.settings.update.mutate({ version, pagerText })
+}
