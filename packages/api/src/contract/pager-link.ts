@@ -1,7 +1,7 @@
 /** What clients and nodes share about pagers, without schemas. */
 
 /** The `platform` of a device that is a pager. */
-export const pagerPlatform = 'ntfy'
+export const pagerPlatform = 'ntfy-pager'
 
 /** Topics with this prefix are reserved for pagers. */
 export const pagerTopicPrefix = 'pager-'
