@@ -2,6 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { startCluster } from '../../../test/cluster-harness.ts'
 import { eventually, startNode } from '../../../test/harness.ts'
+import { Daemon } from '../../../test/node-process.ts'
+import { services } from '../../config/config.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
 
 test('a single node keeps an alarm over a restart, repeats it, and posts each step once', async () => {
@@ -79,4 +81,23 @@ test('each step is posted once when the leader is killed before the deadline', a
   await cluster.settled()
   await nextRing(await leader.connect(anna))
   for (const node of cluster.nodes) expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
+})
+
+test('a worker process rings its connections, and the log process escalates', async () => {
+  await using node = await startNode({
+    env: { HOLDFAST_SERVICES: services.filter((name) => name !== 'messaging').join() },
+  })
+  const worker = new Daemon(node.dataDir, ['--port', '0'], { env: { HOLDFAST_SERVICES: 'messaging' } })
+  await using _worker = { [Symbol.asyncDispose]: async () => void (await worker.end('SIGKILL')) }
+  await worker.started()
+  const { anna, chief, channel, targets } = await escalatingChannel(node)
+  const client = await node.connect(anna)
+  await node.owner.api.messages.post.mutate({
+    channel,
+    text: 'Flooding',
+    ack: { withinMs: 1000, from: 'any' },
+  })
+  await nextAlarm(client, ({ step }) => step === 2)
+  await nextRing(client)
+  expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
 })
