@@ -33,7 +33,7 @@ test('a member adds, tests and removes a pager, which needs approval and opens n
     body: expect.stringContaining(approvalCode),
   })
   expect(await holdfast('pager', 'list')).toContain(approvalCode)
-  expect(await api.devices.approve.mutate({ id })).toMatchObject({ platform: 'ntfy', approvalCode })
+  expect(await api.devices.approve.mutate({ id })).toMatchObject({ platform: 'ntfy-pager', approvalCode })
   await expect(holdfast('pager', 'test', 'phone')).rejects.toThrow('is not connected')
   expect(await authStatus(phone, basic('Anna', password.toUpperCase().replaceAll('-', '')))).toBe(200)
 
