@@ -125,6 +125,14 @@ test('a storm joins the newest alarm, which an all-clear then leaves open', () =
   expect(alarmAt(machine, sent.at(-1)?.seq ?? 0)).toEqual(open.at(-1))
 })
 
+test('beyond the limit, a new alarm does not join one that someone has acknowledged', () => {
+  using machine = facility()
+  for (let n = 0; n < maxOpenAlarms; n++)
+    perform(machine, ben, { t: 'acknowledge', seq: perform(machine, anna, { ack: all }).seq })
+  const [{ seq }] = [perform(machine, anna, { ack: all }), perform(machine, anna, { ack: all })]
+  expect(alarmAt(machine, seq)).toMatchObject({ seq, taken: null, grouped: 1 })
+})
+
 test('only the alarm program escalates, and a step may precede its alarm', () => {
   using machine = facility()
   const escalates = { channel: idOf('c', 1), from: idOf('p', anna), id: 'late', step: 1 }

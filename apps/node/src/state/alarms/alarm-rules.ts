@@ -5,7 +5,7 @@
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 import type { Acknowledgement, Alarm, AlarmSource, AlarmStore } from './alarm.ts'
 
-/** Open alarms of one sender in one channel; further ones join the newest. The same in every version. */
+/** From this many open alarms of one sender in one channel on, a further one may join the newest. The same in every version. */
 export const maxOpenAlarms = 20
 
 export interface AlarmMessage
@@ -29,7 +29,10 @@ export function alarmToJoin(source: AlarmSource, message: AlarmMessage): Alarm |
   if (allClear || escalates) return undefined
   const open = source.openOf(message.channelNo, message.senderNo)
   const sameKey = open.find((alarm) => alarm.alarmKey === alarmKey)
-  return sameKey ?? (ack !== undefined && open.length >= maxOpenAlarms ? open.at(-1) : undefined)
+  if (sameKey !== undefined || ack === undefined || open.length < maxOpenAlarms) return sameKey
+  // An alarm that someone has acknowledged neither escalates nor rings that user again, so it would hide the new one.
+  const newest = open.at(-1)
+  return newest?.taken === null ? newest : undefined
 }
 
 export class AlarmRules {
