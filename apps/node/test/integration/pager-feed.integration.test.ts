@@ -176,6 +176,23 @@ test("a site rings during an outage, only once, and resumes with the core's olde
   expect(await atCore.press(alarm)).toMatchObject({ status: 200, duplicate: true })
 })
 
+test('an alarm that ended during an outage does not wake a pager at the site afterwards', async () => {
+  const { node, pager, post } = await setUp()
+  await using edge = await startEdge(node, { name: 'quay' })
+  await eventually('the site is ready', () => edge.node.signIn(node.owner.name).catch(() => null))
+  const live = await new Phone(edge.node, pager).stream()
+  await post('before the outage', { priority: 'urgent' })
+  await live.until('before the outage')
+  edge.line.cut()
+  await eventually('the link is down', () => edge.node.log.includes('the link to the core is down'))
+  await post('Pump', { ack, alarmKey: 'pump' })
+  await post('Pump runs', { allClear: true, alarmKey: 'pump' })
+  await post('Fire', { ack })
+  edge.line.repair()
+  const [ended, open] = [await live.until('Pump'), await live.until('Fire')]
+  expect([ended.priority, ended.actions, open.priority]).toEqual([3, undefined, 5])
+})
+
 async function setPagerText({ owner }: TestNode, pagerText: boolean): Promise<void> {
   const { version } = await owner.api.settings.get.query()
   await owner.api.settings.update.mutate({ version, pagerText })

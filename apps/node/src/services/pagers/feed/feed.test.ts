@@ -1,9 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import { systemClock } from '../../../platform/clock.ts'
+import { TestMachine } from '../../../state/machine-fixture.ts'
 import { eventId, groupId, isRepeatId, positionOf, timeOf, uniqueId } from './event-ids.ts'
 import { LatePages } from './late-pages.ts'
-import { truncate } from './notifications.ts'
+import { Notifications, truncate } from './notifications.ts'
 import { pageOf } from './pages.ts'
 import { StormLimiter } from './storm-limiter.ts'
+import { Subscription } from './subscription.ts'
 
 afterEach(() => vi.useRealTimers())
 
@@ -50,6 +53,25 @@ test('held direct messages neither delay an urgent one nor are overtaken by it',
   for (let seq = 1; seq <= 30; seq++) storm.add(page(seq, 'normal'))
   storm.add(page(31, 'urgent'))
   expect(counts.slice(10)).toEqual([20, 1])
+})
+
+test('an urgent message keeps its priority when it is held with alarms that end meanwhile', () => {
+  using machine = new TestMachine().setUp()
+  vi.useFakeTimers()
+  const events: unknown[] = []
+  const notifications = new Notifications(machine.machine.directory)
+  const ids = { deviceId: 'd', personId: 'q', personNo: 1, topic: 'pager-a' }
+  const pager = { ...ids, tokenKey: Buffer.alloc(32), createdAt: 0 }
+  const subscription = new Subscription(
+    { clock: systemClock, notifications, alarms: { waitingFor: () => [] } },
+    { pager, origin: 'https://node', send: (event) => events.push(JSON.parse(event)) },
+    { position: eventId(0, ''), shown: new Map() },
+  )
+  subscription.catchUp([])
+  for (let seq = 1; seq <= 6; seq++) subscription.page({ ...page(seq, 'urgent'), isAlarm: true })
+  subscription.page(page(7, 'urgent'))
+  vi.runAllTimers()
+  expect(events.at(-1)).toMatchObject({ title: '2 new messages', priority: 5 })
 })
 
 test('a late page rewinds only the cursors that preceded its arrival, also after a restart', () => {

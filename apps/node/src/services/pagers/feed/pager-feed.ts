@@ -30,7 +30,7 @@ export interface PagerFeedOptions
   slices: TimeSlices
   pagers: PagerRegistry
   alarmFeed: AlarmFeed
-  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged'>
+  liveAlarms: Pick<AlarmBoard, 'hasAcknowledged' | 'overlay'>
 }
 
 export class PagerFeed implements Part {
@@ -177,7 +177,11 @@ export class PagerFeed implements Part {
     if (this.#byPerson.size === 0 && late === null) return
     const channel = this.#o.directory.channelsByNo.get(effect.channelNo)
     if (channel === undefined) return
-    const pages = storedPages(effect, channel)
+    const { overlay } = this.#o.liveAlarms
+    const pages = storedPages(effect, channel).map(
+      (page): Page =>
+        page.isAlarm && overlay.ofRef(page.entry)?.closed ? { ...page, hasEnded: true } : page,
+    )
     this.#ring(
       channel,
       late === null ? pages : pages.filter(({ entry }) => !this.#rung.delete(alarmId(entry))),

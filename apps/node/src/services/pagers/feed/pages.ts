@@ -20,6 +20,8 @@ export interface Page {
   entry: Entry
   /** Whether it asks for acknowledgement. */
   isAlarm: boolean
+  /** Its alarm was already closed when the message reached this node, as after an outage. */
+  hasEnded?: true
 }
 
 export const pageOf = (entry: Entry): Page => ({

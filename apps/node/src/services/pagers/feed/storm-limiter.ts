@@ -10,14 +10,24 @@ export interface PageGroup {
   count: number
   /** The first of those with the highest priority; an alarm takes precedence. */
   top: Page
+  /** The same among the pages that are not alarms. It replaces `top` if the alarms end while the group is held. */
+  topMessage: Page | null
   newest: Page
 }
 
-const rank = ({ entry, isAlarm }: Page): number => priorityOf(entry.priority, isAlarm) * 2 + Number(isAlarm)
+const rank = ({ entry, isAlarm, hasEnded }: Page): number =>
+  hasEnded ? 0 : priorityOf(entry.priority, isAlarm) * 2 + Number(isAlarm)
+
+const higher = (top: Page | null, page: Page): Page => (top === null || rank(page) > rank(top) ? page : top)
 
 export function addToGroup(group: PageGroup | null, page: Page): PageGroup {
-  if (group === null) return { count: 1, top: page, newest: page }
-  return { count: group.count + 1, top: rank(page) > rank(group.top) ? page : group.top, newest: page }
+  const { count = 0, top = null, topMessage = null } = group ?? {}
+  return {
+    count: count + 1,
+    top: higher(top, page),
+    topMessage: page.isAlarm ? topMessage : higher(topMessage, page),
+    newest: page,
+  }
 }
 
 export class StormLimiter {
@@ -54,7 +64,7 @@ export class StormLimiter {
   }
 
   #take(page: Page): boolean {
-    const isUrgent = page.entry.priority === 'urgent'
+    const isUrgent = page.entry.priority === 'urgent' && !page.hasEnded
     // A page that is no more important than the held ones waits for their group.
     if (this.#held !== null && page !== this.#held.top && rank(page) <= rank(this.#held.top)) return false
     const [bucket, burst] = isUrgent

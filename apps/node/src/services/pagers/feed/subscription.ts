@@ -53,9 +53,11 @@ export class Subscription {
     this.#context = context
     this.#position = start.position
     this.shown = start.shown
-    this.#storm = new StormLimiter(context.clock, (group, wasHeld) =>
-      this.#deliver(group, !wasHeld || context.alarms.waitingFor(this.pager.personNo).length > 0),
-    )
+    this.#storm = new StormLimiter(context.clock, (group, wasHeld) => {
+      const { top, topMessage } = group
+      const isOpen = !top.hasEnded && (!wasHeld || this.#openAlarms().size > 0)
+      this.#deliver(isOpen ? group : { ...group, top: topMessage ?? top }, isOpen)
+    })
   }
 
   control(name: 'open' | 'keepalive'): void {
