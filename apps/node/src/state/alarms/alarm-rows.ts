@@ -88,11 +88,11 @@ export class AlarmRows implements AlarmSource {
 
   /** All open alarms, oldest first. */
   open(): Alarm[] {
-    return this.#select('closeReason IS NULL ORDER BY at, seq')
+    return this.#select('closeReason IS NULL ORDER BY at, seq, channelNo')
   }
 
   openIn(channelNo: number): Alarm[] {
-    return this.#select('closeReason IS NULL AND channelNo = ?', channelNo)
+    return this.#select('closeReason IS NULL AND channelNo = ? ORDER BY +seq', channelNo)
   }
 
   openOf(channelNo: number, senderNo: number): Alarm[] {

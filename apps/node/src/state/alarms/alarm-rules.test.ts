@@ -133,6 +133,54 @@ test('beyond the limit, a new alarm does not join one that someone has acknowled
   expect(alarmAt(machine, seq)).toMatchObject({ seq, taken: null, grouped: 1 })
 })
 
+test.each([
+  ['a lower priority', { ack: all, priority: 'normal' }],
+  ['a later deadline', { ack: { ...all, withinMs: 3_600_000 }, priority: 'urgent' }],
+  ['fewer required acknowledgements', { ack: any, priority: 'urgent' }],
+])('beyond the limit, a new alarm does not join one with %s', (_, lenient) => {
+  using machine = facility()
+  for (let n = 0; n < maxOpenAlarms; n++) perform(machine, anna, lenient)
+  const strict = { ack: all, priority: 'urgent' }
+  const [{ seq }] = [perform(machine, anna, strict), perform(machine, anna, strict)]
+  expect(alarmAt(machine, seq)).toMatchObject({ seq, grouped: 1 })
+})
+
+test('archiving a channel cancels its alarms and their escalations', () => {
+  using machine = facility()
+  const { ref, seq } = perform(machine, anna, { ack: any })
+  const step = perform(machine, cara, { ack: any, escalates: { ...ref, step: 1 } }, 2)
+  const other = perform(machine, anna, { ack: any }, 2)
+  machine.control('channel.archive', { id: idOf('c', 1), archived: true })
+  expect([
+    alarmAt(machine, seq),
+    alarmAt(machine, step.seq, 2),
+    alarmAt(machine, other.seq, 2),
+  ]).toMatchObject([
+    { closed: { reason: 'cancelled', by: olga } },
+    { closed: { reason: 'cancelled' } },
+    { closed: null },
+  ])
+})
+
+test.each(['removed', 'suspended'])('an alarm closes when its last missing recipient is %s', (how) => {
+  using machine = facility()
+  const lose = (personNo: number) =>
+    how === 'suspended'
+      ? machine.control('person.suspend', { id: idOf('p', personNo) })
+      : machine.control('channel.removeMembers', {
+          ...{ id: idOf('c', 1), members: [idOf('p', personNo)] },
+          ...{ groups: [], byRole: false },
+        })
+  const [{ seq }, unanswered] = [perform(machine, olga, { ack: all }), perform(machine, olga, { ack: all })]
+  perform(machine, anna, { t: 'acknowledge', seq })
+  lose(cara)
+  expect(alarmAt(machine, seq)?.closed).toBeNull()
+  lose(ben)
+  expect(alarmAt(machine, seq)?.closed?.reason).toBe('acknowledged')
+  lose(anna)
+  expect(alarmAt(machine, unanswered.seq)?.closed).toBeNull()
+})
+
 test('only the alarm program escalates, and a step may precede its alarm', () => {
   using machine = facility()
   const escalates = { channel: idOf('c', 1), from: idOf('p', anna), id: 'late', step: 1 }

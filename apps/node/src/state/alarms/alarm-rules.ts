@@ -5,7 +5,7 @@
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 import type { Acknowledgement, Alarm, AlarmSource, AlarmStore } from './alarm.ts'
 
-/** From this many open alarms of one sender in one channel on, a further one may join the newest. The same in every version. */
+/** From this many open alarms of one sender in one channel on, a further one may join one of them. The same in every version. */
 export const maxOpenAlarms = 20
 
 export interface AlarmMessage
@@ -30,9 +30,14 @@ export function alarmToJoin(source: AlarmSource, message: AlarmMessage): Alarm |
   const open = source.openOf(message.channelNo, message.senderNo)
   const sameKey = open.find((alarm) => alarm.alarmKey === alarmKey)
   if (sameKey !== undefined || ack === undefined || open.length < maxOpenAlarms) return sameKey
-  // An alarm that someone has acknowledged neither escalates nor rings that user again, so it would hide the new one.
-  const newest = open.at(-1)
-  return newest?.taken === null ? newest : undefined
+  // An acknowledged or less strict alarm would hide the new one: it rings less, escalates later or closes sooner.
+  return open.findLast(
+    (alarm) =>
+      alarm.taken === null &&
+      alarm.priority >= message.priority &&
+      alarm.ack.withinMs <= ack.withinMs &&
+      (alarm.ack.from === 'all' || ack.from === 'any'),
+  )
 }
 
 export class AlarmRules {
@@ -84,6 +89,12 @@ export class AlarmRules {
     this.#store.update({ ...alarm, closed: { reason, at, by } }, 'closed')
     for (const escalation of this.#store.escalationsOf(id)) this.close(escalation.id, reason, at, by)
     return true
+  }
+
+  /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
+  closeIfComplete(alarm: Alarm, at: number): void {
+    if (alarm.taken !== null && this.#isComplete(alarm, this.#store.recipients(alarm.id)))
+      this.close(alarm.id, 'acknowledged', at, null)
   }
 
   #open(message: AlarmMessage, ack: AckRequest): string {

@@ -111,6 +111,18 @@ export function cancelAlarmOf(applying: Applying, key: number, actor: Actor): vo
   if (alarm?.seq === seqOf(key)) alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
 }
 
+export function cancelAlarmsIn(applying: Applying, channel: ChannelRecord, actor: Actor): void {
+  const alarms = new StoredAlarms(applying, actor)
+  const by = applying.directory.people.get(actor.id)?.no ?? null
+  for (const { id } of alarms.openIn(channel.no)) alarms.rules.close(id, 'cancelled', applying.at, by)
+}
+
+/** Closes the alarms that waited only for users who have left their channel or are suspended. */
+export function closeCompleteAlarms(applying: Applying, actor: Actor): void {
+  const alarms = new StoredAlarms(applying, actor)
+  for (const alarm of alarms.open()) alarms.rules.closeIfComplete(alarm, applying.at)
+}
+
 /** Removes the alarms of the messages that retention removes. Open ones expire first, which closes their escalations. */
 export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
   const sql = 'SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND closeReason IS NULL ORDER BY seq'

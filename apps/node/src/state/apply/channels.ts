@@ -10,6 +10,7 @@ import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { maxChannelNo } from '../keys.ts'
 import { allNodesKnow } from '../present-rules.ts'
+import { cancelAlarmsIn } from './alarms.ts'
 import { demandRetentionScope } from './grant-scope.ts'
 import { changeMembers, demandManager } from './members.ts'
 import { personOf } from './people.ts'
@@ -217,6 +218,7 @@ const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor)
     target: p.id,
     detail: { name: channel.name },
   })
+  if (p.archived) cancelAlarmsIn(applying, channel, actor)
 }
 
 interface MembersPayload {

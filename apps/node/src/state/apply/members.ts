@@ -10,6 +10,7 @@ import { isManager } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { scrubSince } from '../erased.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
+import { closeCompleteAlarms } from './alarms.ts'
 import { append } from './entries.ts'
 import { dropPreferences } from './preferences.ts'
 
@@ -55,12 +56,15 @@ function settle(
     if (was === undefined) came.push(person)
     readFrom(applying, { channelId: before.id, personId: person.id, seq: from })
   }
+  let hasAnyoneLeft = false
   for (const no of before.members.keys()) {
     const person = directory.peopleByNo.get(no)
     if (person === undefined || directory.channels.get(before.id)?.members.has(no)) continue
     readFrom(applying, { channelId: before.id, personId: person.id, seq: 1 })
     dropPreferences(applying, person.id, before.id)
+    hasAnyoneLeft = true
   }
+  if (hasAnyoneLeft) closeCompleteAlarms(applying, actor)
   // The change has been told; what was settled since is read again.
   directory.refresh('channel', before.id)
   const channel = directory.channels.get(before.id)

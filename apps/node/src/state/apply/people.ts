@@ -16,6 +16,7 @@ import { isPagerSession } from '../pager-session.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
 import { dropProfile } from '../profiles.ts'
 import { dropSnmpUser } from '../snmp-user.ts'
+import { closeCompleteAlarms } from './alarms.ts'
 import { joinDefaultChannels } from './default-channels.ts'
 import { dropConnectionRecords } from './device-connections.ts'
 import { scrubNames } from './erased-names.ts'
@@ -179,6 +180,7 @@ const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
   if (person.can === null) endSessions(applying, id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.suspended', target: id, detail: { name: person.name } })
+  closeCompleteAlarms(applying, actor)
 }
 
 const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
