@@ -99,7 +99,10 @@ class Site {
       string,
       OperationCommand
     >
-    const entry = decodeOperation(changes[kind] ?? [0, ...head, body, kind === 'urgent' ? 2 : 0, null])
+    this.perform(decodeOperation(changes[kind] ?? [0, ...head, body, kind === 'urgent' ? 2 : 0, null]))
+  }
+
+  perform(entry: Operation): void {
     this.written.push(entry)
     const settle = (error: unknown) => error === null && this.told.push(entry.clientId)
     this.#new.write({ entry, at: 0, sessionId: undefined, settle })
@@ -241,6 +244,20 @@ test("a channel waits for an author's quota while other channels continue, but a
   site.write(3, 1, 'urgent')
   await site.goOn([], 100)
   expect(site.stored).toEqual(['m0', 'm1', 'm5', 'm2', 'm3', 'm4', 'm6'])
+})
+
+test.each<[string, Partial<Operation>]>([
+  ['an all-clear', { data: { alarmKey: 'pump', allClear: true } }],
+  ['a cancellation', { name: 'cancelAlarm', target: 1 }],
+  ['the acknowledgement of a queued alarm', { name: 'acknowledge', queued: { from: 'p', id: 'm2' } }],
+])('%s does not wait for a quota, and keeps the order of its channel', async (_, fields) => {
+  const site = new Site()
+  site.cut()
+  // Person 1 has quota for 2 of them.
+  for (let i = 0; i < 3; i++) site.write(1, 1, 'short')
+  site.perform({ ...decodeOperation([0, 1, 1, 'answer', '', 0, null]), ...fields })
+  await site.goOn([], 100)
+  expect(site.stored).toEqual(['m0', 'm1', 'm2', 'answer'])
 })
 
 test('nothing is lost or stuck, and a channel keeps the order that the site showed', async () => {

@@ -41,9 +41,12 @@ const genericSince = '0.3.0'
 export const versionFor = ({ name, queued }: Operation): string =>
   queued !== undefined && operations[name].since < genericSince ? genericSince : operations[name].since
 
-/** A delayed acknowledgement would cause an escalation. That of a queued message must not overtake the message. */
-export const isUrgent = ({ name, priority, queued }: Operation): boolean =>
-  priorities[priority] === 'urgent' || (name === 'acknowledge' && queued === undefined)
+/** Includes the operations that end an alarm, because a delay would let the core escalate it. */
+export const isUrgent = ({ name, priority, data }: Operation): boolean =>
+  priorities[priority] === 'urgent' ||
+  name === 'acknowledge' ||
+  name === 'cancelAlarm' ||
+  data?.allClear === true
 
 export const isOperationCommand = (command: Command): command is OperationCommand =>
   command[0] <= commandTypes.delete || command[0] === commandTypes.operation

@@ -18,6 +18,8 @@ test('a reply waits for the upload of its target, unless it is urgent', () => {
   expect(files.readiness({ ...send, personNo: 1, clientId: 'photo', files: [file.id] }, [])).toBe('blocks')
   const reply: Operation = { ...send, personNo: 2, clientId: 'reply', queued: { from: ann.id, id: 'photo' } }
   expect(files.readiness(reply, [])).toBe('waits')
+  for (const name of ['acknowledge', 'cancelAlarm'] as const)
+    expect(files.readiness({ ...reply, name }, [])).toBe('waits')
   const urgent = { ...reply, priority: priorities.indexOf('urgent') }
   expect(files.readiness(urgent, [])).toEqual({})
   expect(files.needsLink(urgent)).toBe(false)

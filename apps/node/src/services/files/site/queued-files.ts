@@ -138,7 +138,7 @@ export class QueuedFiles implements Attachments {
     const { queued } = entry
     return (
       queued !== undefined &&
-      !isUrgent(entry) &&
+      !(entry.name === 'send' && isUrgent(entry)) &&
       this.#held.has(`${this.#o.core.directory.people.get(queued.from)?.no} ${queued.id}`)
     )
   }
