@@ -6,6 +6,7 @@ import {
   deviceRevoke,
   deviceUpdate,
 } from '@holdfast/api/contract/devices'
+import { isPager } from '@holdfast/api/contract/pager-link'
 import { mayGrant } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -23,6 +24,7 @@ import { api, queryClient, trpc } from '../../lib/api.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { parseTags } from './parse-tags.ts'
+import { platformOf } from './platform-of.ts'
 
 /** Everything that shows devices is asked for again: lists, details, counts. */
 export const refreshDevices = () =>
@@ -106,7 +108,12 @@ export function RevokeDialog({ device, onClose }: DeviceDialogProps) {
       onClose={onClose}
     >
       <Content component="p">
-        {isPending ? (
+        {isPager(device) ? (
+          // A pager has neither a certificate nor a key.
+          <>
+            {platformOf(device)} · <strong dir="auto">{holderOf(device)}</strong>
+          </>
+        ) : isPending ? (
           <Trans>
             This device, which belongs to <strong dir="auto">{ph({ person: device.personName })}</strong>,
             will not receive a certificate. This cannot be undone: the device must enrol again with a new key.
