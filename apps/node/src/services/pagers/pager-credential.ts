@@ -32,5 +32,5 @@ export const topicOf = (thumbprint: string): string =>
   pagerTopicPrefix +
   [...hash('sha256', `topic ${thumbprint}`, 'buffer').subarray(0, topicLength)].map(letter).join('')
 
-export const tokenKeyOf = (credential: string): Buffer =>
-  createHmac('sha256', credential).update('token key').digest()
+export const tokenKeyOf = (credential: string): string =>
+  createHmac('sha256', credential).update('token key').digest('hex')

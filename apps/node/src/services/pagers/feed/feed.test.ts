@@ -61,7 +61,7 @@ test('an urgent message keeps its priority when it is held with alarms that end 
   const events: unknown[] = []
   const notifications = new Notifications(machine.machine.directory)
   const ids = { deviceId: 'd', personId: 'q', personNo: 1, topic: 'pager-a' }
-  const pager = { ...ids, tokenKey: Buffer.alloc(32), createdAt: 0 }
+  const pager = { ...ids, tokenKey: 'key', createdAt: 0 }
   const subscription = new Subscription(
     { clock: systemClock, notifications, alarms: { waitingFor: () => [] } },
     { pager, origin: 'https://node', send: (event) => events.push(JSON.parse(event)) },
