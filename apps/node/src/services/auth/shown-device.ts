@@ -1,6 +1,7 @@
 /** The device whose key signed a sign-in request. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { DeviceRecord, PersonRecord } from '../../state/directory.ts'
+import type { DeviceRecord, Directory, PersonRecord } from '../../state/directory.ts'
+import type { DpopVerifier } from '../../trust/dpop.ts'
 
 export const notYourKey =
   'This key does not belong to any of your devices. Sign in without it and enrol the device.'
@@ -8,6 +9,22 @@ export const notYourKey =
 export interface ShownDevice {
   device?: DeviceRecord
   refusal?: unknown
+}
+
+/** Finds the device whose key signed the DPoP proof. Errors are returned, so that the credential check can come first. */
+export async function shownDevice(
+  { dpop, directory }: { dpop: DpopVerifier; directory: Directory },
+  proof: string | undefined,
+  call: string,
+): Promise<ShownDevice> {
+  if (proof === undefined) return {}
+  try {
+    const { thumbprint } = await dpop.verify(proof, { method: 'POST', path: `/trpc/${call}` })
+    const device = directory.devicesByThumbprint.get(thumbprint)
+    return device ? { device } : { refusal: new HoldfastError('proof-invalid', notYourKey) }
+  } catch (error) {
+    return { refusal: error }
+  }
 }
 
 /** The device that was shown, if it is the person's; a browser may have the key of somebody else who uses it, too. */
