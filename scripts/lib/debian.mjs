@@ -39,6 +39,8 @@ const programs = [
   { program: 'swaks', package: 'swaks', runners: ['integration'] },
   { program: 'mosquitto_pub', package: 'mosquitto-clients', runners: ['integration'] },
   { program: 'rsyslogd', package: 'rsyslog', runners: ['integration'] },
+  // A log server with TLS.
+  { program: `${libraries}/rsyslog/lmnsd_gtls.so`, package: 'rsyslog-gnutls', runners: ['integration'] },
   { program: 'prometheus-alertmanager', package: 'prometheus-alertmanager', runners: ['integration'] },
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },

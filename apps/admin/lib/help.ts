@@ -35,6 +35,7 @@ export const alertTable = 'operating/monitoring#alerts'
 export const alertHelp: Readonly<Record<string, string>> = {
   address: 'operating/cluster#change-a-nodes-address',
   'alert-delivery': 'operating/monitoring#notifications',
+  'audit-forwarding': 'operating/audit-forwarding#errors',
   backup: 'operating/backup',
   'backup-copy': 'operating/backup#copy-backups-to-a-server-or-another-node',
   'backup-copy-overdue': 'operating/backup#copy-backups-to-a-server-or-another-node',

@@ -1,8 +1,19 @@
 'use client'
 
+import type { AuditFilter } from '@holdfast/api/contract/audit'
 import { plural, t } from '@lingui/core/macro'
 import { Plural, Trans } from '@lingui/react/macro'
-import { Button, Content, ModalBody, ModalFooter, ModalHeader, Progress } from '@patternfly/react-core'
+import {
+  Button,
+  Content,
+  Form,
+  FormGroup,
+  ModalBody,
+  ModalFooter,
+  ModalHeader,
+  Progress,
+  Radio,
+} from '@patternfly/react-core'
 import { useRef, useState } from 'react'
 import { Dialog } from '../../components/dialog.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
@@ -20,12 +31,42 @@ interface Progressing {
   isCut: boolean
 }
 
-function fileName(now: Date): string {
-  return `holdfast-audit-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z.audit`
+const formats = {
+  audit: { type: 'application/x-ndjson', pages: chainPages },
+  csv: { type: 'text/csv;charset=utf-8', pages: csvPages },
+} as const
+type Format = keyof typeof formats
+
+async function* chainPages(signal: AbortSignal) {
+  for (let fromSeq: number | null = 1; fromSeq !== null; ) {
+    const page: { lines: string; nextSeq: number | null } = await api.audit.export.query(
+      { fromSeq, limit: pageEvents },
+      { signal },
+    )
+    fromSeq = page.nextSeq
+    yield { text: page.lines, events: page.lines.split('\n').length - 1, isLast: fromSeq === null }
+  }
 }
 
-/** Fetches the whole log page by page and hands it over as one file. */
-export function ExportDialog({ total, onClose }: { total: number; onClose: () => void }) {
+async function* csvPages(signal: AbortSignal, filter: AuditFilter) {
+  const { auditCsv } = await import('@holdfast/api/client/audit-csv')
+  yield* auditCsv(api, filter, { signal })
+}
+
+function fileName(now: Date, format: Format): string {
+  return `holdfast-audit-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z.${format}`
+}
+
+interface ExportDialogProps {
+  /** Applies to CSV only. */
+  filter: AuditFilter
+  total: number
+  onClose: () => void
+}
+
+/** Fetches the events page by page and saves them as one file. */
+export function ExportDialog({ filter, total, onClose }: ExportDialogProps) {
+  const [format, setFormat] = useState<Format>('audit')
   const [progress, setProgress] = useState<Progressing | null>(null)
   const [error, setError] = useState<unknown>(null)
   const stopping = useRef(new AbortController())
@@ -38,22 +79,15 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
       const pages: string[] = []
       let characters = 0
       let events = 0
-      for (let fromSeq: number | null = 1; fromSeq !== null && characters < charactersMax; ) {
-        const page: { lines: string; nextSeq: number | null } = await api.audit.export.query(
-          { fromSeq, limit: pageEvents },
-          { signal },
-        )
-        pages.push(page.lines)
-        characters += page.lines.length
-        events += page.lines.split('\n').length - 1
-        fromSeq = page.nextSeq
-        setProgress({
-          events,
-          isDone: fromSeq === null,
-          isCut: fromSeq !== null && characters >= charactersMax,
-        })
+      for await (const page of formats[format].pages(signal, filter)) {
+        pages.push(page.text)
+        characters += page.text.length
+        events += page.events
+        const isCut = !page.isLast && characters >= charactersMax
+        setProgress({ events, isDone: page.isLast, isCut })
+        if (isCut) break
       }
-      downloadText(fileName(new Date()), pages, 'application/x-ndjson')
+      downloadText(fileName(new Date(), format), pages, formats[format].type)
     } catch (cause) {
       if (signal.aborted) return
       setProgress(null)
@@ -64,16 +98,34 @@ export function ExportDialog({ total, onClose }: { total: number; onClose: () =>
     stopping.current.abort()
     onClose()
   }
+  const choice = (value: Format) => ({
+    id: `export-format-${value}`,
+    name: 'export-format',
+    isChecked: format === value,
+    isDisabled: progress !== null,
+    onChange: () => setFormat(value),
+  })
   const isRunning = progress !== null && !progress.isDone && !progress.isCut
   return (
     <Dialog variant="small" isOpen onClose={close} aria-labelledby="export-title">
       <ModalHeader title={t`Export the audit log`} labelId="export-title" />
       <ModalBody>
+        <Form className="hf-gap-below">
+          <FormGroup role="radiogroup" label={t`Format`} fieldId="export-format" isStack>
+            <Radio
+              {...choice('audit')}
+              label={t`Complete log`}
+              description={t`1 event per line, exactly as in the segment files: the event hash, then the event as JSON.`}
+            />
+            <Radio
+              {...choice('csv')}
+              label="CSV"
+              description={t`The events that match the current filters, for a spreadsheet.`}
+            />
+          </FormGroup>
+        </Form>
         <Content component="p">
-          <Trans>
-            The file has 1 event per line, exactly as in the segment files: the event hash, then the event as
-            JSON. The export is recorded in the audit log.
-          </Trans>
+          <Trans>The export is recorded in the audit log.</Trans>
         </Content>
         <FailureAlert error={error} onRetry={() => void run()} />
         {progress !== null && (

@@ -37,6 +37,7 @@ import { AuditDetail } from './audit-detail.tsx'
 import { ExportDialog } from './audit-export.tsx'
 import { AuditFilterBar, type AuditFilters, noFilters } from './audit-filters.tsx'
 import { CheckpointDisputes, CheckpointPanel } from './checkpoint-panel.tsx'
+import { ForwardingSection } from './forwarding-panel.tsx'
 import { TargetName } from './target-name.tsx'
 import { rangeBounds, rangeFault } from './time-range.ts'
 import { VerifyPanel } from './verify-panel.tsx'
@@ -85,7 +86,7 @@ function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: 
       { placeholderData: keepPreviousData, enabled: minute > 0 && fault === null },
     ),
   )
-  return { query, fault, isFiltered: fault !== null || Object.keys(set).length > 0 }
+  return { query, fault, filter: set, isFiltered: fault !== null || Object.keys(set).length > 0 }
 }
 
 export function AuditPage() {
@@ -94,7 +95,10 @@ export function AuditPage() {
   const [filters, setFilters] = useState(noFilters)
   const [isExporting, setIsExporting] = useState(false)
   const paging = usePaging()
-  const { query, fault, isFiltered } = useAuditSearch(filters, { offset: paging.offset, limit: paging.limit })
+  const { query, fault, filter, isFiltered } = useAuditSearch(filters, {
+    offset: paging.offset,
+    limit: paging.limit,
+  })
   const selectedSeq = selected === null ? null : Number(selected)
   const detail = useQuery(
     trpc.audit.get.queryOptions(
@@ -151,6 +155,7 @@ export function AuditPage() {
         <Stack hasGutter>
           {may('audit.checkpoint') && <CheckpointDisputes />}
           <TamperDetection />
+          {may('auditForwarding.status') && <ForwardingSection />}
           <FailureAlert error={verify.error} onRetry={() => verify.mutate()} />
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
           {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
@@ -174,7 +179,9 @@ export function AuditPage() {
           />
         </Stack>
       </PageSection>
-      {isExporting && <ExportDialog total={query.data?.total ?? 0} onClose={() => setIsExporting(false)} />}
+      {isExporting && (
+        <ExportDialog filter={filter} total={query.data?.total ?? 0} onClose={() => setIsExporting(false)} />
+      )}
     </DetailDrawer>
   )
 }

@@ -232,6 +232,14 @@ export const systemActions: Record<string, ActionWords> = {
     meaning: t`Alert mail goes through the server shown in the details. The password is not recorded here.`,
   },
   'audit.exported': { title: t`Audit log exported`, meaning: t`A user exported a copy of the audit log.` },
+  'audit.forwarding-set': {
+    title: t`Audit forwarding configured`,
+    meaning: t`Audit events are sent to the log server shown in the details.`,
+  },
+  'audit.forwarding-removed': {
+    title: t`Audit forwarding stopped`,
+    meaning: t`Audit events are no longer sent to a log server.`,
+  },
   'facility.ca-replaced': {
     title: t`CA replaced`,
     meaning: t`Computers and phones must trust the new CA before the overlap period ends. The details show the end time.`,

@@ -184,7 +184,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     load: async () => (await import('./backup/backup.ts')).backupCommand(),
   },
   audit: {
-    summary: 'verify, prove, search and export the audit log',
+    summary: 'verify, prove, search, export and forward the audit log',
     load: async () => (await import('./audit/audit.ts')).auditCommand(),
   },
   time: {

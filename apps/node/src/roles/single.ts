@@ -15,6 +15,7 @@ import { AlarmQueries } from '../services/alarms/alarm-queries.ts'
 import { AlarmPolicyService } from '../services/alarms/policy/alarm-policy.ts'
 import { AlertsService } from '../services/alerts/alerts.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
+import { AuditForwarding } from '../services/audit/forwarding/audit-forwarding.ts'
 import { localPart } from '../services/auth/local-part.ts'
 import { SiteReports } from '../services/auth/offline/site-reports.ts'
 import { signInPart } from '../services/auth/sign-in-services.ts'
@@ -117,6 +118,7 @@ export function single({
     machinePart(shared),
     indexPart(core),
     new AuditLog(core, shared.standing),
+    new AuditForwarding(shared),
     core.disk,
     presencePart(shared),
     profilesPart(shared),

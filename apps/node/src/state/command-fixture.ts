@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
 import { alertPayloads } from './alert-command-fixture.ts'
 import { auditPayloads } from './audit/command-fixture.ts'
+import { auditForwardingPayloads } from './audit/forwarding-fixture.ts'
 import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
@@ -308,6 +309,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'session.shown': fc.record({ id: sessionId, device: deviceId }),
   'session.used': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
   ...alertPayloads,
+  ...auditForwardingPayloads,
   ...alarmPolicyPayloads,
   'notice.seen': fc.record({ upTo: fc.nat({ max: 50 }) }),
   'session.sweep': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),

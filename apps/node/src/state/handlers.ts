@@ -2,6 +2,7 @@ import { alarmPolicyHandlers } from './apply/alarm-policy.ts'
 import { alarmHandlers } from './apply/alarms.ts'
 import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
+import { auditForwardingHandlers } from './apply/audit-forwarding.ts'
 import { authHandlers } from './apply/auth.ts'
 import { backupHandlers } from './apply/backup.ts'
 import { backupTargetHandlers } from './apply/backup-target.ts'
@@ -66,6 +67,7 @@ const table = {
   ...restartHandlers,
   ...rotationHandlers,
   ...auditHandlers,
+  ...auditForwardingHandlers,
   ...backupHandlers,
   ...backupTargetHandlers,
   ...rolloutHandlers,

@@ -25,6 +25,7 @@ export const severity = (level: Alert['level']): number => alertLevels.indexOf(l
 export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 
 const facilityCodes: ReadonlySet<string> = new Set([
+  'audit-forwarding',
   'backup-copy-overdue',
   'backup-missing',
   'device-offline',

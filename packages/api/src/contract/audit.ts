@@ -41,6 +41,23 @@ export const auditExport = z.object({
 })
 export type AuditExport = z.infer<typeof auditExport>
 
+const auditFilter = auditQuery.unwrap().omit({ offset: true, limit: true })
+export type AuditFilter = z.infer<typeof auditFilter>
+
+export const auditEventExport = auditFilter.extend({
+  fromSeq: seqSchema.default(1),
+  /** `nextCursor` of the previous page; null starts an export. */
+  cursor: seqSchema.nullable().default(null),
+  limit: z.int().min(1).max(1000).default(1000),
+})
+export type AuditEventExport = z.infer<typeof auditEventExport>
+
+export interface AuditEventPage {
+  rows: AuditView[]
+  /** Null on the last page. */
+  nextCursor: number | null
+}
+
 /** An event of the audit log. */
 export interface AuditView {
   /** 1 for the facility's first event, then without a gap. */
@@ -124,4 +141,6 @@ export interface AuditApi {
   prove(value: { seq: number }, caller: Caller): Promise<AuditProof>
   /** One page of the export: a line an event, its hash and its JSON text, exactly as in the segment files. */
   export(value: AuditExport, caller: Caller): Promise<{ lines: string; nextSeq: number | null }>
+  /** One page of the events that match a filter, oldest first. */
+  exportEvents(value: AuditEventExport, caller: Caller): Promise<AuditEventPage>
 }

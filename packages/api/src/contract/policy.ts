@@ -205,6 +205,7 @@ export const policy = {
   'audit.verify': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.verifyAgainst': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.export': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'audit.exportEvents': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.checkpoint': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.takeCheckpoint': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'audit.prove': { who: ['owner', 'security', 'auditor'], result: 'shows' },

@@ -4,6 +4,7 @@ import type { AlarmPolicyApi } from './alarm-policy.ts'
 import type { AlarmsApi } from './alarms.ts'
 import type { AlertsApi } from './alerts.ts'
 import type { AuditApi } from './audit.ts'
+import type { AuditForwardingApi } from './audit-forwarding.ts'
 import type { AuthApi } from './auth.ts'
 import type { BackupTargetApi } from './backup-target.ts'
 import type { BackupsApi } from './backups.ts'
@@ -82,6 +83,7 @@ export interface Services {
   devices: DevicesApi
   pagers: PagersApi
   audit: AuditApi
+  auditForwarding: AuditForwardingApi
   settings: SettingsApi
   nodeConfig: NodeConfigApi
   ca: CaApi

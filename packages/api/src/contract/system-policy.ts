@@ -1,4 +1,4 @@
-/** The rows of the policy table for nodes, alerts and backup targets. */
+/** The rows of the policy table for nodes, alerts, backup targets and audit forwarding. */
 import type { Role, Rule } from './policy-rule.ts'
 
 /** Roles that configure nodes. */
@@ -41,6 +41,10 @@ export const systemPolicy = {
   'backupTarget.set': { who: ['owner', 'operator'], result: 'erases' },
   'backupTarget.retry': { who: ['owner', 'operator'], result: 'runs' },
   'backupTarget.sshKey': { who: ['owner', 'operator'], result: 'runs' },
+  // Audit forwarding.
+  'auditForwarding.status': { who: ['owner', 'security', 'auditor'], result: 'shows' },
+  'auditForwarding.test': { who: ['owner', 'security'], result: 'runs' },
+  'auditForwarding.set': { who: ['owner', 'security'], result: 'rules' },
   // Alerts.
   'alerts.list': { who: alertReaders, result: 'shows' },
   'alerts.resolved': { who: alertReaders, result: 'shows' },

@@ -1,4 +1,11 @@
-import { auditCheckpoint, auditExport, auditQuery, auditVerifyAgainst, seqInput } from '../contract/audit.ts'
+import {
+  auditCheckpoint,
+  auditEventExport,
+  auditExport,
+  auditQuery,
+  auditVerifyAgainst,
+  seqInput,
+} from '../contract/audit.ts'
 import { procedure, router } from './trpc.ts'
 
 export const audit = router({
@@ -16,4 +23,7 @@ export const audit = router({
   export: procedure
     .input(auditExport)
     .query(({ ctx, input }) => ctx.services.audit.export(input, ctx.caller)),
+  exportEvents: procedure
+    .input(auditEventExport)
+    .query(({ ctx, input }) => ctx.services.audit.exportEvents(input, ctx.caller)),
 })

@@ -2,6 +2,7 @@ import { alarmPolicy } from './alarm-policy.ts'
 import { alarms } from './alarms.ts'
 import { alerts } from './alerts.ts'
 import { audit } from './audit.ts'
+import { auditForwarding } from './audit-forwarding.ts'
 import { auth } from './auth.ts'
 import { backupTarget } from './backup-target.ts'
 import { backups } from './backups.ts'
@@ -67,6 +68,7 @@ export const appRouter = router({
   devices,
   pagers,
   audit,
+  auditForwarding,
   settings,
   nodeConfig,
   ca,

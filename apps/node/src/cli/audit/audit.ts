@@ -1,17 +1,33 @@
 import type { Api } from '@holdfast/api/client/api'
-import type { AuditView } from '@holdfast/api/contract/audit'
+import type { AuditFilter, AuditView } from '@holdfast/api/contract/audit'
 import { Command } from 'commander'
-import { demandRange, integer, lastMoment, moment, rows as rowCount } from '../arguments.ts'
+import { demandRange, integer, lastMoment, moment, oneOf, rows as rowCount } from '../arguments.ts'
 import { nodeCommand } from '../cluster/common.ts'
+import { UsageError } from '../errors.ts'
 import { writeNewFile } from '../files.ts'
 import { count, dateTime, note, print, printExact, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { forwardCommand } from './forward.ts'
 import { checkProofFile, checkpoint, keys, prove } from './proof.ts'
 import { verify } from './verify.ts'
 
 const limitDefault = 50
 /** Events in one answer of the export. */
 const exportPage = 5000
+
+const withFilters = (command: Command): Command =>
+  command
+    .option('--text <text>', 'only events that contain this text')
+    .option('--action <action>', 'only this action; a trailing dot matches a prefix')
+    .option('--actor <name>', 'only events by this person')
+    .option('--target <id>', 'only events with this target')
+    .option(
+      '--from <moment>',
+      'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h',
+      moment,
+    )
+    .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
+    .option('--people-only', 'omit events that nodes write by themselves')
 
 export function auditCommand(): Command {
   return new Command('audit')
@@ -60,39 +76,35 @@ export function auditCommand(): Command {
         .action(checkProofFile),
     )
     .addCommand(
-      remoteCommand('search')
+      withFilters(remoteCommand('search'))
         .description('Search events, newest first.')
-        .option('--text <text>', 'only events that contain this text')
-        .option('--action <action>', 'only this action; a trailing dot matches a prefix')
-        .option('--actor <name>', 'only events by this person')
-        .option('--target <id>', 'only events with this target')
-        .option(
-          '--from <moment>',
-          'start of the range: 2026-03-01, 2026-03-01T14:00, or an age such as 12h',
-          moment,
-        )
-        .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
         .option('--limit <n>', 'maximum number of results', rowCount, limitDefault)
         .action(search),
     )
     .addCommand(
-      remoteCommand('export')
-        .description('Export the audit log as JSON lines, exactly as in the segment files.')
+      withFilters(remoteCommand('export'))
+        .description(
+          'Export the audit log as JSON lines, exactly as in the segment files, or as CSV. Filters need --format csv.',
+        )
+        .option('--format <format>', 'jsonl or csv', oneOf(['jsonl', 'csv']), 'jsonl')
         .option('--out <file>', 'write to a new file instead of standard output')
         .option('--from-seq <seq>', 'start at this event', integer(1, 0xffff_ffff), 1)
         .action(exportLog),
     )
+    .addCommand(forwardCommand())
 }
 
-interface SearchFlags extends RemoteFlags {
-  text?: string
-  action?: string
-  actor?: string
-  target?: string
-  from?: number
-  to?: number
+interface SearchFlags extends RemoteFlags, AuditFilter {
   limit: number
 }
+
+interface ExportFlags extends RemoteFlags, AuditFilter {
+  format: 'jsonl' | 'csv'
+  out?: string
+  fromSeq: number
+}
+
+type Write = (text: string) => Promise<void> | void
 
 async function search(flags: SearchFlags): Promise<void> {
   demandRange(flags)
@@ -124,26 +136,38 @@ function detailText(row: AuditView): string {
     .join(' ')
 }
 
-async function exportLog(flags: RemoteFlags & { out?: string; fromSeq: number }): Promise<void> {
+async function exportLog(flags: ExportFlags): Promise<void> {
+  const { profile: _, json, format, out, fromSeq, ...filter } = flags
+  if (format !== 'csv' && Object.keys(filter).length > 0)
+    throw new UsageError('Filters need --format csv, because the default format is an unbroken hash chain.')
+  demandRange(filter)
   await using remote = await openRemote(flags)
-  const { out, fromSeq } = flags
+  const exportTo = (write: Write) =>
+    format === 'csv'
+      ? exportCsv(remote.api, { ...filter, fromSeq }, write)
+      : exportLines(remote.api, fromSeq, write)
   if (out === undefined) {
-    await exportLines(remote.api, fromSeq, printExact)
+    await exportTo(printExact)
     return
   }
-  const events = await writeNewFile(out, (file) =>
-    exportLines(remote.api, fromSeq, (lines) => file.writeFile(lines)),
-  )
-  if (flags.json) printJson({ events, file: out })
+  const events = await writeNewFile(out, (file) => exportTo((text) => file.writeFile(text)))
+  if (json) printJson({ events, file: out })
   else print(`${count(events, 'event')} written to ${out}.`)
 }
 
+/** @returns the number of events */
+async function exportCsv(api: Api, filter: AuditFilter & { fromSeq: number }, write: Write): Promise<number> {
+  const { auditCsv } = await import('@holdfast/api/client/audit-csv')
+  let events = 0
+  for await (const page of auditCsv(api, filter)) {
+    events += page.events
+    await write(page.text)
+  }
+  return events
+}
+
 /** @returns how many events there were */
-async function exportLines(
-  api: Api,
-  fromSeq: number,
-  write: (lines: string) => Promise<void> | void,
-): Promise<number> {
+async function exportLines(api: Api, fromSeq: number, write: Write): Promise<number> {
   let events = 0
   for (let seq: number | null = fromSeq; seq !== null; ) {
     const page: { lines: string; nextSeq: number | null } = await api.audit.export.query({

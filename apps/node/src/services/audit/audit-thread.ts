@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
-import type { AuditQuery, AuditVerdict } from '@holdfast/api/contract/audit'
+import type { AuditFilter, AuditQuery, AuditVerdict } from '@holdfast/api/contract/audit'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { openDatabase } from '@holdfast/db'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
@@ -15,6 +15,7 @@ import { type VerifyOptions, verifyAudit } from './verify.ts'
 
 export type AuditCalls = {
   search: { question: AuditQuery; answer: { rows: AuditRow[]; total: number } }
+  matching: { question: { filter: AuditFilter; fromSeq: number; limit: number }; answer: AuditRow[] }
   rows: { question: { fromSeq: number; limit: number }; answer: AuditRow[] }
   /** Leaf hashes of the Merkle tree (merkle.ts), one after the other in one buffer. */
   leaves: { question: { fromSeq: number; limit: number }; answer: Uint8Array }
@@ -32,7 +33,7 @@ let matches = eventMatcher('')
 db.function('matches_text', (event) => Number(matches(String(event))))
 
 /** Conditions of a search and what they are bound to. */
-function conditions(query: AuditQuery): { where: string; values: (string | number)[] } {
+function conditions(query: AuditFilter, fromSeq?: number): { where: string; values: (string | number)[] } {
   const parts: { sql: string; values: (string | number)[] }[] = []
   const { action, actor, target, text, peopleOnly, from, to } = query
   if (action?.endsWith('.'))
@@ -47,6 +48,7 @@ function conditions(query: AuditQuery): { where: string; values: (string | numbe
   if (target) parts.push({ sql: 'target = ?', values: [target] })
   if (from !== undefined) parts.push({ sql: 'at >= ?', values: [from] })
   if (to !== undefined) parts.push({ sql: 'at <= ?', values: [to] })
+  if (fromSeq !== undefined) parts.push({ sql: 'seq >= ?', values: [fromSeq] })
   if (text) parts.push({ sql: 'matches_text(event)', values: [] })
   const where = parts.length === 0 ? '' : `WHERE ${parts.map((part) => part.sql).join(' AND ')}`
   return { where, values: parts.flatMap((part) => part.values) }
@@ -65,6 +67,15 @@ answerCalls<AuditCalls>({
         rows: page.all(...values, query.limit, query.offset) as AuditRow[],
         total: total.get(...values) as number,
       }
+    },
+    matching: ({ filter, fromSeq, limit }) => {
+      const { where, values } = conditions(filter, fromSeq)
+      matches = eventMatcher(filter.text ?? '')
+      // In sequence order, all pages together scan the table once. An index would sort the remaining matches for each page.
+      const page = db.prepare(
+        `SELECT seq, event, hash FROM audit_event NOT INDEXED ${where} ORDER BY seq LIMIT ?`,
+      )
+      return page.all(...values, limit) as AuditRow[]
     },
     rows: ({ fromSeq, limit }) => rows.all(fromSeq, limit) as AuditRow[],
     leaves: ({ fromSeq, limit }) => Buffer.concat(tree.leaves(fromSeq, limit)),

@@ -1,5 +1,7 @@
 import type {
   AuditCheckpoint,
+  AuditEventExport,
+  AuditEventPage,
   AuditExport,
   AuditProof,
   AuditQuery,
@@ -123,5 +125,20 @@ export class AuditService {
       })
     const lines = rows.map((row) => `${Buffer.from(row.hash).toString('hex')} ${row.event}\n`).join('')
     return { lines, nextSeq: rows.length === limit && last ? last.seq + 1 : null }
+  }
+
+  async exportEvents(
+    { fromSeq, cursor, limit, ...filter }: AuditEventExport,
+    caller: Caller,
+  ): Promise<AuditEventPage> {
+    if (isReversed(filter)) throw new HoldfastError('bad-request', reversedRangeText)
+    const rows = await this.reader.ask('matching', { filter, fromSeq: cursor ?? fromSeq, limit })
+    if (cursor === null)
+      await this.proposer.propose('audit.used', callerActor(caller), {
+        action: 'audit.exported',
+        detail: { fromSeq, filter },
+      })
+    const last = rows.at(-1)
+    return { rows: rows.map(auditView), nextCursor: rows.length === limit && last ? last.seq + 1 : null }
   }
 }

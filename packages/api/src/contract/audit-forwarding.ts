@@ -1,0 +1,84 @@
+/** Forwarding of audit events to the site's log server. */
+import * as z from 'zod'
+import type { Caller } from './calls.ts'
+import { pushCaSchema } from './tokens.ts'
+
+/** RFC 5425, section 4.1. */
+export const syslogTlsPort = 6514
+
+export const logServer = z.object({
+  host: z
+    .string()
+    .trim()
+    .max(253)
+    .regex(/^[a-z\d:][a-z\d.:-]*$/i, 'must be a host name or an IP address'),
+  port: z.int().min(1).max(65_535).default(syslogTlsPort),
+  /** PEM certificates of the only CAs to trust; null: the public and system CAs. */
+  ca: pushCaSchema.nullable().default(null),
+})
+export type LogServer = z.infer<typeof logServer>
+
+export const logServerAddress = ({ host, port }: Pick<LogServer, 'host' | 'port'>): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`
+
+export const forwardingStarts = ['now', 'beginning'] as const
+export type ForwardingStart = (typeof forwardingStarts)[number]
+
+export const auditForwardingSet = z.object({
+  version: z.int().min(0),
+  /** Null stops forwarding. */
+  server: logServer.nullable(),
+  /** Default: the current position, or `now` if forwarding is off. */
+  start: z.enum(forwardingStarts).optional(),
+})
+export type AuditForwardingSet = z.infer<typeof auditForwardingSet>
+
+export const auditForwardingTest = z.object({ server: logServer })
+
+export interface LogServerProblem {
+  code:
+    | 'name'
+    | 'refused'
+    | 'unreachable'
+    | 'timeout'
+    | 'not-tls'
+    | 'tls'
+    | 'unknown-ca'
+    | 'wrong-host'
+    | 'expired'
+    | 'not-yet-valid'
+    | 'closed'
+  message: string
+}
+
+export interface ForwardingFailure extends LogServerProblem {
+  /** The first failed attempt since the last delivery. */
+  since: number
+}
+
+export interface AuditForwardingStatus {
+  version: number
+  /** Null: forwarding is off. */
+  server: LogServer | null
+  /** Sequence number after which forwarding continues. */
+  position: number
+  /** Events after the position. */
+  backlog: number
+  deliveredAt: number | null
+  /** Null once a delivery succeeds. */
+  failure: ForwardingFailure | null
+}
+
+export interface LogServerTest {
+  /** Name of the node that connected. */
+  node: string
+  /** Null: the test passed. */
+  problem: LogServerProblem | null
+}
+
+export interface AuditForwardingApi {
+  status(): AuditForwardingStatus
+  set(value: AuditForwardingSet, caller: Caller): Promise<AuditForwardingStatus>
+  /** Connects from the leader and sends no event. */
+  test(server: LogServer): Promise<LogServerTest>
+}
