@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { freePort } from '../../node/test/free-ports.ts'
 import { addPerson, signIn } from './calls.ts'
-import { expect, expectAccessible, inBothThemes, test } from './fixtures.ts'
+import { expect, expectAccessible, test } from './fixtures.ts'
 
 test('the log is searched, an event is read, the chain is verified and taken away', async ({
   page,
@@ -109,9 +109,11 @@ test('a date that does not exist is refused, not ignored', async ({ page, contex
   await expect(page.getByRole('row').nth(1)).toBeVisible()
 })
 
-test('forwarding shows its status and error, and filtered events are exported as CSV', async ({ page, context, node }) => {
-  const shot = async (n: string) => { for (const [width, height] of [[390, 800], [1280, 720]] as const) { await page.setViewportSize({ width, height }); await inBothThemes(page, async (th) => { await page.waitForTimeout(400); await page.screenshot({ path: `/tmp/syslog-shots/${n}-${width}-${th}.png` }) }) } } // SHOT
-  test.setTimeout(150_000) // SHOT
+test('forwarding shows its status and error, and filtered events are exported as CSV', async ({
+  page,
+  context,
+  node,
+}) => {
   await signIn(context, node)
   await page.goto(`${node.url}/audit`)
   await page.getByRole('button', { name: 'Forwarding to a log server' }).click()
@@ -120,13 +122,13 @@ test('forwarding shows its status and error, and filtered events are exported as
   await dialog.getByRole('textbox', { name: 'Log server' }).fill('127.0.0.1')
   await dialog.getByLabel('Port').fill(String(await freePort()))
   await expectAccessible(page)
-  await shot('a') // SHOT
   await dialog.getByRole('button', { name: 'Save and test' }).click()
-  await expect(page.getByRole('status').filter({ hasText: 'Connection test failed' })).toContainText('refused the connection')
+  await expect(page.getByRole('status').filter({ hasText: 'Connection test failed' })).toContainText(
+    'refused the connection',
+  )
   await expect(page.getByText('Audit forwarding has been failing since')).toBeVisible()
   await expect(page.getByLabel('Audit forwarding', { exact: true })).toContainText(/Backlog\d+ event/)
   await expectAccessible(page)
-  await shot('b') // SHOT
   await page.getByRole('button', { name: 'Stop forwarding' }).click()
   await dialog.getByRole('button', { name: 'Stop forwarding' }).click()
   await expect(page.getByText('Forwarding is off.')).toBeVisible()
@@ -136,9 +138,12 @@ test('forwarding shows its status and error, and filtered events are exported as
   await page.getByRole('button', { name: 'Export…' }).click()
   await dialog.getByRole('radio', { name: 'CSV' }).check()
   await expectAccessible(page)
-  await shot('c') // SHOT
   const download = page.waitForEvent('download')
   await dialog.getByRole('button', { name: 'Export' }).click()
   const records = (await readFile(await (await download).path(), 'utf8')).trimEnd().split('\r\n')
-  expect(records.map((record) => record.split(',')[4])).toEqual(['action', 'audit.forwarding-set', 'audit.forwarding-removed'])
+  expect(records.map((record) => record.split(',')[4])).toEqual([
+    'action',
+    'audit.forwarding-set',
+    'audit.forwarding-removed',
+  ])
 })

@@ -9,8 +9,7 @@ test('events survive a killed rsyslogd and a node restart', async () => {
   const [rsyslog, run] = await Promise.all([startRsyslog(), terminal(node, ownerName)])
   const api = () => node.api(node.owner.token)
   const address = `localhost:${rsyslog.server.port}`
-  const name = 'a"b\\c]ü'
-  await node.login(name, 'wrong-password').catch(() => {})
+  await node.login('jürgen', 'wrong-password').catch(() => {})
   await run('audit', 'forward', 'set', address, '--ca', rsyslog.caFile, '--start', 'beginning')
   const { position } = await caughtUp(api())
   const events = (await api().audit.exportEvents.query({ limit: position })).rows

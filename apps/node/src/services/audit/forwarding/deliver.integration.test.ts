@@ -3,16 +3,16 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import { createServer } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { freePort } from '../../../../test/free-ports.ts'
-import { serverCertificate } from '../../../../test/log-server.ts'
+import { eventually } from '../../../../test/harness.ts'
+import { serverCertificate, startRsyslog } from '../../../../test/log-server.ts'
 import { systemClock } from '../../../platform/clock.ts'
+import { encodeEvent } from '../../../state/audit/chain.ts'
 import { type DeliveryOptions, deliver } from './deliver.ts'
+import { syslogFrame } from './syslog-frame.ts'
 
 async function listen(server: Server): Promise<number> {
-  server.on('connection', (socket: Socket) => {
-    socket.on('error', () => {})
-    sockets.push(socket)
-  })
   const sockets: Socket[] = []
+  server.on('connection', (socket: Socket) => sockets.push(socket.on('error', () => {})))
   onTestFinished(() => {
     for (const socket of sockets) socket.destroy()
     server.close()
@@ -82,4 +82,25 @@ it('names a closed port and a port without TLS', async () => {
     'not-tls',
   )
   expect(await send(await listen(createTcpServer()), null, { timeoutMs: 1000 })).toBe('not-tls')
+})
+
+it('gives rsyslogd escaped structured data and the largest event intact', async () => {
+  const rsyslog = await startRsyslog()
+  const actorName = 'a"b\\c]ü'
+  const event = encodeEvent({
+    seq: 1,
+    at: 0,
+    actor: '',
+    actorName,
+    action: 'a.b',
+    target: '',
+    outcome: 'done',
+    remote: '',
+    detail: { text: 'ü'.repeat(32_000) },
+  })
+  const frame = syslogFrame({ seq: 1, event, hash: Buffer.from('ab', 'hex') }, 'node1')
+  expect(await send(rsyslog.server.port, rsyslog.server.ca, { chunks: [frame] })).toBe('delivered')
+  await eventually('rsyslogd has written', async () => rsyslog.lines().length * rsyslog.parsed().length > 0)
+  expect(rsyslog.parsed()).toMatchObject([{ actor: '', actorname: actorName, hash: 'ab' }])
+  expect(rsyslog.lines()).toEqual([`ab ${event}`])
 })
