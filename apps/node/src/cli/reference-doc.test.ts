@@ -60,7 +60,18 @@ test('the words that scripts depend on are there', async () => {
   expect(words('device')).toEqual(
     expect.arrayContaining(['list', 'show', 'approve', 'revoke', 'enrol', 'mine']),
   )
-  expect(words('audit')).toEqual(['verify', 'checkpoint', 'keys', 'prove', 'check-proof', 'search', 'export'])
+  expect(words('audit')).toEqual(
+    expect.arrayContaining([
+      'verify',
+      'checkpoint',
+      'keys',
+      'prove',
+      'check-proof',
+      'search',
+      'export',
+      'forward',
+    ]),
+  )
   expect(words('settings')).toEqual(['get', 'set'])
 })
 
