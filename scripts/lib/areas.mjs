@@ -38,6 +38,12 @@ export const areas = [
     tests: /login|people|factors|grants|device|step-up|must-change|account|setup|hr-sync/,
   },
   {
+    name: 'identity providers',
+    sources: /\/(auth|identity|identities|ldap|ldap-sync|oidc|single-sign-on)[/.]|\/features\/directory\//,
+    tests: /identit|ldap|oidc|single-sign-on|directory\.spec/,
+  },
+  { name: 'import', sources: /\/imports?[/.]/, tests: /import|mattermost/ },
+  {
     name: 'certificates',
     sources: /\/(ca|trust)[/.]/,
     tests: /[/-]ca\.integration|trust\.spec|doctor|tls-clients/,

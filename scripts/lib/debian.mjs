@@ -34,6 +34,12 @@ const programs = [
   { program: 'smbd', package: 'samba', runners: ['integration'] },
   { program: 'smbclient', package: 'smbclient', runners: ['integration'] },
   { program: 'sshd', package: 'openssh-server', runners: ['integration', 'e2e'] },
+  // Directories: OpenLDAP, and Samba as Active Directory.
+  { program: 'slapd', package: 'slapd', runners: ['integration', 'e2e'] },
+  { program: 'ldapmodify', package: 'ldap-utils', runners: ['integration', 'e2e'] },
+  { program: '/usr/share/doc/samba-ad-dc', package: 'samba-ad-dc', runners: ['integration'] },
+  { program: '/usr/share/samba/setup/ad-schema', package: 'samba-ad-provision', runners: ['integration'] },
+  { program: `${modules}/samba/__init__.py`, package: 'python3-samba', runners: ['integration'] },
   // Devices that raise alarms.
   { program: 'snmptrap', package: 'snmp', runners: ['integration'] },
   { program: 'swaks', package: 'swaks', runners: ['integration'] },

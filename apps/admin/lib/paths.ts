@@ -43,6 +43,9 @@ export const paths = {
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),
+  directory: () => '/directory',
+  singleSignOn: () => '/single-sign-on',
+  import: () => '/import',
   devices: (device?: string) => withId('/devices', device),
   /** Opens the approval dialog of a pending device. */
   approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,

@@ -1,6 +1,11 @@
 /** The audit log's actions in words, and what each means for the reader of the log. */
 import { t } from '@lingui/core/macro'
 import { accountActions } from './account-actions.ts'
+import { identityActions } from './identity-actions.ts'
+import { importActions } from './import-actions.ts'
+import { ldapActions } from './ldap-actions.ts'
+import { ldapSyncActions } from './ldap-sync-actions.ts'
+import { oidcActions } from './oidc-actions.ts'
 import { systemActions } from './system-actions.ts'
 
 /** Areas of actions, for the filter: an action begins with its area and a dot. */
@@ -30,7 +35,15 @@ export const actionAreas: { prefix: string; title: string }[] = [
   { prefix: 'access.', title: t`Access refused` },
 ]
 
-const known = { ...accountActions, ...systemActions }
+const known = {
+  ...accountActions,
+  ...systemActions,
+  ...importActions,
+  ...oidcActions,
+  ...ldapSyncActions,
+  ...ldapActions,
+  ...identityActions,
+}
 
 /** An action in words; one that this page does not know yet is spelt out: `edge.linkLost` → "Edge link lost". */
 export function actionText(action: string): string {

@@ -139,6 +139,18 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'manage groups',
     load: async () => (await import('./people/group.ts')).groupCommand(),
   },
+  directory: {
+    summary: 'connect an LDAP directory or Active Directory, and sync people from it',
+    load: async () => (await import('./identity/directory.ts')).directoryCommand(),
+  },
+  sso: {
+    summary: 'set up single sign-on with OpenID Connect',
+    load: async () => (await import('./identity/sso.ts')).ssoCommand(),
+  },
+  import: {
+    summary: 'import the history of another chat server',
+    load: async () => (await import('./import/import.ts')).importCommand(),
+  },
   device: {
     summary: 'manage devices',
     load: async () => (await import('./people/device.ts')).deviceCommand(),

@@ -35,7 +35,11 @@ import { edgesParts } from '../services/edges/edges-parts.ts'
 import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
 import { GrantsService } from '../services/grants/grants.ts'
+import { identitiesPart } from '../services/identities/identities-part.ts'
+import { importsPart } from '../services/imports/imports-part.ts'
 import { Intake } from '../services/intake/intake.ts'
+import { ldapPart } from '../services/ldap/ldap-part.ts'
+import { ldapSyncPart } from '../services/ldap-sync/ldap-sync-part.ts'
 import { machinePart } from '../services/machine/machine-part.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
@@ -45,6 +49,7 @@ import { diagnosticsParts } from '../services/node-logs/node-logs.ts'
 import { CoreTransport } from '../services/nodes/core-transport.ts'
 import { NodeRestart } from '../services/nodes/restart.ts'
 import { NoticesService } from '../services/notices/notices.ts'
+import { oidcPart } from '../services/oidc/oidc-part.ts'
 import { overviewPart } from '../services/overview/overview.ts'
 import { PagerFeed } from '../services/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/pagers/pagers.ts'
@@ -128,6 +133,10 @@ export function single({
     signInPart(shared),
     new FactorDuties(shared),
     peoplePart(shared),
+    identitiesPart(shared),
+    ldapPart(shared),
+    ldapSyncPart(shared),
+    oidcPart(shared),
     new TokensService(shared),
     new Outgoing(shared),
     new GrantsService(shared),
@@ -144,6 +153,7 @@ export function single({
     lost,
     files,
     intake,
+    importsPart({ ...shared, files }),
     nodeConfig,
     devicesPart(shared),
     pagersPart(shared),

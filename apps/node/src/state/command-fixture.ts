@@ -9,6 +9,8 @@ import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
 import type { ControlName } from './handlers.ts'
+import { providerPayloads } from './identities/command-fixture.ts'
+import { importPayloads } from './imports/import-fixture.ts'
 import { owner } from './machine-fixture.ts'
 import { profilePayloads } from './profile-command-fixture.ts'
 import { tokenPayloads } from './token-command-fixture.ts'
@@ -311,6 +313,8 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   ...alertPayloads,
   ...auditForwardingPayloads,
   ...alarmPolicyPayloads,
+  ...providerPayloads,
+  ...importPayloads,
   'notice.seen': fc.record({ upTo: fc.nat({ max: 50 }) }),
   'session.sweep': fc.record({ ids: fc.array(sessionId, { maxLength: 3 }) }),
   'login.failed': fc.record({

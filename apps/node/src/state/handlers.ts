@@ -18,8 +18,13 @@ import { factorHandlers } from './apply/factors.ts'
 import { fileHandlers } from './apply/files.ts'
 import { grantHandlers } from './apply/grants.ts'
 import { groupHandlers } from './apply/groups.ts'
+import { identityHandlers } from './apply/identities.ts'
+import { importHandlers } from './apply/imports.ts'
+import { ldapHandlers } from './apply/ldap.ts'
+import { ldapSyncHandlers } from './apply/ldap-sync.ts'
 import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
+import { oidcHandlers } from './apply/oidc.ts'
 import { pagerHandlers } from './apply/pagers.ts'
 import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
@@ -41,6 +46,11 @@ const table = {
   ...erasedNameHandlers,
   ...pastHandlers,
   ...groupHandlers,
+  ...identityHandlers,
+  ...ldapHandlers,
+  ...ldapSyncHandlers,
+  ...oidcHandlers,
+  ...importHandlers,
   ...grantHandlers,
   ...tokenHandlers,
   ...authHandlers,

@@ -1,5 +1,10 @@
 /** The one table of who may do what, and what they have afterwards. Anything not in it is refused. */
 
+import { identityPolicy } from './identity-policy.ts'
+import { importPolicy } from './import-policy.ts'
+import { ldapPolicy } from './ldap-policy.ts'
+import { ldapSyncPolicy } from './ldap-sync-policy.ts'
+import { oidcPolicy } from './oidc-policy.ts'
 import { type Input, type Role, type Rule, roles } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 
@@ -292,6 +297,11 @@ export const policy = {
   'restore.begin': { who: 'public', result: 'enters' },
   'restore.progress': { who: 'public', result: 'enters' },
   ...systemPolicy,
+  ...importPolicy,
+  ...oidcPolicy,
+  ...ldapSyncPolicy,
+  ...ldapPolicy,
+  ...identityPolicy,
   'frame.auth': { who: 'public', result: 'enters' },
   'frame.sync': { who: talkers, result: 'talks' },
   'frame.send': { who: talkers, result: 'talks' },

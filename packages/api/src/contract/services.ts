@@ -20,6 +20,10 @@ import type { FactorsApi } from './factors.ts'
 import type { FilesApi } from './files.ts'
 import type { GrantsApi } from './grants.ts'
 import type { GroupsApi } from './groups.ts'
+import type { IdentitiesApi } from './identities.ts'
+import type { ImportsApi } from './imports.ts'
+import type { LdapApi } from './ldap.ts'
+import type { LdapSyncApi } from './ldap-sync.ts'
 import type { LocalApi } from './local.ts'
 import type { MachineApi } from './machine.ts'
 import type { MessagesApi } from './messages.ts'
@@ -29,6 +33,7 @@ import type { NodeStatusApi } from './node-status.ts'
 import type { NodesApi } from './nodes.ts'
 import type { NoticesApi } from './notices.ts'
 import type { OfflineSignInApi } from './offline-sign-in.ts'
+import type { OidcApi } from './oidc.ts'
 import type { OverviewApi } from './overview.ts'
 import type { PagersApi } from './pagers.ts'
 import type { PeopleApi } from './people.ts'
@@ -71,6 +76,11 @@ export interface Services {
   nodeLogs: NodeLogsApi
   presence: PresenceApi
   people: PeopleApi
+  identities: IdentitiesApi
+  ldap: LdapApi
+  ldapSync: LdapSyncApi
+  oidc: OidcApi
+  imports: ImportsApi
   profiles: ProfilesApi
   tokens: TokensApi
   groups: GroupsApi

@@ -17,6 +17,10 @@ import { factors } from './factors.ts'
 import { files } from './files.ts'
 import { grants } from './grants.ts'
 import { groups } from './groups.ts'
+import { identities } from './identities.ts'
+import { imports } from './imports.ts'
+import { ldap } from './ldap.ts'
+import { ldapSync } from './ldap-sync.ts'
 import { local } from './local.ts'
 import { machine } from './machine.ts'
 import { messages } from './messages.ts'
@@ -26,6 +30,7 @@ import { nodeStatus } from './node-status.ts'
 import { nodes } from './nodes.ts'
 import { notices } from './notices.ts'
 import { offlineSignIn } from './offline-sign-in.ts'
+import { oidc } from './oidc.ts'
 import { overview } from './overview.ts'
 import { pagers } from './pagers.ts'
 import { people } from './people.ts'
@@ -66,6 +71,11 @@ export const appRouter = router({
   files,
   storedFiles,
   devices,
+  identities,
+  ldap,
+  ldapSync,
+  oidc,
+  imports,
   pagers,
   audit,
   auditForwarding,

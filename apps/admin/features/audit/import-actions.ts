@@ -1,0 +1,3 @@
+import type { ActionWords } from './action-words.ts'
+
+export const importActions: Record<string, ActionWords> = {}

@@ -1,0 +1,3 @@
+import { Command } from 'commander'
+
+export const ssoCommand = (): Command => new Command('sso')

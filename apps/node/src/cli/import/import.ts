@@ -1,0 +1,3 @@
+import { Command } from 'commander'
+
+export const importCommand = (): Command => new Command('import')

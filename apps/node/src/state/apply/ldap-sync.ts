@@ -1,0 +1,3 @@
+import type { Handlers } from '../applying.ts'
+
+export const ldapSyncHandlers = {} satisfies Handlers
