@@ -30,6 +30,8 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'backup-missing',
   'device-offline',
   'devices-offline',
+  'directory-sync-failing',
+  'directory-sync-held',
 ])
 
 /** Whether the alert is about the whole facility. The leader raises it, so its node changes with the leader. */

@@ -1,1 +1,101 @@
-export type LdapSyncApi = object
+/** The sync of accounts with the LDAP directory. */
+import * as z from 'zod'
+import type { Caller } from './calls.ts'
+import type { Role } from './policy-rule.ts'
+
+export const ldapSyncLimits = {
+  /** A sync that would suspend more than this share of the active directory accounts is held. */
+  guardPercent: 10,
+  /** Changes of each kind that a report lists by name. */
+  listedChanges: 200,
+  /** Consecutive failures before the alert. */
+  alertAfterFailures: 3,
+} as const
+
+export const ldapSyncAlerts = { held: 'directory-sync-held', failing: 'directory-sync-failing' } as const
+
+export const ldapSyncChangeKinds = ['create', 'update', 'suspend', 'reactivate', 'skip'] as const
+export type LdapSyncChangeKind = (typeof ldapSyncChangeKinds)[number]
+export type LdapSyncCounts = Record<LdapSyncChangeKind, number>
+
+/** The change to one account. `skip` is a directory user whom the sync cannot create or change. */
+export interface LdapSyncChange {
+  kind: LdapSyncChangeKind
+  /** The account's name; the directory's name for `skip`. */
+  name: string
+  displayName: string
+  /** Only for `suspend`. */
+  cause?: 'disabled' | 'removed'
+  /** Only for `skip`: the reason and the remedy. */
+  problem?: string
+  /** The new sign-in name, after a rename in the directory. */
+  loginName?: string
+  previousDisplayName?: string
+  /** `from` is null for a new account. */
+  role?: { from: Role | null; to: Role }
+  /** Names of groups. */
+  addedGroups?: string[]
+  removedGroups?: string[]
+}
+
+/** A sync that waits for an owner's confirmation. */
+export interface LdapSyncHold {
+  suspensions: number
+  /** Active directory accounts before the sync. */
+  accounts: number
+  /** Identifies the accounts to suspend. Pass it to `run` as `confirm`. */
+  confirmation: string
+}
+
+export interface LdapSyncPreview {
+  /** Users that the directory returned, including disabled ones. */
+  directoryUsers: number
+  counts: LdapSyncCounts
+  /** At most `listedChanges` of each kind, sorted by kind and name. */
+  changes: LdapSyncChange[]
+  /** In the order of the mappings: the enabled directory users that each one matches. */
+  mappings: { external: string; users: number }[]
+  /** Null: the sync needs no confirmation. */
+  hold: LdapSyncHold | null
+}
+
+export interface LdapSyncReport extends LdapSyncPreview {
+  /** `held`: nothing was changed. */
+  outcome: 'applied' | 'held'
+  durationMs: number
+}
+
+export interface LdapSyncStatus {
+  /** False: no directory is set up. */
+  isConfigured: boolean
+  isRunning: boolean
+  /** Active accounts that are linked to the directory. */
+  accounts: number
+  /** The last sync that was applied. */
+  last: { at: number; durationMs: number; directoryUsers: number; counts: LdapSyncCounts } | null
+  /** Null: no sync is scheduled. */
+  nextAt: number | null
+  hold: (LdapSyncHold & { since: number }) | null
+  /** Null once the directory answers completely again. */
+  failure: { message: string; since: number; count: number } | null
+}
+
+export const ldapSyncPreview = z.object({})
+export type LdapSyncPreviewInput = z.infer<typeof ldapSyncPreview>
+
+export const ldapSyncRun = z.object({
+  /** The `confirmation` of a hold. The sync is held again if the accounts to suspend have changed. */
+  confirm: z
+    .string()
+    .regex(/^[\da-f]{12}$/, 'must be the 12-character code that the preview shows')
+    .optional(),
+})
+export type LdapSyncRun = z.infer<typeof ldapSyncRun>
+
+/** `preview` and `run` throw if the directory's answer is missing, empty or partial. */
+export interface LdapSyncApi {
+  status(): Promise<LdapSyncStatus>
+  /** Changes nothing. */
+  preview(value: LdapSyncPreviewInput): Promise<LdapSyncPreview>
+  run(value: LdapSyncRun, caller: Caller): Promise<LdapSyncReport>
+}

@@ -1,3 +1,3 @@
 import type { Part } from '../../data/part.ts'
 
-export const ldapSyncPart = (_options: object): Part => ({ name: 'ldap-sync', api: { ldapSync: {} } })
+export const ldapSyncPart = (_options: object): Part => ({ name: 'ldap-sync' })
