@@ -1,1 +1,152 @@
-export type ImportsApi = object
+/** Import of another chat server's export: the upload, the job and its report. */
+import * as z from 'zod'
+import type { Caller, Page } from './calls.ts'
+import { lineSchema } from './names.ts'
+import { uploadPart } from './uploads.ts'
+
+export const importLimits = {
+  /** Of one export. Free disk space is the practical limit. */
+  fileBytes: 2 ** 40,
+  /** Imports that a node remembers; the oldest finished ones are forgotten. */
+  records: 20,
+  /** An upload that no job uses is deleted after this time. */
+  uploadHours: 24,
+  /** Rows of one report. Further rows are only counted. */
+  reportRows: 100_000,
+  /** Rows of one page of a report. */
+  reportPageRows: 500,
+} as const
+
+/** Opaque. It names the node that holds the upload, so that every node can forward calls. */
+const importId = z.string().regex(/^[\w.-]{1,100}$/)
+
+export const importRef = z.object({ id: importId })
+export type ImportRef = z.output<typeof importRef>
+
+export const importCreate = z.object({
+  format: z.literal('mattermost').default('mattermost'),
+  fileName: lineSchema(255),
+  size: z.int().min(1).max(importLimits.fileBytes),
+  /** Identifies the file. An upload with the same fingerprint and size is continued. */
+  fingerprint: z.string().regex(/^[0-9a-f]{64}$/),
+})
+export type ImportCreate = z.output<typeof importCreate>
+
+export const importUpload = importRef.extend({
+  offset: z.int().min(0).max(importLimits.fileBytes),
+  data: uploadPart,
+})
+export type ImportUpload = z.output<typeof importUpload>
+
+export const importStart = importRef.extend({
+  /** Plans and reports, but changes nothing. The upload is kept for the real run. */
+  dryRun: z.boolean().default(false),
+  /** A user of the export is the existing person with the same name. Otherwise the user gets another name. */
+  matchPeople: z.boolean().default(false),
+})
+export type ImportStart = z.output<typeof importStart>
+
+export const importReportQuery = importRef.extend({
+  offset: z.int().min(0).max(importLimits.reportRows).default(0),
+  limit: z.int().min(1).max(importLimits.reportPageRows).default(importLimits.reportPageRows),
+})
+export type ImportReportQuery = z.output<typeof importReportQuery>
+
+/**
+ * `uploading` → `uploaded` → `reading` → `planning` → `planned` (end of a dry run) or `importing` → `done`.
+ * `start` is accepted whenever the upload is complete, `hasUpload` is true and no job runs, so it also resumes a
+ * `failed` import.
+ */
+export type ImportState =
+  | 'uploading'
+  | 'uploaded'
+  | 'reading'
+  | 'planning'
+  | 'planned'
+  | 'importing'
+  | 'done'
+  | 'failed'
+  | 'cancelled'
+
+/** Whether a job is at work, so that the status keeps changing. */
+export const isImportRunning = (state: ImportState): boolean =>
+  state === 'reading' || state === 'planning' || state === 'importing'
+
+export const importKinds = [
+  'people',
+  'channels',
+  'directConversations',
+  'memberships',
+  'messages',
+  'reactions',
+  'pins',
+  'files',
+] as const
+export type ImportKind = (typeof importKinds)[number]
+
+export interface ImportCount {
+  /** Created by this import; in a dry run, to be created. */
+  added: number
+  /** Already present: from an earlier import, or a matched person. */
+  existing: number
+}
+
+/** Replies count as messages. */
+export type ImportCounts = Record<ImportKind, ImportCount>
+
+export interface ImportView {
+  id: string
+  format: 'mattermost'
+  fileName: string
+  size: number
+  uploadedBytes: number
+  /** False once the uploaded file has been deleted from the node. */
+  hasUpload: boolean
+  /** Name of the node that holds the upload and runs the job. */
+  node: string
+  state: ImportState
+  dryRun: boolean
+  matchPeople: boolean
+  /** Name of the owner who uploaded or last started it. */
+  by: string
+  createdAt: number
+  finishedAt: number | null
+  /** Of the current state: bytes while `uploading` and `reading`, entries while `planning` and `importing`. */
+  progress: { done: number; total: number } | null
+  /** Null until the export has been read. */
+  counts: ImportCounts | null
+  /** Numbers of report rows, including those beyond `importLimits.reportRows`. */
+  reportCounts: Record<ImportReportLevel, number>
+  /** Consequences to read before the real run, such as messages that retention would delete. In English. */
+  warnings: string[]
+  /** Why it `failed`, in English. */
+  error: string | null
+}
+
+/** `skipped`: not imported. `changed`: imported differently, for example under another name. */
+export type ImportReportLevel = 'skipped' | 'changed'
+
+export interface ImportReportRow {
+  level: ImportReportLevel
+  /** Line of the JSONL file; null if the row concerns no single line. */
+  line: number | null
+  /** The item, such as `user ann` or `attachment data/a.png`. Never message text. */
+  item: string
+  /** In English. */
+  reason: string
+}
+
+export interface ImportsApi {
+  /** Begins an upload, or returns the import that already holds all or part of this file. */
+  create(input: ImportCreate, caller: Caller): Promise<ImportView>
+  /** Appends a part. A part that has already arrived is ignored. @returns the bytes received so far */
+  upload(input: ImportUpload): Promise<{ bytes: number }>
+  /** Starts the job and returns at once. The job continues by itself after a restart of the node. */
+  start(input: ImportStart, caller: Caller): Promise<ImportView>
+  status(input: ImportRef): Promise<ImportView>
+  /** Imports of all reachable core nodes, newest first. */
+  list(): Promise<ImportView[]>
+  report(input: ImportReportQuery): Promise<Page<ImportReportRow>>
+  /** Stops the job and deletes the upload. Imported content stays; importing the file again adds the rest. */
+  cancel(input: ImportRef, caller: Caller): Promise<ImportView>
+}

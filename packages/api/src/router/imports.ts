@@ -1,3 +1,18 @@
-import { router } from './trpc.ts'
+import { importCreate, importRef, importReportQuery, importStart, importUpload } from '../contract/imports.ts'
+import { procedure, router } from './trpc.ts'
 
-export const imports = router({})
+export const imports = router({
+  create: procedure
+    .input(importCreate)
+    .mutation(({ ctx, input }) => ctx.services.imports.create(input, ctx.caller)),
+  upload: procedure.input(importUpload).mutation(({ ctx, input }) => ctx.services.imports.upload(input)),
+  start: procedure
+    .input(importStart)
+    .mutation(({ ctx, input }) => ctx.services.imports.start(input, ctx.caller)),
+  status: procedure.input(importRef).query(({ ctx, input }) => ctx.services.imports.status(input)),
+  list: procedure.query(({ ctx }) => ctx.services.imports.list()),
+  report: procedure.input(importReportQuery).query(({ ctx, input }) => ctx.services.imports.report(input)),
+  cancel: procedure
+    .input(importRef)
+    .mutation(({ ctx, input }) => ctx.services.imports.cancel(input, ctx.caller)),
+})

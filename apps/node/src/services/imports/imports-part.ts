@@ -1,3 +1,3 @@
 import type { Part } from '../../data/part.ts'
 
-export const importsPart = (_options: object): Part => ({ name: 'imports', api: { imports: {} } })
+export const importsPart = (_options: object): Part => ({ name: 'imports' })
