@@ -1,3 +1,3 @@
 import type { Part } from '../../data/part.ts'
 
-export const oidcPart = (_options: object): Part => ({ name: 'oidc', api: { oidc: {} } })
+export const oidcPart = (_options: object): Part => ({ name: 'oidc' })
