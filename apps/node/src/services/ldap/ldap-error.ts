@@ -1,0 +1,12 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { LdapProblem } from '@holdfast/api/contract/ldap'
+
+/** The directory gave no complete answer. The message names servers and DNs, so it is for administrators. */
+export class LdapError extends HoldfastError {
+  readonly problem: LdapProblem
+
+  constructor(problem: LdapProblem) {
+    super('bad-request', problem.message)
+    this.problem = problem
+  }
+}
