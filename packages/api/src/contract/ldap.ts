@@ -1,8 +1,21 @@
 /** The connection to an LDAP directory or Active Directory. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
-import { type ExternalUser, providerMapping } from './identities.ts'
+import { roles } from './policy-rule.ts'
 import { pushCaSchema } from './tokens.ts'
+
+const providerMapping = z.object({
+  external: z.string().min(1).max(1024),
+  group: z.string().max(64).optional(),
+  role: z.enum(roles).exclude(['owner']).optional(),
+})
+
+interface ExternalUser {
+  subject: string
+  name: string
+  displayName: string
+  groups: string[]
+}
 
 export const ldapKinds = ['active-directory', 'openldap'] as const
 export type LdapKind = (typeof ldapKinds)[number]
