@@ -137,7 +137,7 @@ function readUpTo(state: LiveState, channel: ChannelState, read: number): Channe
 }
 
 function isMessageOfOthers(entry: Entry, me: string | undefined): boolean {
-  return !isChange(entry.kind) && entry.from !== me
+  return !isChange(entry.kind) && entry.from !== me && !entry.data?.imported
 }
 
 /** A new state of the connection; `since` moves only when the state does. */

@@ -22,7 +22,7 @@ import { ThreadLink, ThreadRoot } from './threads/thread-links.tsx'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
 import { Tag } from './ui/tag.tsx'
 import { useLongPressFocus } from './use-long-press.ts'
-import { clockTime, fullTime, writtenText } from './when.ts'
+import { clockTime, fullTime, importedText, writtenText } from './when.ts'
 
 interface MessageProps extends MessageToolsProps {
   author: Author
@@ -85,7 +85,8 @@ function Content({ entry, active, mayChange, actions }: MessageProps) {
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       <QueuedMarks message={entry} />
       <SavedMark channel={entry.channel} seq={entry.seq} />
-      {entry.writtenAt !== undefined && (
+      {entry.data?.imported && <span className={css.edited}>{importedText(entry.writtenAt)}</span>}
+      {entry.writtenAt !== undefined && !entry.data?.imported && (
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />

@@ -22,6 +22,10 @@ export function dayTitle(at: number, now: number): string {
   return dayKey(at) === dayKey(yesterday.getTime()) ? t`Yesterday` : date.format(at)
 }
 
+/** `writtenAt` is set if newer messages were in the channel before the import. */
+export const importedText = (writtenAt: number | undefined): string =>
+  writtenAt === undefined ? t`(imported)` : t`(imported, written on ${{ date: fullTime(writtenAt) }})`
+
 /** When a message was written that was stored later. */
 export const writtenText = (writtenAt: number, storedAt: number): string =>
   dayKey(writtenAt) === dayKey(storedAt)

@@ -9,7 +9,7 @@ import { csvLines } from './csv-lines.ts'
 export const exportFormats = ['csv', 'jsonl'] as const
 export type ExportFormat = (typeof exportFormats)[number]
 
-const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'lostNode'] as const
+const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'lostNode', 'imported'] as const
 
 /**
  * The parts of the file, oldest message first; what was deleted or only changes another message is left out.
@@ -64,11 +64,11 @@ async function displayNames(people: Api['people']): Promise<Map<string, string>>
 }
 
 const rowOf = (
-  { seq, at, from, body, priority = 'normal', target, files = [], lostNode }: Entry,
+  { seq, at, from, body, priority = 'normal', target, files = [], lostNode, writtenAt = at, data }: Entry,
   names: ReadonlyMap<string, string>,
 ) => ({
   seq,
-  at: new Date(at).toISOString(),
+  at: new Date(data?.imported ? writtenAt : at).toISOString(),
   from: names.get(from) ?? from,
   text: body,
   priority,
@@ -76,6 +76,7 @@ const rowOf = (
   files: files.map(({ name }) => name),
   /** The edge node that it came through after that was lost: it is not certain who wrote it. */
   lostNode: lostNode ?? null,
+  imported: data?.imported === true,
 })
 
 const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>

@@ -43,6 +43,8 @@ export const importStart = importRef.extend({
   dryRun: z.boolean().default(false),
   /** A user of the export is the existing person with the same name. Otherwise the user gets another name. */
   matchPeople: z.boolean().default(false),
+  /** A label for the source server. Exports with the same label share their people and channels, so each server needs its own. */
+  source: lineSchema(64).default(''),
 })
 export type ImportStart = z.output<typeof importStart>
 
@@ -107,6 +109,7 @@ export interface ImportView {
   state: ImportState
   dryRun: boolean
   matchPeople: boolean
+  source: string
   /** Name of the owner who uploaded or last started it. */
   by: string
   createdAt: number

@@ -15,6 +15,8 @@ export interface MessageData {
   joins?: number
   /** The message is an escalation step of this alarm. Only a node sets it. */
   escalates?: AlarmRef & { step: number }
+  /** The message or reaction was imported from another chat server. It counts as read and notifies nobody. */
+  imported?: true
   [field: string]: unknown
 }
 

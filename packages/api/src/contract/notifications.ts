@@ -1,4 +1,5 @@
 /** The rule for whether an entry notifies a user. It is pure, so that clients and nodes decide alike. */
+import type { MessageData } from './message-data.ts'
 import type { Priority } from './names.ts'
 import type { NotifyLevel, QuietHours } from './preferences.ts'
 import { isChange, type OperationKind } from './protocol.ts'
@@ -15,11 +16,17 @@ export interface Recipient {
 
 /** @param now ms since 1970 */
 export function notifies(
-  entry: { kind: OperationKind; from: string; priority?: Priority | undefined; deleted?: true },
+  entry: {
+    kind: OperationKind
+    from: string
+    priority?: Priority | undefined
+    deleted?: true
+    data?: Pick<MessageData, 'imported'> | undefined
+  },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
 ): boolean {
-  if (isChange(entry.kind) || entry.deleted || entry.from === personId) return false
+  if (isChange(entry.kind) || entry.deleted || entry.data?.imported || entry.from === personId) return false
   if (entry.priority === 'urgent') return true
   if (level === 'none' || (level === 'mentions' && !isDirect && !isMentioned)) return false
   return !quietHours || !isQuiet(quietHours, now)

@@ -159,6 +159,8 @@ export interface Message {
   ack: { withinMs: number; from: 'any' | 'all' } | null
   alarmKey: string | null
   isAllClear: boolean
+  /** It was imported from another chat server. `onMessage` ignores such messages. */
+  isImported: boolean
   /** Those that can be downloaded. */
   files: MessageFile[]
   at: Date

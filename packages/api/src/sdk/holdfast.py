@@ -45,6 +45,8 @@ class Message:
 
     `ack` is {"withinMs": …, "from": …} if it asks for acknowledgement. `alarm_key` and `is_all_clear` are as in `Client.send`.
 
+    `is_imported`: it was imported from another chat server.
+
     With a `lost_node` it is not certain who wrote it: it came through that edge node after somebody else may have had it.
     """
 
@@ -56,6 +58,7 @@ class Message:
         data = entry.get("data", {})
         self.format, self.mentions_me = data.get("format", "plain"), mentions_me
         self.ack, self.alarm_key, self.is_all_clear = data.get("ack"), data.get("alarmKey"), data.get("allClear", False)
+        self.is_imported = data.get("imported", False)
         self._replies = 0
 
     def reply(self, text, **options):
@@ -228,7 +231,7 @@ class Client:
             rounds = self._pause(rounds, error)
 
     def messages(self, all=False):
-        """The new messages of others, for ever, one at a time; with `all` also edits, deletions and what this program wrote.
+        """The new messages of others, for ever, one at a time; with `all` also edits, deletions, imported messages and what this program wrote.
 
         The next one comes when the loop asks for it, and only then this one counts as handled.
         """
@@ -363,7 +366,7 @@ class Client:
                     fresh.discard(id)
                     if seq != self._places[id] + 1:
                         continue
-                    if all or (entry["kind"] == "text" and entry["from"] != me):
+                    if all or (entry["kind"] == "text" and entry["from"] != me and not entry.get("data", {}).get("imported")):
                         yield Message(self, entry, _name(channels[id]), self._sender(node, entry), _mentions(entry, me, groups))
                     self._places[id] = seq
                     self._save()

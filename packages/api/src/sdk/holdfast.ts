@@ -299,7 +299,7 @@ class ProgramClient implements Holdfast {
     second?: (message: Message, match: RegExpExecArray) => unknown,
   ): () => void {
     return this.onEntry((message) => {
-      if (message.kind !== 'text' || message.isOwn) return undefined
+      if (message.kind !== 'text' || message.isOwn || message.isImported) return undefined
       if (typeof first === 'function') return first(message)
       // A pattern with `g` would go on where it found something last.
       first.lastIndex = 0

@@ -48,6 +48,7 @@ export function contentOf(
         : null,
     ack: data?.ack ?? null,
     alarmKey: data?.alarmKey ?? null,
+    isImported: data?.imported === true,
     isAllClear: data?.allClear === true,
   }
 }

@@ -259,7 +259,8 @@ function lineOf(entry: ShownEntry, name: string): string {
   if (entry.kind !== 'text') return `${head}  ${dim(body)}`
   const reply = target === undefined ? '' : `${dim(`(reply to ${target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
-  return `${head}  ${urgent}${alarmMark(entry)}${reply}${body}${written}`
+  const imported = entry.data?.imported ? ` ${dim('(imported)')}` : ''
+  return `${head}  ${urgent}${alarmMark(entry)}${reply}${body}${imported}${written}`
 }
 
 function alarmMark({ data }: ShownEntry): string {

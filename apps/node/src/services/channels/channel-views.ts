@@ -9,6 +9,7 @@ import { firstReadable, may, mayRead } from '../../state/conversation.ts'
 import { defaultChannelIds } from '../../state/default-channels.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../state/directory.ts'
+import { notImportedSql } from '../../state/imports/imported.ts'
 import { isProvisional, messageKey, seqOf } from '../../state/keys.ts'
 import { MentionRows } from '../../state/mention-rows.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../state/preferences.ts'
@@ -66,8 +67,8 @@ export class ChannelViews {
       'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
     )
     this.newer = db.prepare(
-      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ?) AS messages
-       FROM (SELECT sender, kind FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
+      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql}) AS messages
+       FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
     )
     this.mentionRows = new MentionRows(db)
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()

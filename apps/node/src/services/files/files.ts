@@ -111,7 +111,7 @@ export class Files implements Part, FilesApi {
       socketPath: options.config.clamdSocket,
       uncheckedFiles: () => facilitySettings(core.directory).uncheckedFiles,
     })
-    const [store, keys, scanner, records] = [this.store, this.keys, this.#scanner, this.#records]
+    const [store, keys, records] = [this.store, this.keys, this.#records]
     this.readable = new ReadableFiles({
       core,
       store,
@@ -126,7 +126,7 @@ export class Files implements Part, FilesApi {
       records,
       row: (id) => this.readable.row(id),
       register: async ({ id, size, name, type, preview }, digest, caller) => {
-        const held = await scanner.reasonToHold(() => this.readable.readHere(id, size))
+        const held = await this.reasonToHold(id, size)
         await core.proposer.propose('file.add', callerActor(caller), {
           ...{ id, size, digest, name, type },
           ...(preview !== undefined && { preview }),
@@ -198,6 +198,11 @@ export class Files implements Part, FilesApi {
     demandDevice(this.#o.core.directory, caller)
     if (this.uploads.isUnfinished(id, caller)) return this.uploads.cancel(id, caller)
     await this.#o.core.proposer.propose('file.remove', callerActor(caller), { id, entry: newId('e') })
+  }
+
+  /** Why the malware scanner quarantines a file that is stored here; null: it does not. */
+  reasonToHold(id: string, size: number): Promise<string | null> {
+    return this.#scanner.reasonToHold(() => this.readable.readHere(id, size))
   }
 
   async renewKey(caller: Caller): Promise<void> {

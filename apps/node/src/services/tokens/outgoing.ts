@@ -196,7 +196,8 @@ export class Outgoing implements Part {
         for (const entry of entries) {
           // It may have lost the right to it while the other server took the one before.
           if (this.#active(id) === null || !mayRead(directory.channels.get(channelId), program.no)) break
-          if (entry.kind === 'text' && !entry.deleted) await this.#sendOne(program, { channel, entry, line })
+          if (entry.kind === 'text' && !entry.deleted && !entry.data?.imported)
+            await this.#sendOne(program, { channel, entry, line })
           line.sent.set(no, entry.seq)
           marks.mark(no, program.no, entry.seq, 0)
         }

@@ -8,6 +8,7 @@ import type { Actor } from '../commands.ts'
 import { admit } from '../conversation.ts'
 import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { isUnfinishedImport } from '../imports/imported.ts'
 import { maxChannelNo } from '../keys.ts'
 import { allNodesKnow } from '../present-rules.ts'
 import { cancelAlarmsIn } from './alarms.ts'
@@ -57,7 +58,7 @@ function isKnown({ directory }: Applying, field: Field): boolean {
   return since === null || allNodesKnow(directory, since)
 }
 
-function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string): void {
+export function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string): void {
   applying.run(
     'INSERT INTO channel (id, no, kind, name, topic, directKey, retentionDays, fileRetentionDays, createdBy, createdAt) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     c.id,
@@ -73,7 +74,12 @@ function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string)
   )
 }
 
-function insertMember(applying: Applying, channelId: string, personId: string, role: MemberRole): void {
+export function insertMember(
+  applying: Applying,
+  channelId: string,
+  personId: string,
+  role: MemberRole,
+): void {
   personOf(applying, personId)
   applying.run(
     'INSERT INTO channel_member (channelId, personId, role, addedAt) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING',
@@ -94,7 +100,7 @@ function insertGroup(applying: Applying, channelId: string, groupId: string): vo
   )
 }
 
-function nameFree(applying: Applying, name: string, exceptId?: string): void {
+export function nameFree(applying: Applying, name: string, exceptId?: string): void {
   const row = applying.get<{ id: string }>('SELECT id FROM channel WHERE name = ?', name)
   if (row !== undefined && row.id !== exceptId)
     refuse('name-taken', `A channel named ${name} already exists.`)
@@ -157,7 +163,7 @@ const directGroup: Handler<GroupPayload> = (applying, p, actor) => {
   return findOrCreateDirect(applying, { ...p, people, directKey: groupKeyOf(people) }, actor)
 }
 
-function findOrCreateDirect(
+export function findOrCreateDirect(
   applying: Applying,
   p: GroupPayload & { directKey: string },
   actor: Actor,
@@ -209,6 +215,11 @@ const update: Handler<ChannelChange> = (applying, p, actor) => {
 
 const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
+  if (isUnfinishedImport(channel))
+    refuse(
+      'conflict',
+      'The import of this channel is not finished. If it was stopped, import the file again.',
+    )
   if ((channel.archivedAt !== null) === p.archived)
     refuse('conflict', p.archived ? 'The channel is already archived.' : 'The channel is not archived.')
   applying.run('UPDATE channel SET archivedAt = ? WHERE id = ?', p.archived ? applying.at : null, p.id)

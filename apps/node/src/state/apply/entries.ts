@@ -32,6 +32,8 @@ export interface NewEntry {
   body: string
   /** What the frame shows of files, JSON; an edit's are in its target's row. */
   files: string | null
+  /** Of an imported entry, never before the channel's last one; default: the time of the batch. */
+  at?: number
   /** When it was written, if that was before it came; never after it was stored. */
   writtenAt?: number | null | undefined
   /** JSON text of `Entry.data`; an edit's is in its target's row. */
@@ -46,8 +48,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
   const seq = channel.head + 1
   const key = messageKey(channel.no, seq)
   const kind = entryKinds.indexOf(entry.kind)
-  const { at } = applying
-  const { body, files } = entry
+  const { body, files, at = applying.at } = entry
   const writtenAt = entry.writtenAt == null ? null : Math.min(entry.writtenAt, at)
   const inserted = applying.run(
     insertSql,
@@ -81,6 +82,7 @@ export function append(applying: Applying, entry: NewEntry): Stored {
     data,
   }
   applying.appended(channel, seq, `{"t":"entry",${entryText(row, channel.id)}`)
+  channel.lastAt = at
   return { seq }
 }
 

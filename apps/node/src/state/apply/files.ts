@@ -6,6 +6,7 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Actor } from '../commands.ts'
 import {
   admit,
   admitChange,
@@ -187,19 +188,30 @@ interface NewFile {
   type: string
   preview?: string
   /** Why nobody can open it. */
-  held?: string
+  held?: string | undefined
 }
 
 /** Only such a file can be a preview, which is read and deleted with the file that names it. */
 const isUnsentOf = (applying: Applying, { no }: PersonRecord, id: string): boolean =>
   applying.get<FileRow>(fileSql, id)?.personNo === no && applying.get(usesSql, id) === undefined
 
-const add: Handler<NewFile> = (applying, { id, size, digest, name, type, preview, held }, actor) => {
+const add: Handler<NewFile> = (applying, { preview, ...file }, actor) => {
   const person = applying.directory.people.get(actor.id)
   if (person?.status !== 'active') return refuse('session-ended', 'This account is suspended.')
+  const own = { ...file, personNo: person.no }
   // Several uploads may have begun while there was room for one.
-  if (applying.get(fileSql, id) === undefined)
-    admitFile(facilitySettings(applying.directory), { name, size, personNo: person.no }, sumIn(applying))
+  if (applying.get(fileSql, file.id) === undefined)
+    admitFile(facilitySettings(applying.directory), own, sumIn(applying))
+  const hasPreview = preview !== undefined && isUnsentOf(applying, person, preview)
+  insertFile(applying, hasPreview ? { ...own, preview } : own, actor)
+}
+
+/** @returns false if the id is already in use */
+export function insertFile(
+  applying: Applying,
+  { id, size, digest, name, type, preview, personNo, held }: NewFile & { personNo: number },
+  actor: Actor,
+): boolean {
   const { changes } = applying.run(
     'INSERT INTO file (id, size, digest, name, type, preview, personNo, at, held) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO NOTHING',
     id,
@@ -207,16 +219,17 @@ const add: Handler<NewFile> = (applying, { id, size, digest, name, type, preview
     Buffer.from(digest, 'hex'),
     name,
     type,
-    preview !== undefined && isUnsentOf(applying, person, preview) ? preview : null,
-    person.no,
+    preview ?? null,
+    personNo,
     applying.at,
     held ?? null,
   )
-  if (changes === 0) return
-  addToSum(applying, person.no, { files: 1, bytes: size })
+  if (changes === 0) return false
+  addToSum(applying, personNo, { files: 1, bytes: size })
   applying.effects.push({ e: 'files', added: [id], removed: [] })
   if (held !== undefined)
     applying.audit(actor, { action: 'file.held', target: id, detail: { name, bytes: size, found: held } })
+  return true
 }
 
 /** Somebody has decided about a file that is held back: people can open it, or its content goes and its messages stay. */

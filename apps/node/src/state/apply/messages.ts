@@ -150,6 +150,20 @@ export const applyPin: OnMessage = (applying, { data }, { channel, person, row }
   return { seq }
 }
 
+export function storeMark(
+  applying: Applying,
+  { channelNo, personNo, delivered, read }: Omit<MovedMark, 'authors'>,
+): void {
+  applying.run(
+    'INSERT INTO mark (channelNo, personNo, delivered, read, "index") VALUES (?, ?, ?, ?, ?) ON CONFLICT (channelNo, personNo) DO UPDATE SET delivered = excluded.delivered, read = excluded.read, "index" = excluded."index"',
+    channelNo,
+    personNo,
+    delivered,
+    read,
+    applying.index,
+  )
+}
+
 export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
   const moved: MovedMark[] = []
   const authors = new AuthorsBetween(applying)
@@ -164,14 +178,7 @@ export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
     const newRead = Math.max(row?.read ?? 0, Math.min(read, channel.head))
     const newDelivered = Math.max(row?.delivered ?? 0, Math.min(delivered, channel.head), newRead)
     if (row !== undefined && row.delivered === newDelivered && row.read === newRead) continue
-    applying.run(
-      'INSERT INTO mark (channelNo, personNo, delivered, read, "index") VALUES (?, ?, ?, ?, ?) ON CONFLICT (channelNo, personNo) DO UPDATE SET delivered = excluded.delivered, read = excluded.read, "index" = excluded."index"',
-      channelNo,
-      personNo,
-      newDelivered,
-      newRead,
-      applying.index,
-    )
+    storeMark(applying, { channelNo, personNo, delivered: newDelivered, read: newRead })
     const from = newRead > (row?.read ?? 0) ? (row?.read ?? 0) : (row?.delivered ?? 0)
     moved.push({
       channelNo,

@@ -2,6 +2,7 @@ import { deflateRawSync } from 'node:zlib'
 import type { EdgeCost, EdgesApi } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../state/directory.ts'
+import { isUnfinishedImport } from '../../../state/imports/imported.ts'
 import type { Feed } from '../feed/feed.ts'
 
 export type Scope = Pick<EdgeRecord, 'channels' | 'groups' | 'days'>
@@ -29,8 +30,10 @@ export function scopeOf(value: Parameters<EdgesApi['cost']>[0], { edges }: Pick<
 export function isInScope(
   { groups, peopleByNo }: Pick<Directory, 'groups' | 'peopleByNo'>,
   scope: Omit<Scope, 'days'>,
-  { id, members }: Pick<ChannelRecord, 'id' | 'members'>,
+  { id, members, archivedAt }: Pick<ChannelRecord, 'id' | 'members' | 'archivedAt'>,
 ): boolean {
+  // Once it is finished, its history is backfilled within the link's quota instead of delaying live messages.
+  if (isUnfinishedImport({ archivedAt })) return false
   if (scope.channels === null && scope.groups === null) return true
   if (scope.channels?.has(id)) return true
   const named = [...(scope.groups ?? [])].map((group) => groups.get(group)?.members)
