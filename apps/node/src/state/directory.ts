@@ -1,12 +1,15 @@
 import type { ChannelFacts } from '@holdfast/api/contract/channels'
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import type { FactorKind } from '@holdfast/api/contract/factors'
+import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { exactName, findByName, plainName } from '@holdfast/api/contract/name-text'
 import type { MemberRole } from '@holdfast/api/contract/names'
 import type { Ability, Role } from '@holdfast/api/contract/policy'
 import type Database from 'better-sqlite3'
 import { addressesOf } from '../platform/networks.ts'
+import { select } from './directory-queries.ts'
 import type { RecordKind } from './effects.ts'
+import type { IdentityRecord } from './identities/identity.ts'
 
 export interface PersonRecord {
   id: string
@@ -43,6 +46,8 @@ export interface PersonRecord {
   pushTo: string | null
   /** PEM certificates that the outgoing webhook trusts in addition to the default CAs. */
   pushCa: string | null
+  /** At most one per provider; empty for a local account. */
+  identities: readonly IdentityRecord[]
 }
 export interface SessionRecord {
   id: string
@@ -167,7 +172,11 @@ type EdgeRow = Omit<EdgeRecord, 'channels' | 'groups' | 'isRelay' | 'isGateway' 
   names: string
   line: string
 }
-type PersonRow = Omit<PersonRecord, 'mustChange' | 'factorOverdue' | 'factors' | 'can' | 'networks'> & {
+type PersonRow = Omit<
+  PersonRecord,
+  'mustChange' | 'factorOverdue' | 'factors' | 'can' | 'networks' | 'identities'
+> & {
+  identities: string
   mustChange: number
   factorOverdue: number
   factors: string
@@ -181,19 +190,6 @@ interface SettingRow {
   value: string
   version: number
 }
-
-/** What memory holds of each table. Columns are named where a table has others too, which only queries need. */
-const select = {
-  person:
-    'SELECT id, no, name, displayName, role, kind, status, mustChange, failedLogins, lockedUntil, createdAt, updatedAt, lastSeenAt, factorAskedAt, factorOverdue, factorResetBy, pastClosedAt, pastClosedBy, can, networks, pushTo, pushCa, (SELECT json_group_array(DISTINCT kind) FROM factor WHERE personId = person.id) AS factors FROM person',
-  group: 'SELECT * FROM "group"',
-  channel: 'SELECT * FROM channel',
-  session: 'SELECT * FROM session',
-  device: 'SELECT id, personId, name, platform, site, thumbprint, status, expiresAt, lastSeenAt FROM device',
-  setting: 'SELECT key, value, version FROM setting',
-  node: 'SELECT id, name, site, fingerprint, addedAt, address, httpsPort, peerPort, raftPort, memberId, version, auditKey, peerKey FROM node',
-  edge: 'SELECT id, no, name, channels, groups, days, createdBy, createdAt, expiresAt, key, joinedAt, version, node, remote, metAt, awayAt, isRelay, isGateway, names, line FROM edge',
-} as const satisfies Partial<Record<RecordKind, string>>
 
 /**
  * The replicated control plane in memory: people, groups, channels, sessions, devices, settings. The writer thread
@@ -218,6 +214,7 @@ export class Directory {
   readonly edgesByNo = new Map<number, EdgeRecord>()
   /** People whose name 0.1.0 stored in another form than NFC. */
   private readonly unnormalised = new Set<PersonRecord>()
+  private readonly peopleBySubject = new Map<string, PersonRecord>()
   private readonly channelsOfPerson = new Map<number, Set<ChannelRecord>>()
   private readonly statements = new Map<string, Database.Statement>()
   private readonly db: Database.Database
@@ -233,6 +230,7 @@ export class Directory {
       this.peopleByNo,
       this.peopleByName,
       this.unnormalised,
+      this.peopleBySubject,
       this.groups,
       this.channels,
       this.channelsByNo,
@@ -314,6 +312,11 @@ export class Directory {
     )
   }
 
+  /** The person who is linked to a provider's subject. */
+  personWithSubject(provider: IdentityProvider, subject: string): PersonRecord | undefined {
+    return this.peopleBySubject.get(`${provider} ${subject}`)
+  }
+
   /** The edge node through which somebody with this address comes. */
   edgeOf(remote: string): EdgeRecord | undefined {
     const [, , name] = addressesOf(remote)
@@ -327,6 +330,8 @@ export class Directory {
       this.peopleByNo.delete(old.no)
       this.peopleByName.delete(old.name)
       this.unnormalised.delete(old)
+      for (const { provider, subject } of old.identities)
+        if (subject !== null) this.peopleBySubject.delete(`${provider} ${subject}`)
       this.people.delete(id)
     }
     if (row) this.putPerson(row)
@@ -378,7 +383,10 @@ export class Directory {
       factors: JSON.parse(row.factors) as FactorKind[],
       can: row.can === null ? null : (words(row.can) as Ability[]),
       networks: words(row.networks),
+      identities: JSON.parse(row.identities) as IdentityRecord[],
     }
+    for (const { provider, subject } of person.identities)
+      if (subject !== null) this.peopleBySubject.set(`${provider} ${subject}`, person)
     this.people.set(person.id, person)
     this.peopleByNo.set(person.no, person)
     this.peopleByName.set(person.name, person)

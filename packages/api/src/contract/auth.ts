@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller, Origin } from './calls.ts'
 import { factorProof, type PasskeyLogin } from './factors.ts'
+import type { IdentityProvider } from './identities.ts'
 import { limits } from './limits.ts'
 import { passwordSchema } from './names.ts'
 import type { Role } from './policy.ts'
@@ -87,6 +88,8 @@ export interface AuthApi {
   logout(caller: Caller): Promise<void>
   /** Until when a browser may store the caller's messages: the session's expiry, in ms since 1970. Null if policy forbids it. */
   storeUntil(caller: Caller): number | null
+  /** Identity providers that the caller's account is linked to; empty for a local account. */
+  providers(caller: Caller): IdentityProvider[]
   changePassword(value: ChangePasswordInput, caller: Caller): Promise<void>
   /** Replaces all of the caller's codes. */
   renewRecoveryCodes(

@@ -4,6 +4,7 @@ import type { SessionView } from './auth.ts'
 import { type Caller, listQuery, type Page } from './calls.ts'
 import type { DeviceView } from './devices.ts'
 import type { FactorKind } from './factors.ts'
+import type { IdentityProvider } from './identities.ts'
 import { limits } from './limits.ts'
 import {
   type ChannelKind,
@@ -96,6 +97,8 @@ export interface PersonView {
   mustChange: boolean
   /** Second factors that they have; empty for those who do not look after people. */
   factors: FactorKind[]
+  /** Identity providers that the account is linked to; empty for a local account, and for those who do not look after people. */
+  providers: IdentityProvider[]
   /** Id of the helpdesk who asks to remove them, which somebody else has to approve. */
   factorResetBy: string | null
   createdAt: number

@@ -11,11 +11,13 @@ import type {
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { PasskeyLogin } from '@holdfast/api/contract/factors'
+import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { plainName } from '@holdfast/api/contract/name-text'
 import type { Home } from '../../data/standing.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { DeviceRecord, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
+import { providersOf } from '../../state/identities/identity.ts'
 import type { DpopVerifier } from '../../trust/dpop.ts'
 import { checkPassword } from '../../trust/password-rules.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
@@ -195,6 +197,10 @@ export class AuthService implements AuthApi {
 
   storeUntil(caller: Caller): number | null {
     return this.lifecycle.storeUntil(caller)
+  }
+
+  providers({ personId }: Caller): IdentityProvider[] {
+    return providersOf(this.o.directory.people.get(personId))
   }
 
   async sessions(caller: Caller): Promise<SessionView[]> {

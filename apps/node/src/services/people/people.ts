@@ -25,6 +25,7 @@ import { demandUnusedName } from '../../state/apply/people.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { Directory, GroupRecord, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
+import { providersOf } from '../../state/identities/identity.ts'
 import { lookHash, refuseLookAlike } from '../../trust/look-alikes.ts'
 import { checkPassword } from '../../trust/password-rules.ts'
 import type { Passwords } from '../../trust/passwords.ts'
@@ -248,6 +249,7 @@ export class PeopleService {
       status,
       mustChange: isTold && person.mustChange,
       factors: isTold ? [...person.factors] : [],
+      providers: isTold ? providersOf(person) : [],
       factorResetBy: isTold ? person.factorResetBy : null,
       createdAt,
       lockedUntil: isTold ? this.o.attempts.lockedUntil(name) : null,

@@ -1,3 +1,106 @@
-import type { Handlers } from '../applying.ts'
+/** Links between accounts and identity providers. An owner has none, so no provider can act as an owner or lock one out. */
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { IdentityProvider, IdentityUnlink } from '@holdfast/api/contract/identities'
+import { type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Directory, PersonRecord } from '../directory.ts'
+import type { RefusedChange } from '../identities/account-change.ts'
+import { identityOf, providerTitles } from '../identities/identity.ts'
+import { endSessions, personOf } from './people.ts'
+import { provisionAccounts, requireUnlinkedSubject } from './provisioning.ts'
 
-export const identityHandlers = {} satisfies Handlers
+export interface Link {
+  personId: string
+  /** Null: the first single sign-on with `name` binds it. */
+  subject: string | null
+  name: string
+}
+
+/** Why the account cannot be linked to the provider; null if it can. */
+export function linkRefusal(person: PersonRecord, provider: IdentityProvider): string | null {
+  if (person.role === 'owner') return `${person.name} is an owner, and owners always sign in locally.`
+  if (person.kind !== 'person' || person.can !== null) return `${person.name} is a service account.`
+  if (identityOf(person, provider)) return `${person.name} is already linked to ${providerTitles[provider]}.`
+  return null
+}
+
+const isOwner = (directory: Directory, id: string): boolean => directory.people.get(id)?.role === 'owner'
+
+/** An owner links any account; other users link only their own. */
+const link: Handler<{ provider: IdentityProvider; links: Link[] }> = (
+  applying,
+  { provider, links },
+  actor,
+): RefusedChange[] => {
+  if (!isOwner(applying.directory, actor.id) && links.some(({ personId }) => personId !== actor.id))
+    refuse('forbidden', "Only an owner can link someone else's account.")
+  return links.flatMap(({ personId, subject, name }) => {
+    try {
+      const person = personOf(applying, personId)
+      const why = linkRefusal(person, provider)
+      if (why !== null) refuse('conflict', why)
+      if (subject !== null) requireUnlinkedSubject(applying, provider, subject)
+      const insert =
+        'INSERT INTO identity (personId, provider, subject, name, linkedAt) VALUES (?, ?, ?, ?, ?)'
+      applying.run(insert, personId, provider, subject, name, applying.at)
+      applying.run(
+        'UPDATE person SET passwordHash = NULL, mustChange = 0, updatedAt = ? WHERE id = ?',
+        applying.at,
+        personId,
+      )
+      // These sessions were opened with a password that someone else chose, and would now have full access.
+      if (person.mustChange) endSessions(applying, personId)
+      applying.changed('person', personId)
+      applying.audit(actor, {
+        action: 'identity.linked',
+        target: personId,
+        detail: { name: person.name, provider, subject },
+      })
+      return []
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
+      return [{ personId, why: error.message }]
+    }
+  })
+}
+
+/** Sessions end, because the link may have been to the wrong user. */
+const unlink: Handler<IdentityUnlink> = (applying, { personId, provider }, actor) => {
+  if (!isOwner(applying.directory, actor.id)) refuse('forbidden', 'Only an owner can unlink an account.')
+  const person = personOf(applying, personId)
+  if (identityOf(person, provider) === undefined)
+    refuse('not-found', `${person.name} is not linked to ${providerTitles[provider]}.`)
+  applying.run('DELETE FROM identity WHERE personId = ? AND provider = ?', personId, provider)
+  applying.run('UPDATE person SET updatedAt = ? WHERE id = ?', applying.at, personId)
+  endSessions(applying, personId)
+  applying.changed('person', personId)
+  applying.audit(actor, {
+    action: 'identity.unlinked',
+    target: personId,
+    detail: { name: person.name, provider },
+  })
+}
+
+/** The provider has confirmed a sign-in. The audit event is the session's `auth.login`. */
+const signedIn: Handler<{ personId: string; provider: IdentityProvider; cachedHash: string | null }> = (
+  applying,
+  p,
+) => {
+  const sql = 'UPDATE identity SET signedInAt = ?, cachedHash = ? WHERE personId = ? AND provider = ?'
+  applying.run(sql, applying.at, p.cachedHash, p.personId, p.provider)
+}
+
+/** The directory has rejected the cached password. A new `updatedAt` drops the copies at edge nodes. */
+const dropCachedPassword: Handler<{ personId: string }> = (applying, { personId }) => {
+  const sql = "UPDATE identity SET cachedHash = NULL WHERE personId = ? AND provider = 'ldap'"
+  if (applying.run(sql, personId).changes === 0) return
+  applying.run('UPDATE person SET updatedAt = ? WHERE id = ?', applying.at, personId)
+  applying.changed('person', personId)
+}
+
+export const identityHandlers = {
+  'identity.provision': { apply: provisionAccounts, by: 'node', since: '0.3.0' },
+  'identity.link': { apply: link, by: 'person', since: '0.3.0' },
+  'identity.unlink': { apply: unlink, by: 'person', since: '0.3.0' },
+  'identity.signedIn': { apply: signedIn, by: 'node', since: '0.3.0' },
+  'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node', since: '0.3.0' },
+} satisfies Handlers

@@ -96,7 +96,7 @@ export function askForPassword(
   device: string | null | undefined,
 ): void {
   if (person.pastClosedAt === null || person.kind !== 'person' || device == null) return
-  if (!isFormerDevice(applying, person, device)) return
+  if (person.identities.length > 0 || !isFormerDevice(applying, person, device)) return
   applying.run('UPDATE person SET mustChange = 1 WHERE id = ?', person.id)
   applying.changed('person', person.id)
 }

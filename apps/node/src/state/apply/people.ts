@@ -11,6 +11,7 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { scrubSince } from '../erased.ts'
+import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { allNodesKnow, presentRulesHold } from '../present-rules.ts'
@@ -145,6 +146,11 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
   refuseProgram(person, 'Its role is always member, and its tokens determine its permissions.')
   const by = applying.directory.people.get(actor.id)
   if (by && !mayGrant(by.role, p.role)) refuse('forbidden', `You may not grant the role ${p.role}.`)
+  if (p.role === 'owner' && person.identities.length > 0)
+    refuse(
+      'conflict',
+      `${person.name} signs in through an identity provider, but owners must be local accounts. Unlink the account and set a password first.`,
+    )
   if (p.role !== 'owner') {
     keepAnOwner(applying, person)
     dropGivenPowers(applying, person)
@@ -192,6 +198,7 @@ const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
     applying.at,
     id,
   )
+  applying.run('UPDATE identity SET suspendedBySync = 0 WHERE personId = ?', id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.resumed', target: id, detail: { name: person.name } })
 }
@@ -246,6 +253,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropPreferences(applying, id)
   dropSnmpUser(applying, id)
   dropProfile(applying, id)
+  applying.run('DELETE FROM identity WHERE personId = ?', id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)
   applying.run('DELETE FROM browser WHERE personId = ?', id)
   applying.run('DELETE FROM notice WHERE personId = ?', id)
@@ -313,6 +321,7 @@ const setPassword: Handler<{
 }> = (applying, p, actor) => {
   const person = personOf(applying, p.id)
   refuseProgram(person, 'Create a new token instead of a password.')
+  refuseProviderAccount(person)
   demandSession(applying, p.keepSession)
   const mustChange =
     actor.id === p.id ? p.mustChange : setByAnother(applying, { person, actor, asked: p.mustChange })
