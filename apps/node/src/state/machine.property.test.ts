@@ -118,7 +118,7 @@ describe('after every batch', () => {
           }
         })
         const rows = machine.db.prepare(
-          "SELECT count(*) FROM message WHERE clientId NOT LIKE 'first-%' AND clientId NOT LIKE 'added-%'",
+          "SELECT count(*) FROM message WHERE clientId NOT LIKE 'first-%' AND clientId NOT LIKE 'added-%' AND clientId NOT LIKE 'imported-%'",
         )
         expect(rows.pluck().get()).toBeLessThanOrEqual(stored.size)
       }),

@@ -2,7 +2,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FileView } from '@holdfast/api/contract/files'
 import { operations } from '@holdfast/api/contract/operations'
-import * as z from 'zod'
 import { demandAnnotationRoom } from '../apply/annotations.ts'
 import { append } from '../apply/entries.ts'
 import { insertFile } from '../apply/files.ts'
@@ -12,30 +11,28 @@ import type { Actor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 
-const importedFile = z.object({
-  id: z.string(),
-  size: z.int(),
-  digest: z.string(),
-  name: z.string(),
-  type: z.string(),
+export interface ImportedFile {
+  id: string
+  size: number
+  digest: string
+  name: string
+  type: string
   /** Why it is quarantined. */
-  held: z.string().optional(),
-})
-export type ImportedFile = z.output<typeof importedFile>
+  held?: string
+}
 
-const importedEntry = z.object({
-  kind: z.enum(['message', 'reaction', 'pin']),
-  channelNo: z.int(),
-  personNo: z.int(),
-  clientId: z.string(),
-  at: z.int(),
+export interface ImportedEntry {
+  kind: 'message' | 'reaction' | 'pin'
+  channelNo: number
+  personNo: number
+  clientId: string
+  at: number
   /** The text of a message, or the emoji of a reaction. */
-  body: z.string(),
+  body: string
   /** The sender's number and the client id of the message that it refers to. */
-  target: z.tuple([z.int(), z.string()]).optional(),
-  files: z.array(importedFile).optional(),
-})
-export type ImportedEntry = z.output<typeof importedEntry>
+  target?: [number, string]
+  files?: ImportedFile[]
+}
 
 /** The index of an entry that was not stored, and the reason. */
 export type RefusedEntry = [index: number, reason: string]
@@ -45,16 +42,34 @@ export const pinCountSql = 'SELECT count(*) AS count FROM pin WHERE key > ? AND 
 export const tooManyPins = `A channel can have ${maxPins} pinned messages.`
 
 const messageData = JSON.stringify({ format: 'markdown', imported: true })
-const entryList = z.array(importedEntry)
+
+const isWellFormed = ({
+  channelNo,
+  personNo,
+  at,
+  clientId,
+  body,
+  target,
+  files = [],
+}: ImportedEntry): boolean =>
+  [channelNo, personNo, at, target?.[0] ?? 0, ...files.map(({ size }) => size)].every(Number.isSafeInteger) &&
+  (target === undefined || target.length === 2) &&
+  [
+    clientId,
+    body,
+    target?.[1] ?? '',
+    ...files.flatMap((file) => [file.id, file.digest, file.name, file.type, file.held ?? '']),
+  ].every((text) => typeof text === 'string')
 
 /**
  * Entries that are already stored are ignored. The list is validated first and a refusal concerns one entry, because a
  * rollback would not restore the heads of the channels in memory.
  */
 export function storeEntries(applying: Applying, entries: ImportedEntry[], actor: Actor): RefusedEntry[] {
+  if (!entries.every(isWellFormed)) refuse('bad-request', 'An imported entry is malformed.')
   const refused: RefusedEntry[] = []
   const pinned = new Set<string>()
-  for (const [index, entry] of entryList.parse(entries).entries()) {
+  for (const [index, entry] of entries.entries()) {
     try {
       const by = participantOf(applying, entry)
       if (entry.kind === 'pin') {

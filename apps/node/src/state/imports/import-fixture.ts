@@ -6,6 +6,7 @@ const importId = fc.constant('n_1.i_1')
 const personId = pick('p', 6)
 const personNo = fc.integer({ min: 1, max: 6 })
 const name = fc.constantFrom('anna', 'eva', 'channel1')
+const clientId = fc.constantFrom('imported-1', 'imported-2', 'imported-3')
 const few = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 3 })
 const file = fc.record({ id: pick('f', 3), size: fc.nat(9), digest: fc.constant('ab'), name, type: line })
 
@@ -42,10 +43,10 @@ export const importPayloads = {
           kind: fc.constantFrom('message', 'message', 'reaction', 'pin'),
           channelNo: fc.integer({ min: 1, max: channels }),
           personNo,
-          clientId: hash,
+          clientId,
           at: fc.nat(2000),
           body: line,
-          target: fc.tuple(personNo, hash),
+          target: fc.tuple(personNo, clientId),
           files: few(file),
         },
         { requiredKeys: ['kind', 'channelNo', 'personNo', 'clientId', 'at', 'body'] },
