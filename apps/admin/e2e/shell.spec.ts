@@ -31,10 +31,11 @@ test.describe('navigation', () => {
   test('shows each role its own pages', async ({ browser, node }) => {
     const daily = ['Overview', 'Messages', 'Presence', 'People & groups', 'Devices', 'Channels', 'Files']
     const system = ['Nodes', 'Cluster', 'Topology', 'Alerts']
+    const providers = ['Directory', 'Single sign-on']
     const pages: Record<string, string[]> = {
-      owner: [...daily, 'Audit', ...system, 'Backups', 'Updates', 'Settings'],
+      owner: [...daily, 'Audit', ...system, 'Backups', 'Updates', 'Settings', ...providers, 'Import'],
       operator: [...daily, ...system, 'Backups', 'Updates', 'Settings'],
-      auditor: ['Overview', 'Audit', ...system, 'Updates', 'Settings'],
+      auditor: ['Overview', 'Audit', ...system, 'Updates', 'Settings', ...providers],
       installer: ['Overview', ...system, 'Updates', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {

@@ -1,13 +1,16 @@
 import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
+import { AddressBookIcon } from '@patternfly/react-icons/dist/esm/icons/address-book-icon'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { ClusterIcon } from '@patternfly/react-icons/dist/esm/icons/cluster-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { DatabaseIcon } from '@patternfly/react-icons/dist/esm/icons/database-icon'
+import { FileImportIcon } from '@patternfly/react-icons/dist/esm/icons/file-import-icon'
 import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-open-icon'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon'
+import { KeyIcon } from '@patternfly/react-icons/dist/esm/icons/key-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
 import { SyncAltIcon } from '@patternfly/react-icons/dist/esm/icons/sync-alt-icon'
@@ -61,6 +64,14 @@ const groups: { title: string; entries: Entry[] }[] = [
       { path: paths.backups(), title: t`Backups`, icon: DatabaseIcon, action: 'backups.list' },
       { path: paths.updates(), title: t`Updates`, icon: SyncAltIcon, action: 'updates.status' },
       { path: paths.settings(), title: t`Settings`, icon: CogIcon, action: 'auth.me' },
+    ],
+  },
+  {
+    title: t`Integrations`,
+    entries: [
+      { path: paths.directory(), title: t`Directory`, icon: AddressBookIcon, action: 'ldap.get' },
+      { path: paths.singleSignOn(), title: t`Single sign-on`, icon: KeyIcon, action: 'oidc.get' },
+      { path: paths.import(), title: t`Import`, icon: FileImportIcon, action: 'imports.list' },
     ],
   },
 ]

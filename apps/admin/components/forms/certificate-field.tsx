@@ -1,0 +1,76 @@
+'use client'
+
+import { t } from '@lingui/core/macro'
+import { Alert, Button, Flex, TextArea } from '@patternfly/react-core'
+import { UploadIcon } from '@patternfly/react-icons/dist/esm/icons/upload-icon'
+import { useRef, useState } from 'react'
+import { certificatesAsPem } from '../../lib/pem.ts'
+import { CustomField, type FieldProps } from './custom-field.tsx'
+
+const fileBytesMax = 256 * 1024
+
+/** CA certificates in PEM format: pasted, or read from a PEM or DER file. */
+export function CertificateField(props: FieldProps<string>) {
+  const picker = useRef<HTMLInputElement>(null)
+  const [refusedFile, setRefusedFile] = useState<string | null>(null)
+  const read = async (file: File, onChange: (pem: string) => void) => {
+    const bytes = file.size > fileBytesMax ? null : await file.arrayBuffer().catch(() => null)
+    const pem = bytes && certificatesAsPem(new Uint8Array(bytes))
+    setRefusedFile(pem === null ? file.name : null)
+    if (pem !== null) onChange(pem)
+  }
+  return (
+    <CustomField {...props}>
+      {({ control, value, onChange }) => (
+        <Flex direction={{ default: 'column' }} gap={{ default: 'gapSm' }}>
+          <TextArea
+            {...control}
+            value={value}
+            onChange={(_event, text) => {
+              setRefusedFile(null)
+              onChange(text)
+            }}
+            className="hf-code"
+            placeholder="-----BEGIN CERTIFICATE-----"
+            rows={3}
+            resizeOrientation="vertical"
+            spellCheck={false}
+            autoComplete="off"
+          />
+          <div>
+            <Button
+              variant="secondary"
+              size="sm"
+              icon={<UploadIcon />}
+              isDisabled={control.isDisabled}
+              onClick={() => picker.current?.click()}
+            >
+              {t`Upload certificate…`}
+            </Button>
+            <input
+              ref={picker}
+              type="file"
+              accept=".pem,.crt,.cer,.der,.txt"
+              hidden
+              onChange={({ target }) => {
+                const [file] = target.files ?? []
+                if (file !== undefined) void read(file, onChange)
+                target.value = ''
+              }}
+            />
+          </div>
+          {refusedFile !== null && (
+            <Alert
+              variant="danger"
+              isInline
+              isPlain
+              role="alert"
+              component="p"
+              title={t`${{ file: refusedFile }} is not a certificate in PEM or DER format.`}
+            />
+          )}
+        </Flex>
+      )}
+    </CustomField>
+  )
+}
