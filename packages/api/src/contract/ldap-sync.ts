@@ -1,6 +1,7 @@
 /** The sync of accounts with the LDAP directory. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import { ldapDraft } from './ldap.ts'
 import type { Role } from './policy-rule.ts'
 
 export const ldapSyncLimits = {
@@ -80,7 +81,8 @@ export interface LdapSyncStatus {
   failure: { message: string; since: number; count: number } | null
 }
 
-export const ldapSyncPreview = z.object({})
+/** Without `config`, the saved configuration is used. */
+export const ldapSyncPreview = ldapDraft.partial()
 export type LdapSyncPreviewInput = z.infer<typeof ldapSyncPreview>
 
 export const ldapSyncRun = z.object({
