@@ -58,6 +58,7 @@ const threads = {
   'snapshot-thread': 'apps/node/src/peer/snapshot-thread.ts',
   'backup-thread': 'apps/node/src/services/backup/backup-thread.ts',
   'restore-thread': 'apps/node/src/roles/restore/restore-thread.ts',
+  'import-thread': 'apps/node/src/services/imports/mattermost/import-thread.ts',
 }
 const options = {
   absWorkingDir: root,

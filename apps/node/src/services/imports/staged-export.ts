@@ -153,6 +153,6 @@ export interface StageOptions {
 
 /**
  * `stageExport` in mattermost/stage-export.ts.
- * @throws HoldfastError `invalid` for a file that is truncated, damaged or no export; `disk-full`; the signal's reason
+ * @throws HoldfastError `bad-request` for a file that is truncated, damaged or no export; `disk-full`; the signal's reason
  */
 export type StageExport = (options: StageOptions) => Promise<StagedExport>
