@@ -17,6 +17,7 @@ import { allRows, findPerson } from '../resolve.ts'
 import { ask, readNewPassword } from '../secrets.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 import { importCommand } from './import.ts'
+import { linkCommand, providerLabels, unlinkCommand } from './link.ts'
 
 const statuses = ['active', 'suspended', 'erased'] as const
 
@@ -113,6 +114,8 @@ export function personCommand(): Command {
         .action(erase),
     )
     .addCommand(importCommand())
+    .addCommand(linkCommand())
+    .addCommand(unlinkCommand())
 }
 
 /** Where `--password-file` is the other person's. */
@@ -203,6 +206,8 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
     ['Status', isLocked(view) ? `locked until ${dateTime(view.lockedUntil ?? 0)}` : view.status],
     ['Presence', presence(view)],
     ['Added', dateTime(view.createdAt)],
+    // Nodes before 0.3.0 omit `providers`.
+    ['Sign-in', view.providers?.map((provider) => providerLabels[provider]).join(', ') || 'local'],
     ['Second factors', view.factors.join(', ')],
     [
       'Older messages',

@@ -6,6 +6,7 @@ import type { SessionPayload } from '../../state/apply/session-payload.ts'
 import type { Effect } from '../../state/effects.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import { type Answer, type EdgeFrame, isRefusal } from '../link/protocol.ts'
+import type { SessionCalls } from './session-store.ts'
 
 export interface OfflineSessionsOptions {
   store: Pick<ThreadCalls<EdgeThreadCalls>, 'ask'>
@@ -35,8 +36,11 @@ export class OfflineSessions {
   }
 
   /** Caches the hash of a password that the core has accepted. */
-  async cachePassword(password: { personId: string; hash: string }): Promise<void> {
-    await this.#o.store.ask('cachePassword', password)
+  async cachePassword(password: SessionCalls['cachePassword']['question']): Promise<void> {
+    const { store, tell, clock } = this.#o
+    const [id] = await store.ask('cachePassword', password)
+    if (id !== undefined && password.loginName !== undefined)
+      tell([{ e: 'changed', kind: 'person', id }], clock.now())
   }
 
   has(id: string): boolean {

@@ -10,14 +10,33 @@ export function sessionStore(replica: RowReader, outbox: Pick<Outbox, 'ended'>, 
   const ids = (sql: string, ...args: unknown[]) =>
     replica.all<{ id: string }>(sql, ...args).map(({ id }) => id)
   return {
-    cachePassword: ({ personId, hash }: { personId: string; hash: string }) =>
-      ids(
+    /** Identities are not replicated, so a directory `loginName` that differs from the account's name is cached with the password. */
+    cachePassword: ({
+      personId,
+      hash,
+      loginName,
+    }: {
+      personId: string
+      hash: string
+      loginName?: string
+    }) => {
+      const cached = ids(
         "UPDATE person SET passwordHash = ? WHERE id = ? AND kind = 'person' AND mustChange = 0 RETURNING id",
         hash,
         personId,
-      ),
-    forgetPasswords: () =>
-      ids('UPDATE person SET passwordHash = NULL WHERE passwordHash NOT NULL RETURNING id'),
+      )
+      if (cached.length > 0 && loginName !== undefined)
+        ids(
+          "INSERT OR REPLACE INTO identity (personId, provider, name, linkedAt) VALUES (?, 'ldap', ?, 0) RETURNING personId AS id",
+          personId,
+          loginName,
+        )
+      return cached
+    },
+    forgetPasswords: () => {
+      ids('DELETE FROM identity RETURNING personId AS id')
+      return ids('UPDATE person SET passwordHash = NULL WHERE passwordHash NOT NULL RETURNING id')
+    },
     /** False: the user has no such approved device. */
     openSession: ({ session, at }: { session: SessionPayload; at: number }) =>
       ids(
@@ -66,5 +85,7 @@ export function invalidatePassword(
 ): { id: string }[] {
   const forget = 'UPDATE person SET passwordHash = NULL WHERE id = ? AND updatedAt <> ? RETURNING id'
   const end = "DELETE FROM session WHERE personId = ? AND instr(' ' || shownOn, ' e_') = 0 RETURNING id"
-  return replica.all(forget, personId, updatedAt).length === 0 ? [] : replica.all(end, personId)
+  if (replica.all(forget, personId, updatedAt).length === 0) return []
+  replica.all('DELETE FROM identity WHERE personId = ? RETURNING personId', personId)
+  return replica.all(end, personId)
 }

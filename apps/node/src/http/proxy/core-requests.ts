@@ -226,7 +226,7 @@ function gather(stream: Readable): () => string {
   return () => (bytes <= signInBytes ? Buffer.concat(chunks).toString() : '')
 }
 
-const questionSchema = z.object({ password: z.string() })
+const questionSchema = z.object({ name: z.string(), password: z.string() })
 const answerSchema = z.object({
   result: z.object({
     data: z.object({ person: z.object({ id: z.string() }), token: z.string().optional() }),
@@ -238,7 +238,7 @@ function signInOf(question: string, answer: string): SignedIn | null {
   const [asked, said] = [questionSchema.safeParse(firstOf(question)), answerSchema.safeParse(firstOf(answer))]
   if (!asked.success || !said.success) return null
   const { person, token } = said.data.result.data
-  return { personId: person.id, password: asked.data.password, token }
+  return { personId: person.id, ...asked.data, token }
 }
 
 /** The value, or the first of a batch of calls. */

@@ -57,6 +57,7 @@ async function nodeBehind(
   }
   const auth = new AuthService({
     attempts: new Attempts(clock, () => 5),
+    ldap: { config: () => null, authenticate: async () => ({ outcome: 'unknown' }) },
     directory,
     db,
     proposer,

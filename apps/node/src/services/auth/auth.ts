@@ -17,13 +17,16 @@ import type { Home } from '../../data/standing.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { DeviceRecord, PersonRecord } from '../../state/directory.ts'
 import { facilitySettings } from '../../state/facility-settings.ts'
-import { providersOf } from '../../state/identities/identity.ts'
+import { identityOf, providersOf } from '../../state/identities/identity.ts'
+import { refuseProviderAccount } from '../../state/identities/local-password.ts'
 import type { DpopVerifier } from '../../trust/dpop.ts'
 import { checkPassword } from '../../trust/password-rules.ts'
+import type { Rank } from '../../trust/passwords.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { newRecoveryCodes } from '../../trust/recovery-codes.ts'
-import { activePerson } from './active-person.ts'
+import { activePerson, directoryPerson } from './active-person.ts'
 import { isWrong } from './attempts.ts'
+import { LdapMethod, type LdapMethodOptions } from './methods/ldap.ts'
 import { PasskeyMethod, type PasskeyOptions } from './methods/passkey.ts'
 import { PasswordMethod, type PasswordOptions } from './methods/password.ts'
 import { RecoveryCodeMethod, type RecoveryCodeOptions } from './methods/recovery-code.ts'
@@ -39,6 +42,7 @@ import { notYourKey, ownDevice, type ShownDevice, shownDevice } from './shown-de
 import { Throttle, type ThrottleOptions } from './throttle.ts'
 
 export type AuthOptions = PasswordOptions &
+  LdapMethodOptions &
   PasskeyOptions &
   RecoveryCodeOptions &
   SecondFactorOptions &
@@ -53,6 +57,7 @@ export type AuthOptions = PasswordOptions &
 export class AuthService implements AuthApi {
   private readonly o: AuthOptions
   private readonly password: PasswordMethod
+  private readonly ldap: LdapMethod
   private readonly passkey: PasskeyMethod
   private readonly recoveryCode: RecoveryCodeMethod
   private readonly secondFactor: SecondFactorMethod
@@ -62,6 +67,7 @@ export class AuthService implements AuthApi {
   constructor(options: AuthOptions) {
     this.o = options
     this.password = new PasswordMethod(options)
+    this.ldap = new LdapMethod(options)
     this.passkey = new PasskeyMethod(options)
     this.recoveryCode = new RecoveryCodeMethod(options)
     this.secondFactor = new SecondFactorMethod(options)
@@ -77,32 +83,38 @@ export class AuthService implements AuthApi {
     // Without a quorum the result cannot be stored and clients retry, so fail before hashing or counting the attempt.
     this.o.proposer.admit()
     const shown = await shownDevice(this.o, value.proof, 'auth.login')
-    const known = this.throttle.knownSource(value.name, { browser: origin.browser, device: shown.device })
+    const { directory, home } = this.o
+    // A directory login name can differ from the account's name, by which attempts are counted and edge nodes cache passwords.
+    const name =
+      (directory.personNamed(value.name) ?? directoryPerson(directory, value.name))?.name ?? value.name
+    const known = this.throttle.knownSource(name, { browser: origin.browser, device: shown.device })
     const signIn = async () => {
-      this.admitOffline(value, shown, origin)
+      this.admitOffline({ ...value, name }, shown, origin)
       const queue =
         known === null
           ? ({ rank: 'stranger', who: addressKey(origin.remote) } as const)
-          : ({ rank: 'known', who: plainName(value.name) } as const)
-      const { person, hash } = await this.password.identify(value, queue)
+          : ({ rank: 'known', who: plainName(name) } as const)
+      const { person, hash } = home
+        ? await this.password.identify({ ...value, name }, queue)
+        : await this.identify(value, { queue, remote: origin.remote })
       const device = ownDevice(shown, { person, isBrowser: value.cookie })
       const factor = await this.secondFactor.verify(person, value.factor, { origin, caller })
       const session = await this.lifecycle.open(person, device, {
         ...origin,
         isBrowser: value.cookie,
-        passwordHash: hash,
+        ...(hash !== null && { passwordHash: hash }),
         ...(factor && { factor }),
         ...(factor === 'session' && caller && { after: caller.sessionId }),
       })
       const mustChange = this.o.directory.people.get(person.id)?.mustChange ?? false
       const signedIn = { ...session, mustChange }
-      await this.password.rehashIfOutdated({ person, hash }, value.password, signedIn)
+      if (hash !== null) await this.password.rehashIfOutdated({ person, hash }, value.password, signedIn)
       return signedIn
     }
     try {
-      return await this.throttle.guessable({ name: value.name, remote: origin.remote, known }, signIn)
+      return await this.throttle.guessable({ name, remote: origin.remote, known }, signIn)
     } catch (error) {
-      throw this.o.home && isWrong(error) ? cachedPasswordDiffers() : error
+      throw home && isWrong(error) ? cachedPasswordDiffers() : error
     }
   }
 
@@ -133,6 +145,7 @@ export class AuthService implements AuthApi {
     })
     return this.throttle.unguessable({ name: value.name, remote: origin.remote }, async () => {
       const { person, codeHash } = await this.recoveryCode.identify(value)
+      refuseProviderAccount(person)
       const request = { ...origin, isBrowser: value.cookie }
       const hashNewPassword = () => passwords.hash(value.newPassword, person.name)
       return this.lifecycle.openByRecovery(person, request, { codeHash, hashNewPassword })
@@ -163,6 +176,7 @@ export class AuthService implements AuthApi {
   /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited`, `weak-password` */
   async changePassword(value: ChangePasswordInput, caller: Caller): Promise<void> {
     const { passwords, directory, proposer } = this.o
+    refuseProviderAccount(directory.people.get(caller.personId))
     await this.confirmSelf(value.current, caller)
     const settings = facilitySettings(directory)
     checkPassword(value.next, {
@@ -215,6 +229,23 @@ export class AuthService implements AuthApi {
     return this.lifecycle.end(id, caller)
   }
 
+  /** Tries the local password, then the directory. @returns a null `hash` for a directory account */
+  private async identify(
+    value: LoginInput,
+    request: { queue: { rank: Rank; who: string }; remote: string },
+  ): Promise<{ person: PersonRecord; hash: string | null }> {
+    const local = this.o.directory.personNamed(value.name)
+    // The password of an owner or a service never reaches the directory, not even a mistyped one.
+    if (!this.ldap.isEnabled || local?.role === 'owner' || local?.kind === 'service')
+      return this.password.identify(value, request.queue)
+    try {
+      return await this.password.identify(value, request.queue)
+    } catch (error) {
+      if (!isWrong(error)) throw error
+      return { person: await this.ldap.identify(value, request), hash: null }
+    }
+  }
+
   private admitOffline(
     { name, cookie }: LoginInput,
     { device, refusal }: ShownDevice,
@@ -234,18 +265,27 @@ export class AuthService implements AuthApi {
     throw error
   }
 
-  /** Requires the password, or a recent re-authentication if the user has a second factor. */
+  /** Requires the password, or a recent re-authentication if the user has a second factor or an identity provider. */
   private async confirmSelf(password: string | undefined, caller: Caller): Promise<void> {
     this.o.proposer.admit()
     if (password !== undefined) return this.confirmPassword(password, caller)
-    if (!caller.isProven || !this.hasFactor(caller)) throw proofNeeded()
+    if (!caller.isProven || !(this.hasFactor(caller) || this.providers(caller).length > 0))
+      throw proofNeeded()
   }
 
   private hasFactor({ personId }: Caller): boolean {
     return this.o.directory.people.get(personId)?.factors.length !== 0
   }
 
-  private confirmPassword(password: string, caller: Caller): Promise<void> {
+  private async confirmPassword(password: string, caller: Caller): Promise<void> {
+    const person = this.o.directory.people.get(caller.personId)
+    if (person && identityOf(person, 'ldap') && this.ldap.isEnabled)
+      return this.throttleBySession(caller, () => this.ldap.confirm(person, password))
+    if (identityOf(person, 'oidc'))
+      throw new HoldfastError(
+        'conflict',
+        'Your account has no password. Re-authenticate with single sign-on.',
+      )
     return this.throttleBySession(caller, () => this.password.confirm(caller, password))
   }
 

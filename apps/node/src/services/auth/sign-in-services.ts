@@ -11,6 +11,7 @@ import { FactorsService } from '../factors/factors.ts'
 import { passkeyNames } from '../factors/passkey-names.ts'
 import { Passkeys } from '../factors/passkeys.ts'
 import { Terminals } from '../factors/terminals.ts'
+import { ldapSource } from '../ldap/ldap-source.ts'
 import { Attempts } from './attempts.ts'
 import { AuthService } from './auth.ts'
 import { ProofsHere } from './proofs-here.ts'
@@ -79,6 +80,7 @@ export function signInServices(core: Authority, { home, openSessions }: SignInOp
     db,
     proposer,
     attempts,
+    ldap: ldapSource(core),
     passwords,
     dpop,
     clock,

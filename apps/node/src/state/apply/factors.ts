@@ -5,6 +5,7 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { factorTime, lackingFactor } from '../factor-demand.ts'
+import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { allNodesKnow } from '../present-rules.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -132,9 +133,9 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
 const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
   const factor = ownFactor(applying, id, actor)
   applying.run('DELETE FROM factor WHERE id = ?', id)
-  if (!hasWayIn(applying, actor.id))
-    refuse('conflict', 'You could not sign in without this passkey; set a password first.')
   const person = personOf(applying, actor.id)
+  if (person.identities.length === 0 && !hasWayIn(applying, actor.id))
+    refuse('conflict', 'You could not sign in without this passkey; set a password first.')
   const left = applying.all<{ kind: FactorKind }>('SELECT kind FROM factor WHERE personId = ?', actor.id)
   const isNeeded =
     lackingFactor(applying.directory, person) === null &&
@@ -190,6 +191,7 @@ const hasWayIn = (applying: Applying, id: string): boolean =>
 const dropPassword: Handler<{ keepSession: string }> = (applying, { keepSession }, actor) => {
   const person = personOf(applying, actor.id)
   demandSession(applying, keepSession)
+  refuseProviderAccount(person)
   if (codesLeft(applying, person.id) === 0)
     refuse(
       'conflict',

@@ -11,6 +11,8 @@ import { digestOf, maxUsers, type Report, reportOperation } from './report.ts'
 
 export interface SignedIn {
   personId: string
+  /** As it was typed. */
+  name: string
   password: string
   /** Absent: a browser has it in its cookie, and presents it at once. */
   token: string | undefined
@@ -52,14 +54,19 @@ export function edgeSignIns(
     return digestOf(report) === known ? null : report
   })
 
-  return async ({ personId, password, token }) => {
+  return async ({ personId, name, password, token }) => {
     // The link may fail before the session is first used.
     if (token !== undefined) await log.find(hashToken(token), null)
-    const isSafe = directory.people.get(personId)?.role === 'member' || coreLimitsStaff()
-    if (!isSafe || leaseHours() === 0) return
-    const cached = passwords
-      .hash(password, personId)
-      .then((hash) => log.offline.cachePassword({ personId, hash }))
+    if (leaseHours() === 0) return
+    const cache = async () => {
+      // A directory sign-in can create or change the account, and a change that arrived later would drop the cached password.
+      if (token === undefined) await log.readIndex().catch(() => {})
+      if (directory.people.get(personId)?.role !== 'member' && !coreLimitsStaff()) return
+      const hash = await passwords.hash(password, personId)
+      const isAlias = directory.personNamed(name)?.id !== personId
+      await log.offline.cachePassword({ personId, hash, ...(isAlias && { loginName: name }) })
+    }
+    const cached = cache()
       // The report then shows that the password is missing.
       .catch(() => {})
       .finally(() => caching.delete(cached))

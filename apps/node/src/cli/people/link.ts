@@ -1,0 +1,140 @@
+import {
+  type IdentityLink,
+  type IdentityProvider,
+  identityLimits,
+  type LinkResult,
+} from '@holdfast/api/contract/identities'
+import type { Command } from 'commander'
+import { oneOf } from '../arguments.ts'
+import { CommandError, exitCodes, UsageError } from '../errors.ts'
+import { note, print, printJson, printRows } from '../output.ts'
+import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { findPerson } from '../resolve.ts'
+import { ask } from '../secrets.ts'
+
+const providerNames = ['directory', 'sso'] as const
+type ProviderName = (typeof providerNames)[number]
+const providerOf = { directory: 'ldap', sso: 'oidc' } as const satisfies Record<
+  ProviderName,
+  IdentityProvider
+>
+export const providerLabels: Record<IdentityProvider, string> = { ldap: 'directory', oidc: 'single sign-on' }
+
+interface LinkFlags extends RemoteFlags {
+  provider: ProviderName
+  as?: string
+  subject?: string
+  allMatching?: boolean
+  dryRun?: boolean
+  yes?: boolean
+}
+
+export const linkCommand = (): Command =>
+  provenCommand(
+    remoteCommand('link')
+      .description(
+        'Link existing accounts to the directory or to single sign-on. They keep their history and lose their local password.',
+      )
+      .argument('[names...]', 'login names or ids'),
+  )
+    .option('--provider <provider>', providerNames.join(' or '), oneOf(providerNames), 'directory')
+    .option('--as <name>', 'login name at the provider, if it differs from the account name')
+    .option('--subject <id>', "the directory user's objectGUID or entryUUID")
+    .option(
+      '--all-matching',
+      'every account whose name the directory has; for sso, every account without a password or passkey',
+    )
+    .option('--dry-run', 'only show who would be linked')
+    .option('--yes', 'do not ask for confirmation of --all-matching')
+    .action(link)
+
+export const unlinkCommand = (): Command =>
+  provenCommand(
+    remoteCommand('unlink')
+      .description('Unlink an account from its identity provider, and end its sessions.')
+      .argument('<name>', 'login name or id'),
+  )
+    .option(
+      '--provider <provider>',
+      `${providerNames.join(' or ')}; needed only if the account has both`,
+      oneOf(providerNames),
+    )
+    .action(unlink)
+
+function wantedPeople(
+  names: string[],
+  { as, subject, allMatching = false }: LinkFlags,
+): IdentityLink['people'] {
+  if (allMatching === names.length > 0)
+    throw new UsageError('Give either the names of the accounts or --all-matching.')
+  if ((as !== undefined || subject !== undefined) && names.length !== 1)
+    throw new UsageError('--as and --subject need exactly 1 account.')
+  if (allMatching) return 'all-matching'
+  return names.map((name) => ({ person: name.replace(/^@/, ''), name: as, subject }))
+}
+
+async function link(names: string[], flags: LinkFlags): Promise<void> {
+  const people = wantedPeople(names, flags)
+  const provider = providerOf[flags.provider]
+  await using remote = await openRemote(flags)
+  const call = (wanted: IdentityLink['people'], dryRun = false) =>
+    remote.api.identities.link.mutate({ provider, people: wanted, dryRun })
+  const needsConfirmation = people === 'all-matching' && !flags.yes && !flags.dryRun
+  if (needsConfirmation && (!process.stdin.isTTY || flags.json))
+    throw new CommandError('Check the matches with --dry-run, then link them with --yes.')
+  const result = await call(people, needsConfirmation || flags.dryRun)
+  if (!flags.json) printMatches(result)
+  if (needsConfirmation && result.linked.length > 0) {
+    const answer = await ask(
+      `Link ${accounts(result)}? Each user will be able to read the account's history. Type yes: `,
+    )
+    if (answer.trim() !== 'yes') throw new CommandError('No account was linked.')
+    // Only the confirmed matches are linked, even if the directory has changed meanwhile.
+    const confirmed = result.linked
+      .splice(0)
+      .map(({ personId, name, subject }) => ({ person: personId, name, subject: subject ?? undefined }))
+    while (confirmed.length > 0) {
+      const part = await call(confirmed.splice(0, identityLimits.linkPeople))
+      result.linked.push(...part.linked)
+      result.refused.push(...part.refused)
+    }
+  }
+  if (flags.json) printJson(result)
+  else {
+    for (const { person, why } of result.refused) note(`Not linked: ${person}: ${why}`)
+    print(flags.dryRun ? `Dry run: ${accounts(result)} would be linked.` : `Linked ${accounts(result)}.`)
+  }
+  // With --all-matching, refusals such as an owner's namesake are expected.
+  if (people !== 'all-matching' && result.refused.length > 0) process.exitCode = exitCodes.refused
+}
+
+const accounts = ({ linked }: LinkResult): string =>
+  `${linked.length} ${linked.length === 1 ? 'account' : 'accounts'}`
+
+function printMatches({ linked }: LinkResult): void {
+  if (linked.length === 0) return
+  printRows(linked, {
+    json: false,
+    empty: '',
+    columns: [
+      { title: 'account', value: (row) => row.personName },
+      { title: 'display name', value: (row) => row.personDisplayName },
+      { title: 'provider login', value: (row) => row.name },
+      { title: 'provider display name', value: (row) => row.displayName ?? 'known at first sign-in' },
+    ],
+  })
+}
+
+async function unlink(name: string, flags: RemoteFlags & { provider?: ProviderName }): Promise<void> {
+  await using remote = await openRemote(flags)
+  const person = await findPerson(remote.api, name)
+  if (flags.provider === undefined && person.providers.length > 1)
+    throw new CommandError(`${person.name} is linked to both providers; choose one with --provider.`)
+  const provider = flags.provider === undefined ? person.providers[0] : providerOf[flags.provider]
+  if (provider === undefined) throw new CommandError(`${person.name} is not linked to an identity provider.`)
+  await remote.api.identities.unlink.mutate({ personId: person.id, provider })
+  if (flags.json) return printJson({ id: person.id, provider })
+  print(`Unlinked ${person.name} (${providerLabels[provider]}).`)
+  if (person.providers.length === 1)
+    print(`Set a password so that they can sign in: holdfast person set-password ${person.name}`)
+}
