@@ -1,7 +1,6 @@
 'use client'
 
-import type { LoginResult } from '@holdfast/api/contract/auth'
-import { typedFactor } from '@holdfast/api/contract/factors'
+import { type FactorProof, typedFactor } from '@holdfast/api/contract/factors'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Stack } from '@patternfly/react-core'
@@ -12,24 +11,22 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { NodeTime } from '../factors/node-time.tsx'
 import { LoginFailure } from './login-failure.tsx'
 import { PasskeyButton } from './passkey-button.tsx'
-import { signIn, type Typed } from './sign-in.ts'
 import { useRetryWait } from './use-retry-wait.ts'
 
 /** What the node asks for. */
 export type FactorNeeded = 'code-needed' | 'passkey-needed'
 
 interface LoginFactorProps {
-  /** What was right in the first step; the node wants to see it together with the factor. */
-  typed: Typed
   needed: FactorNeeded
-  onDone: (result: LoginResult, typed: Typed) => void
+  /** Repeats the sign-in with the second factor. */
+  send: (factor: FactorProof) => Promise<void>
   onBack: () => void
 }
 
 const usual = { 'code-needed': t`Use your authenticator app`, 'passkey-needed': t`Use your passkey` } as const
 
 /** The second step of signing in: what the node asks for, or a code of the recovery kit in its place. */
-export function LoginFactor({ typed, needed, onDone, onBack }: LoginFactorProps) {
+export function LoginFactor({ needed, send, onBack }: LoginFactorProps) {
   const [isLost, setIsLost] = useState(false)
   const ways = (
     <>
@@ -44,30 +41,27 @@ export function LoginFactor({ typed, needed, onDone, onBack }: LoginFactorProps)
   if (needed === 'passkey-needed' && !isLost)
     return (
       <Stack hasGutter>
-        <PasskeyButton
-          variant="primary"
-          send={async (passkey) => onDone(await signIn(typed, { kind: 'passkey', passkey }), typed)}
-        >
+        <PasskeyButton variant="primary" send={(passkey) => send({ kind: 'passkey', passkey })}>
           {t`Use your passkey`}
         </PasskeyButton>
         {ways}
       </Stack>
     )
   const kind = isLost ? 'recovery-code' : 'code'
-  return <CodeForm key={kind} kind={kind} typed={typed} ways={ways} onDone={onDone} />
+  return <CodeForm key={kind} kind={kind} ways={ways} send={send} />
 }
 
-interface CodeFormProps extends Pick<LoginFactorProps, 'typed' | 'onDone'> {
+interface CodeFormProps extends Pick<LoginFactorProps, 'send'> {
   kind: 'code' | 'recovery-code'
   ways: ReactNode
 }
 
-function CodeForm({ kind, typed, ways, onDone }: CodeFormProps) {
+function CodeForm({ kind, ways, send }: CodeFormProps) {
   const form = useSchemaForm({
     schema: typedFactor,
     values: { kind, code: '' },
     send: async (factor) => {
-      onDone(await signIn(typed, factor), typed)
+      await send(factor)
     },
   })
   const { error, setValue, setFocus } = form

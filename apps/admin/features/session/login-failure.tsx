@@ -19,10 +19,20 @@ interface LoginFailureProps {
 /** The node's sentence says no more than the title, and may not say which of the two it was. */
 const wrongPassword = t`Check your login name and password, and that Caps Lock is off.`
 
+/** The node reports a directory outage as `wrong-credentials`, so that the response does not reveal which names exist. */
+const isDirectoryOutage = (error: unknown) =>
+  error instanceof Error && error.message.includes('directory is unreachable')
+
 /** Why a sign-in was refused; while locked out it counts the wait down. */
 export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: LoginFailureProps) {
   if (error === null) return null
   const failure = failureOf(error)
+  if (failure.code === 'wrong-credentials' && wrongTitle === undefined && isDirectoryOutage(error))
+    return (
+      <Alert variant="danger" isInline title={t`The directory is unreachable`} role="alert">
+        {t`The login name or password is incorrect, or could not be checked. During the outage, a directory account works only if it signed in recently. Try again later, or tell an administrator.`}
+      </Alert>
+    )
   const title =
     failure.code === 'no-quorum' ? t`Sign-in is currently unavailable on this node` : failure.title
   return (

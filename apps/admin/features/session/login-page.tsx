@@ -13,13 +13,15 @@ import { FailureAlert } from '../../components/failure-alert.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { isOwnPath, paths } from '../../lib/paths.ts'
+import { ProviderButton } from '../single-sign-on/provider-button.tsx'
+import { useProviderLabel } from '../single-sign-on/use-provider-label.ts'
 import { type FactorNeeded, LoginFactor } from './login-factor.tsx'
 import { LoginMustChange } from './login-must-change.tsx'
 import { LoginPassword } from './login-password.tsx'
 import { LoginRecovery } from './login-recovery.tsx'
 import { PasskeyButton } from './passkey-button.tsx'
 import { isFresh, RestoredNote } from './restored-note.tsx'
-import { signInWithPasskey, type Typed } from './sign-in.ts'
+import { signIn, signInWithPasskey, type Typed } from './sign-in.ts'
 import { useNodeName } from './use-node-name.ts'
 
 type Mode =
@@ -42,6 +44,7 @@ export function LoginPage() {
   const [mode, setMode] = useState<Mode>({ step: 'password' })
   const state = useQuery(trpc.setup.state.queryOptions())
   const nodeName = useNodeName()
+  const provider = useProviderLabel()
   const mustSetUp = state.data?.setUp === false
   const hadSession = query.get('reason') === 'session-ended'
   useEffect(() => {
@@ -119,6 +122,11 @@ export function LoginPage() {
           onRecover={goTo('recovery')}
         />
       )}
+      {mode.step === 'password' && provider && (
+        <div className="hf-gap-above">
+          <ProviderButton provider={provider} request={{ purpose: 'sign-in' }} next={asked} />
+        </div>
+      )}
       {mode.step === 'password' && (
         <div className="hf-gap-above">
           <PasskeyButton
@@ -134,7 +142,11 @@ export function LoginPage() {
         </div>
       )}
       {mode.step === 'factor' && (
-        <LoginFactor {...mode} onDone={signedIn} onBack={() => goTo('password')(mode.typed.name)} />
+        <LoginFactor
+          needed={mode.needed}
+          send={async (factor) => signedIn(await signIn(mode.typed, factor), mode.typed)}
+          onBack={() => goTo('password')(mode.typed.name)}
+        />
       )}
       {mode.step === 'recovery' && <LoginRecovery name={name} onDone={enter} onBack={goTo('password')} />}
       {mode.step === 'must-change' && <LoginMustChange name={name} current={mode.current} onDone={enter} />}

@@ -4,10 +4,11 @@ import { proveInput } from '@holdfast/api/contract/auth'
 import { type FactorView, typedFactor } from '@holdfast/api/contract/factors'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content } from '@patternfly/react-core'
+import { Alert, Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { type ReactNode, useState } from 'react'
+import { type ReactNode, useEffect, useState } from 'react'
 import * as z from 'zod'
+import { ActionDialog } from '../../components/action-dialog.tsx'
 import { FormDialog } from '../../components/forms/form-dialog.tsx'
 import { PasswordField } from '../../components/forms/password-field.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
@@ -16,6 +17,8 @@ import { useOnTop } from '../../components/use-on-top.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { showPasskey } from '../../lib/passkeys.ts'
 import { NodeTime } from '../factors/node-time.tsx'
+import { onReauthenticated, openReauthentication } from '../single-sign-on/reauthentication-window.ts'
+import { useProviderLabel } from '../single-sign-on/use-provider-label.ts'
 
 interface ProofProps {
   onClose: (isProven: boolean) => void
@@ -26,10 +29,14 @@ interface ProofProps {
 /** Asks for the strongest that the person has; who lost it has recovery codes. */
 export function Proof({ onClose }: ProofProps) {
   const mine = useQuery(trpc.factors.mine.queryOptions())
+  const providers = useQuery(trpc.auth.me.queryOptions()).data?.providers ?? []
   const [isLost, setIsLost] = useState(false)
   if (mine.data === undefined) return null
   const has = (kind: FactorView['kind']) => mine.data.factors.some((factor) => factor.kind === kind)
-  if (!has('passkey') && !has('code')) return <PasswordProof onClose={onClose} />
+  if (!has('passkey') && !has('code')) {
+    const needsProvider = providers.includes('oidc') && !providers.includes('ldap')
+    return needsProvider ? <ProviderProof onClose={onClose} /> : <PasswordProof onClose={onClose} />
+  }
   const other = (
     <Button variant="link" isInline onClick={() => setIsLost(!isLost)}>
       {isLost ? t`Use your second factor` : t`Use a recovery code`}
@@ -70,6 +77,40 @@ function PasswordProof({ onClose }: ProofProps) {
       <Why needs={t`Enter your password to continue.`} />
       <PasswordField field={form.field('password')} label={t`Your password`} />
     </FormDialog>
+  )
+}
+
+function ProviderProof({ onClose }: ProofProps) {
+  const provider = useProviderLabel() ?? t`single sign-on`
+  const [popup, setPopup] = useState<'opened' | 'blocked' | null>(null)
+  useEffect(() => onReauthenticated(() => onClose(true)), [onClose])
+  return (
+    <ActionDialog
+      title={t`Re-authenticate`}
+      confirm={t`Sign in with ${provider}`}
+      isPending={false}
+      error={null}
+      onSubmit={(event) => {
+        event.preventDefault()
+        setPopup(openReauthentication() ? 'opened' : 'blocked')
+      }}
+      onClose={() => onClose(false)}
+    >
+      <Why needs={t`Sign in again at your identity provider to continue.`} />
+      {popup !== null && (
+        <Alert
+          variant={popup === 'opened' ? 'info' : 'warning'}
+          isInline
+          role="status"
+          component="p"
+          title={
+            popup === 'opened'
+              ? t`Finish signing in in the new window.`
+              : t`The browser blocked the sign-in window. Allow pop-ups for this site and try again.`
+          }
+        />
+      )}
+    </ActionDialog>
   )
 }
 

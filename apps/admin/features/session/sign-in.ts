@@ -22,6 +22,12 @@ export async function signInWithPasskey(passkey: PasskeyResponse): Promise<Login
   return entered(await api.auth.loginWithPasskey.mutate({ ...shown, factor: { kind: 'passkey', passkey } }))
 }
 
+/** @param ticket from `oidc.finish` */
+export async function signInWithTicket(ticket: string, factor?: FactorProof): Promise<LoginResult> {
+  const shown = { cookie: true, ...(await shownBrowser('oidc.login')) }
+  return entered(await api.oidc.login.mutate({ ticket, ...shown, ...(factor && { factor }) }))
+}
+
 function entered(result: LoginResult): LoginResult {
   onSignIn(result.person.id)
   return result

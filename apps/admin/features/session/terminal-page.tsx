@@ -4,12 +4,15 @@ import { terminalCode } from '@holdfast/api/contract/terminals'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Stack } from '@patternfly/react-core'
+import { useSearchParams } from 'next/navigation'
 import { useState } from 'react'
 import { EntryFrame } from '../../components/entry-frame.tsx'
 import { SchemaForm } from '../../components/forms/schema-form.tsx'
 import { TextField } from '../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api } from '../../lib/api.ts'
+import { ProviderButton } from '../single-sign-on/provider-button.tsx'
+import { useProviderLabel } from '../single-sign-on/use-provider-label.ts'
 import { PasskeyButton } from './passkey-button.tsx'
 
 interface Asking {
@@ -18,8 +21,10 @@ interface Asking {
   remote: string
 }
 
-/** Where a person shows the passkey that their terminal cannot take. */
+/** Approves a terminal's request with a passkey or, at `?method=sso`, through the identity provider. */
 export function TerminalPage() {
+  const isSingleSignOn = useSearchParams().get('method') === 'sso'
+  const provider = useProviderLabel() ?? t`single sign-on`
   const [asking, setAsking] = useState<Asking | null>(null)
   const [isDone, setIsDone] = useState(false)
   if (isDone)
@@ -32,7 +37,10 @@ export function TerminalPage() {
     )
   if (asking === null)
     return (
-      <EntryFrame title={t`Passkey for a terminal`} description={t`Enter the code shown in the terminal.`}>
+      <EntryFrame
+        title={isSingleSignOn ? t`Single sign-on for a terminal` : t`Passkey for a terminal`}
+        description={t`Enter the code shown in the terminal.`}
+      >
         <CodeForm onFound={setAsking} />
       </EntryFrame>
     )
@@ -40,21 +48,33 @@ export function TerminalPage() {
   return (
     <EntryFrame title={t`Is this your terminal?`}>
       <Stack hasGutter>
-        <Alert variant="warning" isInline title={t`${userAgent} at ${remote} is requesting your passkey`}>
+        <Alert
+          variant="warning"
+          isInline
+          title={
+            isSingleSignOn
+              ? t`${userAgent} at ${remote} is requesting to sign in as you`
+              : t`${userAgent} at ${remote} is requesting your passkey`
+          }
+        >
           <Trans>
             The terminal will have all your permissions. Continue only if you started this request yourself
             just now. Do not continue if someone sent you the code.
           </Trans>
         </Alert>
-        <PasskeyButton
-          variant="primary"
-          send={async (passkey) => {
-            await api.terminals.confirm.mutate({ code, passkey })
-            setIsDone(true)
-          }}
-        >
-          {t`Use your passkey`}
-        </PasskeyButton>
+        {isSingleSignOn ? (
+          <ProviderButton variant="primary" provider={provider} request={{ purpose: 'terminal', code }} />
+        ) : (
+          <PasskeyButton
+            variant="primary"
+            send={async (passkey) => {
+              await api.terminals.confirm.mutate({ code, passkey })
+              setIsDone(true)
+            }}
+          >
+            {t`Use your passkey`}
+          </PasskeyButton>
+        )}
       </Stack>
     </EntryFrame>
   )

@@ -1,9 +1,14 @@
 import { t } from '@lingui/core/macro'
 import type { Metadata } from 'next'
+import { Suspense } from 'react'
 import { TerminalPage } from '../../../features/session/terminal-page.tsx'
 
-export const metadata: Metadata = { title: t`Passkey for a terminal` }
+export const metadata: Metadata = { title: t`Terminal sign-in` }
 
 export default function Page() {
-  return <TerminalPage />
+  return (
+    <Suspense>
+      <TerminalPage />
+    </Suspense>
+  )
 }

@@ -1,0 +1,9 @@
+import { t } from '@lingui/core/macro'
+import type { Metadata } from 'next'
+import { CallbackPage } from '../../../features/single-sign-on/callback-page.tsx'
+
+export const metadata: Metadata = { title: t`Single sign-on` }
+
+export default function Page() {
+  return <CallbackPage />
+}

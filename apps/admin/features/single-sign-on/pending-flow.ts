@@ -1,0 +1,28 @@
+/** The flow that this tab started, stored while the tab is at the provider. The steps are in contract/oidc.ts. */
+import type { OidcFinished, OidcRedirect } from '@holdfast/api/contract/oidc'
+
+const storageKey = 'holdfast.sso'
+
+export interface FlowIntent {
+  purpose: OidcFinished['purpose']
+  /** The page to open after signing in. */
+  next?: string
+}
+
+export interface PendingFlow extends FlowIntent {
+  flow: string
+}
+
+export function goToProvider({ url, flow }: OidcRedirect, intent: FlowIntent): void {
+  window.sessionStorage.setItem(storageKey, JSON.stringify({ ...intent, flow }))
+  // The pop-up's first page starts the flow, so Back must not return to it.
+  if (intent.purpose === 'reauthenticate') window.location.replace(url)
+  else window.location.assign(url)
+}
+
+/** Returns the flow only once, so that a reload or Back cannot submit the authorization code again. */
+export function takePendingFlow(): PendingFlow | null {
+  const stored = window.sessionStorage.getItem(storageKey)
+  window.sessionStorage.removeItem(storageKey)
+  return stored === null ? null : (JSON.parse(stored) as PendingFlow)
+}
