@@ -3,7 +3,7 @@
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
-import { failureOf } from '../../lib/errors.ts'
+import { type Failure, failureOf } from '../../lib/errors.ts'
 import { formatDuration } from '../../lib/format.ts'
 
 interface LoginFailureProps {
@@ -19,6 +19,11 @@ interface LoginFailureProps {
 /** The node's sentence says no more than the title, and may not say which of the two it was. */
 const wrongPassword = t`Check your login name and password, and that Caps Lock is off.`
 
+const signInTitles: Partial<Record<Failure['code'], string>> = {
+  'no-quorum': t`Sign-in is currently unavailable on this node`,
+  forbidden: t`Sign-in was refused`,
+}
+
 /** The node reports a directory outage as `wrong-credentials`, so that the response does not reveal which names exist. */
 const isDirectoryOutage = (error: unknown) =>
   error instanceof Error && error.message.includes('directory is unreachable')
@@ -30,11 +35,10 @@ export function LoginFailure({ error, waitSeconds, wrongTitle, wrongText }: Logi
   if (failure.code === 'wrong-credentials' && wrongTitle === undefined && isDirectoryOutage(error))
     return (
       <Alert variant="danger" isInline title={t`The directory is unreachable`} role="alert">
-        {t`The login name or password is incorrect, or could not be checked. During the outage, a directory account works only if it signed in recently. Try again later, or tell an administrator.`}
+        {t`The login name or password is incorrect, or could not be checked. During the outage, a directory account needs the password of its last sign-in. Try again later, or tell an administrator.`}
       </Alert>
     )
-  const title =
-    failure.code === 'no-quorum' ? t`Sign-in is currently unavailable on this node` : failure.title
+  const title = signInTitles[failure.code] ?? failure.title
   return (
     <Alert
       variant={failure.code === 'locked-out' ? 'warning' : 'danger'}

@@ -34,8 +34,9 @@ export function Proof({ onClose }: ProofProps) {
   if (mine.data === undefined) return null
   const has = (kind: FactorView['kind']) => mine.data.factors.some((factor) => factor.kind === kind)
   if (!has('passkey') && !has('code')) {
-    const needsProvider = providers.includes('oidc') && !providers.includes('ldap')
-    return needsProvider ? <ProviderProof onClose={onClose} /> : <PasswordProof onClose={onClose} />
+    const isDirectory = providers.includes('ldap')
+    if (providers.includes('oidc') && !isDirectory) return <ProviderProof onClose={onClose} />
+    return <PasswordProof onClose={onClose} isDirectory={isDirectory} />
   }
   const other = (
     <Button variant="link" isInline onClick={() => setIsLost(!isLost)}>
@@ -62,11 +63,12 @@ function Why({ needs }: { needs: string }) {
   )
 }
 
-function PasswordProof({ onClose }: ProofProps) {
+function PasswordProof({ onClose, isDirectory }: ProofProps & { isDirectory: boolean }) {
   const form = useSchemaForm({
     schema: proveInput.options[0],
     values: { kind: 'password', password: '' },
-    refusals: { 'wrong-credentials': ['password', t`The password is incorrect.`] },
+    // A directory also refuses after a rename or during an outage, which only the node's message explains.
+    refusals: { 'wrong-credentials': isDirectory ? 'password' : ['password', t`The password is incorrect.`] },
     send: async (typed) => {
       await api.auth.prove.mutate(typed)
       onClose(true)
