@@ -13,6 +13,9 @@ const heavy = [
   'smtp-server',
   'postal-mime',
   'nodemailer',
+  'ldapts',
+  'openid-client',
+  'yauzl',
   '@peculiar/asn1-cms',
   '@peculiar/x509',
 ]

@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto'
 import type {
   AlertConfig,
   AlertRuleRemove,
@@ -13,6 +12,7 @@ import { newId } from '../../platform/random.ts'
 import { alertConfigOf, alertConfigVersion } from '../../state/alert-settings.ts'
 import { callerActor } from '../../state/commands.ts'
 import { admit, may } from '../../state/conversation.ts'
+import { caFingerprints } from '../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
 
 const senderName = 'holdfast-alerts'
@@ -74,7 +74,7 @@ export class AlertRules {
   }
 
   async setRelay({ version, relay, password }: MailRelaySet, caller: Caller): Promise<AlertConfig> {
-    if (relay?.ca) checkCertificates(relay.ca)
+    if (relay?.ca) caFingerprints(relay.ca)
     const stored = relay && { ...relay, sealedPassword: await this.#sealedPassword(relay, password) }
     await this.#o.proposer.propose('alert.setRelay', callerActor(caller), { version, relay: stored })
     return this.config(caller)
@@ -129,14 +129,3 @@ const withoutPassword = ({ host, port, security, ca, from, user }: MailRelay): M
   from,
   user,
 })
-
-function checkCertificates(pem: string): void {
-  const begin = '-----BEGIN CERTIFICATE-----'
-  for (const [index, block] of pem.split(begin).slice(1).entries()) {
-    try {
-      new X509Certificate(begin + block)
-    } catch {
-      throw new HoldfastError('bad-request', `ca: certificate ${index + 1} is damaged or incomplete`)
-    }
-  }
-}

@@ -10,3 +10,6 @@ export class LdapError extends HoldfastError {
     this.problem = problem
   }
 }
+
+export const ldapError = (code: LdapProblem['code'], message: string): LdapError =>
+  new LdapError({ code, message })

@@ -1,14 +1,14 @@
-/** Reads users from the directory. It holds no state, so each service may create its own. */
+/** Reads users from the directory. Each service may create its own source. */
 import type { LdapConfig, LdapDraft, LdapProblem, LdapUser } from '@holdfast/api/contract/ldap'
 import type { Authority } from '../../data/authority.ts'
 import { ldapConfigOf } from '../../state/identities/ldap-settings.ts'
+import { BindPassword } from './bind-password.ts'
 import { LdapError } from './ldap-error.ts'
+import { LdapServers, readTimeouts, signInTimeouts } from './servers.ts'
+import type { LdapVerdict } from './session.ts'
 
 export type LdapAuthentication =
-  | { outcome: 'ok'; user: LdapUser }
-  /** `disabled` does not imply that the password was right, so do not disclose it to the client. */
-  | { outcome: 'wrong' | 'disabled'; subject: string | null }
-  | { outcome: 'unknown' }
+  | LdapVerdict
   /** No server gave a definite answer. */
   | { outcome: 'unreachable'; problem: LdapProblem }
 
@@ -35,12 +35,31 @@ export interface LdapSource {
 
 export type LdapSourceOptions = Pick<Authority, 'clock' | 'directory' | 'folder' | 'logger' | 'proposer'>
 
-export function ldapSource({ directory }: LdapSourceOptions): LdapSource {
-  const problem: LdapProblem = { code: 'unreachable', message: 'No directory is connected.' }
+export function ldapSource(options: LdapSourceOptions): LdapSource {
+  const { clock, directory, logger } = options
+  const password = new BindPassword(options)
+  const servers = new LdapServers()
+  const forSignIn = () => ({ ...password.credentials(), clock, timeouts: signInTimeouts })
   return {
     config: () => ldapConfigOf(directory),
-    authenticate: async () => ({ outcome: 'unknown' }),
-    find: async () => null,
-    snapshot: () => Promise.reject(new LdapError(problem)),
+    async authenticate(name, secret) {
+      if (ldapConfigOf(directory) === null) return { outcome: 'unknown' }
+      if (secret === '') return { outcome: 'wrong', subject: null }
+      try {
+        return await servers.ask(forSignIn(), (session) => session.authenticate(name, secret))
+      } catch (error) {
+        if (!(error instanceof LdapError)) throw error
+        logger.warn({ problem: error.problem }, 'the directory could not check a sign-in')
+        return { outcome: 'unreachable', problem: error.problem }
+      }
+    },
+    find: async (name) => await servers.ask(forSignIn(), (session) => session.find(name)),
+    snapshot: async (draft) =>
+      await servers.ask(
+        { ...password.credentials(draft), clock, timeouts: readTimeouts },
+        async (session) => ({
+          users: await session.withGroups(await session.userEntries()),
+        }),
+      ),
   }
 }

@@ -17,7 +17,8 @@ import {
   logServerAddress,
 } from '@holdfast/api/contract/audit-forwarding'
 import type { Clock } from '../../../platform/clock.ts'
-import { certificateProblem, closedProblem, type Phase, socketProblem, timeoutProblem } from './problems.ts'
+import { certificateProblem } from '../../../trust/certificate-problem.ts'
+import { closedProblem, type Phase, socketProblem, timeoutProblem } from './problems.ts'
 
 export interface DeliveryOptions {
   clock: Pick<Clock, 'now'>
@@ -74,7 +75,8 @@ export async function deliver(
   })
   socket.once('secureConnect', () => {
     phase = 'transfer'
-    if (!socket.authorized) return resolve(certificateProblem(socket, host, clock.now()))
+    if (!socket.authorized)
+      return resolve(certificateProblem(socket, { host, noun: 'log server' }, clock.now()))
     socket.once('end', () => resolve(isClosing ? null : closedProblem(phase, address))).resume()
     transfer().catch(reject)
   })

@@ -1,11 +1,6 @@
 /** Explains why a connection to the log server failed. */
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls'
 import type { LogServerProblem } from '@holdfast/api/contract/audit-forwarding'
-import { oneLine } from '@holdfast/api/contract/printable'
-
-/** Limits text that the server controls. */
-const quote = (text: string): string => oneLine(text).slice(0, 200)
-const utc = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+import { quote } from '../../../trust/certificate-problem.ts'
 
 export type Phase = 'connect' | 'handshake' | 'transfer'
 
@@ -53,36 +48,4 @@ export function socketProblem(
     code: 'tls',
     message: `TLS with ${address} failed: ${quote(reason ?? message)}. The server must offer TLS 1.2 or later and must not require a client certificate.`,
   }
-}
-
-/** @param socket has completed its handshake and is not authorized */
-export function certificateProblem(socket: TLSSocket, host: string, nowMs: number): LogServerProblem {
-  const code = String(socket.authorizationError)
-  const leaf = socket.getPeerCertificate(true)
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return {
-      code: 'wrong-host',
-      message: `The log server’s certificate is for ${quote(leaf.subjectaltname ?? String(leaf.subject?.CN))}, not for ${host}. Use a name from the certificate.`,
-    }
-  for (const certificate of code.startsWith('CERT_') ? chainOf(leaf) : []) {
-    const [from, until] = [Date.parse(certificate.valid_from), Date.parse(certificate.valid_to)]
-    const subject = certificate === leaf ? 'The log server’s certificate' : 'The log server’s CA certificate'
-    const advice = `the node’s time is ${utc(nowMs)}. Replace the certificate or correct the clock.`
-    if (until < nowMs) return { code: 'expired', message: `${subject} expired at ${utc(until)}; ${advice}` }
-    if (from > nowMs)
-      return { code: 'not-yet-valid', message: `${subject} is not valid before ${utc(from)}; ${advice}` }
-  }
-  if (/SELF_SIGNED|UNABLE_TO_|CERT_SIGNATURE_FAILURE/.test(code))
-    return {
-      code: 'unknown-ca',
-      message: `The log server’s certificate is from an unknown CA (${quote(String(leaf.issuer?.CN ?? 'no name'))}). Provide that CA’s certificate.`,
-    }
-  return { code: 'tls', message: `The log server’s certificate is invalid (${quote(code)}). Replace it.` }
-}
-
-function chainOf(leaf: DetailedPeerCertificate): Set<DetailedPeerCertificate> {
-  // A root is its own issuer, which ends the iteration.
-  const chain = new Set([leaf])
-  for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate)
-  return chain
 }

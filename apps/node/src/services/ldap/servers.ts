@@ -1,0 +1,41 @@
+/** Failover between the servers of a directory. */
+import type { Timeouts } from './connection.ts'
+import { LdapError } from './ldap-error.ts'
+import type { LdapSession, SessionOptions } from './session.ts'
+
+/** Short, because a user waits for up to 3 servers before the cached password is tried. */
+export const signInTimeouts: Timeouts = { connectMs: 3000, requestMs: 5000 }
+export const readTimeouts: Timeouts = { connectMs: 5000, requestMs: 30_000 }
+const avoidFailedMs = 60_000
+
+export class LdapServers {
+  /** When each URL last failed. */
+  readonly #failedAt = new Map<string, number>()
+
+  /**
+   * Runs the work on one server after another until it succeeds. Servers that failed recently come last.
+   * @throws LdapError with the first server's code and all messages
+   */
+  async ask<T>(options: SessionOptions, work: (session: LdapSession) => Promise<T>): Promise<T> {
+    const { LdapSession } = await import('./session.ts')
+    const { clock, config } = options
+    for (const [url, at] of this.#failedAt)
+      if (Math.abs(clock.now() - at) > avoidFailedMs) this.#failedAt.delete(url)
+    const rank = (url: string) => Number(this.#failedAt.has(url))
+    const errors: LdapError[] = []
+    for (const url of config.urls.toSorted((a, b) => rank(a) - rank(b))) {
+      using session = new LdapSession(url, options)
+      try {
+        await session.open()
+        this.#failedAt.delete(url)
+        return await work(session)
+      } catch (error) {
+        if (!(error instanceof LdapError)) throw error
+        this.#failedAt.set(url, clock.now())
+        errors.push(error)
+      }
+    }
+    const message = [...new Set(errors.map((error) => error.message))].join(' ')
+    throw new LdapError({ code: errors[0]?.problem.code ?? 'unreachable', message })
+  }
+}
