@@ -21,6 +21,10 @@ test.each([
   expect(notifies(urgent, { ...anna, ...recipient, quietHours: night }, midnight)).toBe(true)
 })
 
+test('an imported message never notifies, even in a direct conversation', () => {
+  expect(notifies({ ...message, data: { imported: true } }, { ...anna, isDirect: true }, noon)).toBe(false)
+})
+
 test('own messages, deleted messages and changes never notify', () => {
   for (const other of [{ from: 'anna' }, { deleted: true }, { kind: 'edit' }, { kind: 'reaction' }] as const)
     expect(notifies({ ...message, priority: 'urgent', ...other }, anna, noon)).toBe(false)

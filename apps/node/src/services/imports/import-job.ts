@@ -47,11 +47,10 @@ export async function runImport(
       'conflict',
       'The export has attachments, and a worker process stores the files of this node. Run the service files in the main process during the import.',
     )
-  // On a resumed run, some of the attachments are already stored.
-  if (record.baseline === null) options.demandRoom(staged.totals.attachmentBytes)
   const baseline = (view.dryRun ? null : record.baseline) ?? baselineOf(directory)
   if (!view.dryRun) record.baseline = baseline
   using report = new ImportReport(folder.reportFile)
+  warnOfDiskSpace(options, staged.totals.attachmentBytes, report)
   const progress = { done: 0, total: staged.totals.entries }
   view.state = view.dryRun ? 'planning' : 'importing'
   Object.assign(view, {
@@ -76,6 +75,18 @@ export async function runImport(
   await new EntryImport(run, people, channels).run()
   await finishChannels(run, people, channels)
   await copyNotes(run)
+}
+
+/** Not an error, because an earlier run may have stored most of the attachments. */
+function warnOfDiskSpace({ demandRoom }: JobOptions, bytes: number, report: ImportReport): void {
+  try {
+    demandRoom(bytes)
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error
+    report.warnings.push(
+      `The attachments take ${Math.ceil(bytes / 1024 ** 2)} MB, which is more than the node can spare. The import stops when the disk is low, and can be resumed.`,
+    )
+  }
 }
 
 /** They come last, so that many of them cannot push the renamed people and channels out of the report. */

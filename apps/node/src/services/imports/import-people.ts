@@ -9,8 +9,7 @@ import { FreeNames, importedId } from './import-names.ts'
 import { type ImportRun, inChunks } from './import-run.ts'
 import type { StagedPerson } from './staged-export.ts'
 
-/** Each new person reloads the default channels with all their members, so the batches are small. */
-const peoplePerCommand = 20
+const peoplePerCommand = 50
 const matchesPerCommand = 200
 
 /** By the index of the staged person. In a dry run, new people are not in the directory. */

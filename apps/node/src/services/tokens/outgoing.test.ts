@@ -7,7 +7,7 @@ import { maxRejections, Outgoing, type OutgoingOptions, pollMs } from './outgoin
 import { skippedAlertMs, stuckAfterMs } from './webhook-alerts.ts'
 
 /** A webhook with 2 waiting messages. Its receiver gives `answers` in order (0: no connection), and then 200. */
-function webhook(answers: number[], { leads = true } = {}) {
+function webhook(answers: number[], { leads = true, imported = '' } = {}) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
   const machine = new TestMachine().setUp().populate()
   const [id, channel] = [idOf('p', 9), idOf('c', 1)]
@@ -17,7 +17,12 @@ function webhook(answers: number[], { leads = true } = {}) {
   })
   const { directory } = machine.machine
   const start = directory.channels.get(channel)?.head ?? 0
-  const entries = ['one', 'two'].map((body, n) => ({ kind: 'text', seq: start + n + 1, body }))
+  const entries = ['one', 'two'].map((body, n) => ({
+    kind: 'text',
+    seq: start + n + 1,
+    body,
+    data: { imported: body === imported },
+  }))
   machine.apply(entries.map(({ body }) => [0, 1, 1, body, body, 0, null]))
   const clock = new TestClock()
   const alerts = new Alerts(clock)
@@ -78,6 +83,12 @@ test.each([0, 302, 401, 403, 404, 408, 429, 500, 503])(
     expect(alerts()).toEqual([])
   },
 )
+
+test('an imported message is not sent', async () => {
+  const { state, pass } = webhook([], { imported: 'one' })
+  await pass(pollMs)
+  expect(state.taken).toEqual(['two'])
+})
 
 test('a message that is rejected again and again is skipped, with an alert', async () => {
   const { state, pass, alerts, clock } = webhook(times(maxRejections + 1, 422))

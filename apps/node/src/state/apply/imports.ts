@@ -75,6 +75,7 @@ export interface ImportMatch {
 
 const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (applying, p, actor) => {
   demandImporter(applying, actor)
+  const joined = new Set<string>()
   for (const { id, name, displayName, look, isSuspended } of p.people) {
     if (applying.directory.people.has(id)) continue
     const account = { name, displayName, role: 'member', kind: 'person' } as const
@@ -83,7 +84,7 @@ const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (appl
       applying.run("UPDATE person SET status = 'suspended' WHERE id = ?", id)
       applying.changed('person', id)
     }
-    const channels = isSuspended ? [] : joinDefaultChannels(applying, id)
+    const channels = isSuspended ? [] : joinDefaultChannels(applying, id, joined)
     applying.audit(actor, {
       action: 'person.added',
       target: id,
@@ -95,6 +96,7 @@ const addPeople: Handler<{ importId: string; people: ImportedPerson[] }> = (appl
       },
     })
   }
+  for (const id of joined) applying.changed('channel', id)
 }
 
 /** Remembered, so that a later import gives the user's messages to the same person and does not double them. */
