@@ -18,6 +18,8 @@ export interface ActionDialogProps {
   /** Its text is read out when it opens. */
   isQuestion?: boolean
   isReady?: boolean
+  /** Only the button confirms. For a dialog with a search box, where Enter must not. */
+  needsClick?: boolean
   isPending: boolean
   error: unknown
   onSubmit: (event: FormEvent) => void
@@ -29,7 +31,7 @@ export interface ActionDialogProps {
 
 /** A dialog that does one thing. It stays open while that is done, and says beside the button why it failed. */
 export function ActionDialog(props: ActionDialogProps) {
-  const { variant = 'small', isReady = true, isPending } = props
+  const { variant = 'small', isReady = true, needsClick = false, isPending } = props
   const id = useId()
   const close = isPending ? () => undefined : props.onClose
   return (
@@ -46,15 +48,18 @@ export function ActionDialog(props: ActionDialogProps) {
         titleIconVariant={props.isDanger ? 'warning' : undefined}
       />
       <ModalBody id={`${id}-body`}>
-        <Form id={`${id}-form`} onSubmit={props.onSubmit} noValidate>
+        <Form
+          id={`${id}-form`}
+          onSubmit={needsClick ? (event) => event.preventDefault() : props.onSubmit}
+          noValidate
+        >
           {props.children}
         </Form>
       </ModalBody>
       <ModalFooter className="hf-dialog-footer">
         <FailureAlert error={props.error} />
         <BusyButton
-          type="submit"
-          form={`${id}-form`}
+          {...(needsClick ? { onClick: props.onSubmit } : { type: 'submit', form: `${id}-form` })}
           variant={props.isDanger ? 'danger' : 'primary'}
           isDisabled={!isReady}
           isBusy={isPending}

@@ -2,6 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import {
+  MenuFooter,
   MenuToggle,
   Select,
   SelectList,
@@ -26,6 +27,8 @@ interface SuggestInputProps {
   suggestions: readonly Suggestion[]
   /** Shown in the list when there are no suggestions. */
   notice: string
+  /** Shown below the suggestions. */
+  footer?: string | undefined
   isDisabled?: boolean
   /** Lets the caller search only while the list is open. */
   onOpenChange?: (isOpen: boolean) => void
@@ -121,6 +124,7 @@ export function SuggestInput({ label, value, onChange, suggestions, ...props }: 
           </SelectOption>
         )}
       </SelectList>
+      {props.footer && <MenuFooter className="hf-subtle">{props.footer}</MenuFooter>}
     </Select>
   )
 }

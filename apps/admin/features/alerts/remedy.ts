@@ -21,6 +21,7 @@ function remedyPage({ code, node }: Subject): PageLink {
   if (base.startsWith('backup')) return { label: t`Open backups`, path: paths.backups() }
   if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
   if (base.startsWith('webhook-')) return { label: t`Open programs`, path: paths.settings('tokens') }
+  if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }
   if (clusterCodes.test(base)) return { label: t`Open cluster`, path: paths.cluster() }
   switch (base) {
     case 'alert-delivery':

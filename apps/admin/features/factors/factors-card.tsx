@@ -11,6 +11,7 @@ import { type Column, DataTable } from '../../components/data-table.tsx'
 import { RelativeTime } from '../../components/relative-time.tsx'
 import { useToasts } from '../../components/toasts.tsx'
 import { api, trpc } from '../../lib/api.ts'
+import { useOwnProviders } from '../people/identities/providers.ts'
 import { AddCodeDialog } from './add-code-dialog.tsx'
 import { AddPasskeyDialog } from './add-passkey-dialog.tsx'
 import { factorTitles } from './factor-titles.ts'
@@ -46,6 +47,7 @@ export function FactorsCard() {
     },
   ]
   const { factors = [], hasPassword = true, recoveryCodesLeft = 0 } = mine.data ?? {}
+  const isLocal = useOwnProviders().length === 0
   const has = factors.length > 0
   return (
     <Card className="hf-form-card">
@@ -54,7 +56,7 @@ export function FactorsCard() {
       </CardTitle>
       <CardBody>
         <Content component="p">
-          {!hasPassword
+          {isLocal && !hasPassword
             ? t`You sign in with a passkey only and have no password.`
             : has
               ? t`Signing in requires one of these factors in addition to your password. A passkey also works without the password.`
@@ -76,7 +78,7 @@ export function FactorsCard() {
           <Button variant="secondary" onClick={() => setAdding('code')}>
             <Trans>Add an authenticator app</Trans>
           </Button>
-          {hasPassword && factors.some(({ kind }) => kind === 'passkey') && (
+          {isLocal && hasPassword && factors.some(({ kind }) => kind === 'passkey') && (
             <Button variant="link" onClick={() => setDropping(true)}>
               <Trans>Use passkeys only</Trans>
             </Button>

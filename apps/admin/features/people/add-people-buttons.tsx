@@ -4,13 +4,16 @@ import { Trans } from '@lingui/react/macro'
 import { Button, Flex } from '@patternfly/react-core'
 import { useState } from 'react'
 import { useAllowed } from '../session/use-session.ts'
+import { LinkAllDialog } from './identities/link-all-dialog.tsx'
+import { useLinkableProviders } from './identities/providers.ts'
 import type { NewPassword } from './password-shown.tsx'
 import { PersonAdd } from './person-add.tsx'
 import { PersonImport } from './person-import.tsx'
 
 export function AddPeopleButtons({ onPassword }: { onPassword: (made: NewPassword) => void }) {
   const may = useAllowed()
-  const [dialog, setDialog] = useState<'add' | 'import' | null>(null)
+  const [dialog, setDialog] = useState<'add' | 'import' | 'link' | null>(null)
+  const linkable = useLinkableProviders()
   return (
     <Flex gap={{ default: 'gapMd' }}>
       {may('people.add') && (
@@ -23,6 +26,12 @@ export function AddPeopleButtons({ onPassword }: { onPassword: (made: NewPasswor
           <Trans>Import…</Trans>
         </Button>
       )}
+      {linkable.length > 0 && (
+        <Button variant="secondary" onClick={() => setDialog('link')}>
+          <Trans>Link accounts…</Trans>
+        </Button>
+      )}
+      {dialog === 'link' && <LinkAllDialog providers={linkable} onClose={() => setDialog(null)} />}
       {dialog === 'add' && (
         <PersonAdd
           onClose={() => setDialog(null)}

@@ -17,6 +17,7 @@ import { FilterSelect, TableToolbar } from '../../components/table-toolbar.tsx'
 import { useTableFilters } from '../../components/use-table-filters.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { roleTitles } from '../../lib/role-titles.ts'
+import { sourceText } from './identities/providers.ts'
 import { refreshPeople } from './refresh.ts'
 import { usePeopleBulk } from './use-people-bulk.tsx'
 import type { OfferedAction } from './use-person-actions.tsx'
@@ -87,6 +88,16 @@ const columns: Column<PersonView>[] = [
   },
 ]
 
+const sourceColumn: Column<PersonView> = {
+  key: 'source',
+  title: t`Source`,
+  cell: (row) => row.status !== 'erased' && sourceText(row.providers),
+  sort: (row) => sourceText(row.providers),
+}
+const columnsWithSource = columns.flatMap((column) =>
+  column.key === 'role' ? [column, sourceColumn] : [column],
+)
+
 /** A program posts with a token and keeps no connection, so it has no presence. */
 const programColumns = columns.filter(({ key }) => key !== 'presence' && key !== 'role')
 
@@ -101,6 +112,7 @@ const csv: CsvColumns<PersonView> = {
   lastSeenAt: (row) => csvTime(row.lastSeenAt),
   createdAt: (row) => csvTime(row.createdAt),
   id: (row) => row.id,
+  providers: (row) => row.providers.join(' '),
 }
 
 const views = {
@@ -149,7 +161,7 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
   return (
     <DataTable
       label={label}
-      columns={columns}
+      columns={list.data?.rows.some(({ providers }) => providers.length > 0) ? columnsWithSource : columns}
       {...table(list)}
       rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
       rowKey={(row) => row.id}

@@ -18,6 +18,8 @@ import { platformOf } from '../devices/platform-of.ts'
 import { factorTitles } from '../factors/factor-titles.ts'
 import { useAllowed } from '../session/use-session.ts'
 import { ClosedPast } from './closed-past.tsx'
+import { PersonIdentities } from './identities/person-identities.tsx'
+import { sourceText } from './identities/providers.ts'
 import { PersonProfile } from './person-profile.tsx'
 
 function Session({ session }: { session: SessionView }) {
@@ -44,6 +46,7 @@ function Session({ session }: { session: SessionView }) {
 /** Everything about one person. */
 export function PersonDetailView({ person }: { person: PersonDetail }) {
   const may = useAllowed()
+  const isLinked = person.providers.length > 0
   const channels = person.channels.filter((channel) => channel.kind !== 'direct')
   return (
     <>
@@ -52,6 +55,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
         facts={[
           { term: t`Login name`, value: person.name },
           { term: t`Role`, value: roleTitles[person.role] },
+          { term: t`Source`, value: isLinked && sourceText(person.providers) },
           {
             term: t`Kind`,
             value: person.isProgram
@@ -81,6 +85,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
         ]}
       />
       <PersonProfile person={person} />
+      {isLinked && may('identities.list') && <PersonIdentities personId={person.id} />}
       <DetailPart title={t`Groups`} isEmpty={person.groups.length === 0 ? t`No groups.` : null}>
         <LabelGroup aria-label={t`Groups`} numLabels={12}>
           {person.groups.map((group) => (

@@ -54,6 +54,9 @@ export function RenameDialog({ person, onClose }: PersonDialogProps) {
         isRequired
         autoFocus
       />
+      {person.providers.length > 0 && (
+        <p>{t`The identity provider replaces the display name at the next sign-in or sync.`}</p>
+      )}
     </FormDialog>
   )
 }
@@ -79,6 +82,9 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
       onClose={onClose}
     >
       <RoleField field={form.field('role')} />
+      {person.providers.length > 0 && (
+        <p>{t`A group mapping can change this role at the next sign-in or sync. A linked account cannot be an owner.`}</p>
+      )}
     </FormDialog>
   )
 }

@@ -8,6 +8,7 @@ const person = (more: Partial<Parameters<typeof personActions>[1]> = {}) => ({
   status: 'active' as const,
   lockedUntil: null,
   factors: [],
+  providers: [],
   isProgram: false,
   kind: 'person' as const,
   ...more,
@@ -45,6 +46,22 @@ describe('what is offered for a person', () => {
       'invite',
       'endSessions',
     ])
+  })
+
+  test('only an owner links, and only a person who is no owner, to a provider that they lack', () => {
+    const owner = { personId: 'p_1', role: 'owner' as const }
+    const linked = person({ providers: ['ldap'] })
+    expect(personActions(owner, person(), ['ldap'])).toContain('link')
+    expect(personActions(owner, linked, ['ldap', 'oidc'])).toContain('link')
+    for (const other of [linked, person({ role: 'owner' }), person({ kind: 'service' })])
+      expect(personActions(owner, other, ['ldap'])).not.toContain('link')
+    expect(personActions({ ...owner, role: 'security' }, person(), ['ldap'])).not.toContain('link')
+  })
+
+  test('a linked account has no password action, and can be unlinked after its provider is removed', () => {
+    const actions = personActions({ personId: 'p_1', role: 'owner' }, person({ providers: ['oidc'] }), [])
+    expect(actions).toContain('unlink')
+    expect(actions).not.toContain('setPassword')
   })
 
   test('suspended people can be resumed, erased ones are left alone', () => {

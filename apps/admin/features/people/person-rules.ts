@@ -1,4 +1,5 @@
 /** What the signed-in person may do to another, so that only buttons that work are shown. The node decides anyway. */
+import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import type { PersonView } from '@holdfast/api/contract/people'
 import { type Action, allowed, mayGrant, type Role, roles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
@@ -8,6 +9,8 @@ export type PersonAction =
   | 'setRole'
   | 'setPassword'
   | 'invite'
+  | 'link'
+  | 'unlink'
   | 'resetFactors'
   | 'endSessions'
   | 'unlock'
@@ -20,14 +23,23 @@ interface Actor {
   role: Role
 }
 
-type Subject = Pick<PersonView, 'id' | 'role' | 'status' | 'lockedUntil' | 'factors' | 'isProgram' | 'kind'>
+type Subject = Pick<
+  PersonView,
+  'id' | 'role' | 'status' | 'lockedUntil' | 'factors' | 'isProgram' | 'kind' | 'providers'
+>
 
 /** Whether the action makes sense in the state that the person is in. */
-const fits: Record<PersonAction, (person: Subject, isSelf: boolean) => boolean> = {
+const fits: Record<
+  PersonAction,
+  (person: Subject, isSelf: boolean, linkable: readonly IdentityProvider[]) => boolean
+> = {
   update: () => true,
   setRole: ({ isProgram }, isSelf) => !isSelf && !isProgram,
-  setPassword: ({ isProgram }) => !isProgram,
+  setPassword: ({ isProgram, providers }) => !isProgram && providers.length === 0,
   invite: ({ kind, status }) => kind === 'person' && status === 'active',
+  link: ({ kind, isProgram, role, providers }, _isSelf, linkable) =>
+    kind === 'person' && !isProgram && role !== 'owner' && linkable.some((each) => !providers.includes(each)),
+  unlink: ({ providers }) => providers.length > 0,
   resetFactors: (person, isSelf) => person.factors.length > 0 && !isSelf,
   endSessions: ({ isProgram }) => !isProgram,
   unlock: (person) => person.lockedUntil !== null,
@@ -36,14 +48,22 @@ const fits: Record<PersonAction, (person: Subject, isSelf: boolean) => boolean> 
   erase: (_person, isSelf) => !isSelf,
 }
 
-/** The actions to offer, in the order of a menu. */
-export function personActions(actor: Actor, person: Subject): PersonAction[] {
+function ruleOf(action: PersonAction): Action {
+  if (action === 'link' || action === 'unlink') return `identities.${action}`
+  return action === 'invite' ? 'people.add' : `people.${action}`
+}
+
+/** The actions to offer, in the order of a menu. @param linkable the configured identity providers */
+export function personActions(
+  actor: Actor,
+  person: Subject,
+  linkable: readonly IdentityProvider[] = [],
+): PersonAction[] {
   if (person.status === 'erased' || !mayGrant(actor.role, person.role)) return []
   const isSelf = actor.personId === person.id
-  return (Object.keys(fits) as PersonAction[]).filter((action) => {
-    const rule: Action = action === 'invite' ? 'people.add' : `people.${action}`
-    return allowed(rule, actor.role) && fits[action](person, isSelf)
-  })
+  return (Object.keys(fits) as PersonAction[]).filter(
+    (action) => allowed(ruleOf(action), actor.role) && fits[action](person, isSelf, linkable),
+  )
 }
 
 export type BulkPersonAction = Extract<PersonAction, 'suspend' | 'resume' | 'unlock' | 'endSessions'>
@@ -60,7 +80,7 @@ export function skipReason(actor: Actor, person: Subject, action: BulkPersonActi
   if (person.status === 'erased') return t`The account is erased.`
   if (actor.personId === person.id) return t`This is your own account.`
   if (!mayGrant(actor.role, person.role)) return t`Your role cannot manage this account.`
-  return fits[action](person, false) ? null : unfitReasons[action]
+  return fits[action](person, false, []) ? null : unfitReasons[action]
 }
 
 /** Of people who were found by a part of their name, those first of whom a name begins with it. */

@@ -4,12 +4,11 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { PersonView } from '@holdfast/api/contract/people'
 import { plural, t } from '@lingui/core/macro'
 import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core'
-import { useQuery } from '@tanstack/react-query'
 import { useId, useState } from 'react'
-import { allRows } from '../../components/all-rows.ts'
 import type { BulkAction } from '../../components/bulk/bulk.ts'
 import { FailureAlert } from '../../components/failure-alert.tsx'
-import { api, trpc } from '../../lib/api.ts'
+import { api } from '../../lib/api.ts'
+import { useAllGroups } from '../groups/use-all-groups.ts'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { type BulkPersonAction, skipReason } from './person-rules.ts'
 
@@ -76,14 +75,7 @@ export function usePeopleBulk(): BulkAction<PersonView>[] {
 
 function GroupSelect({ value, onChange }: { value: string; onChange: (id: string) => void }) {
   const id = useId()
-  const groups = useQuery({
-    queryKey: [...trpc.groups.list.queryKey(), 'all'],
-    queryFn: () =>
-      allRows(
-        (page) => api.groups.list.query(page),
-        (group) => group.id,
-      ),
-  })
+  const groups = useAllGroups()
   return (
     <FormGroup label={t`Group`} fieldId={id}>
       <FormSelect id={id} value={value} onChange={(_event, chosen) => onChange(chosen)}>

@@ -8,6 +8,8 @@ import { useToasts } from '../../components/toasts.tsx'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { useSession } from '../session/use-session.ts'
+import { LinkDialog, UnlinkDialog } from './identities/link-dialogs.tsx'
+import { useLinkableProviders } from './identities/providers.ts'
 import { InvitationDialog } from './invitation/invitation-dialog.tsx'
 import { type NewPassword, PasswordShown } from './password-shown.tsx'
 import {
@@ -28,6 +30,8 @@ const words: Record<PersonAction, string> = {
   setRole: t`Change role…`,
   setPassword: t`Set password…`,
   invite: t`Invitation…`,
+  link: t`Link…`,
+  unlink: t`Unlink…`,
   resetFactors: t`Reset second factor…`,
   endSessions: t`End all sessions…`,
   unlock: t`Unlock`,
@@ -41,8 +45,14 @@ const dialogs: Partial<Record<PersonAction, ComponentType<PersonDialogProps>>> =
   update: RenameDialog,
   setRole: RoleDialog,
   invite: ({ person, onClose }) => (
-    <InvitationDialog person={{ ...person, password: null }} onClose={onClose} />
+    <InvitationDialog
+      person={{ ...person, password: null }}
+      isLinked={person.providers.length > 0}
+      onClose={onClose}
+    />
   ),
+  link: LinkDialog,
+  unlink: UnlinkDialog,
   resetFactors: ResetFactorsDialog,
   endSessions: EndSessionsDialog,
   suspend: SuspendDialog,
@@ -60,6 +70,7 @@ export interface OfferedAction {
 export function usePersonActions() {
   const session = useSession()
   const toasts = useToasts()
+  const linkable = useLinkableProviders()
   const [open, setOpen] = useState<{ action: PersonAction; person: PersonView } | null>(null)
   const [made, setMade] = useState<NewPassword | null>(null)
   const report = (title: string) => ({
@@ -73,7 +84,7 @@ export function usePersonActions() {
   const resume = useMutation(trpc.people.resume.mutationOptions(report(t`Account resumed`)))
 
   const actionsOf = (person: PersonView): OfferedAction[] =>
-    personActions(session, person).map((key) => ({
+    personActions(session, person, linkable).map((key) => ({
       key,
       title: words[key],
       isDanger: dangerous.has(key),

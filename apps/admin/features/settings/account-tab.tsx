@@ -7,14 +7,17 @@ import { Facts } from '../../components/facts.tsx'
 import { roleTitles } from '../../lib/role-titles.ts'
 import { FactorsCard } from '../factors/factors-card.tsx'
 import { PagersCard } from '../pagers/pagers-card.tsx'
+import { sourceText, useOwnProviders } from '../people/identities/providers.ts'
 import { RenewCodes } from '../recovery/renew-codes.tsx'
 import { useSession } from '../session/use-session.ts'
+import { SingleSignOnAccount } from '../single-sign-on/single-sign-on-account.tsx'
 import { ChangePasswordForm } from './change-password-form.tsx'
 import { SessionsTable } from './sessions-table.tsx'
 
 /** The user's own account: profile, password, second factors, pagers, sessions and recovery codes. */
 export function AccountTab() {
   const session = useSession()
+  const providers = useOwnProviders()
   return (
     <Stack hasGutter>
       <StackItem>
@@ -29,6 +32,7 @@ export function AccountTab() {
                 { term: t`Name`, value: session.displayName },
                 { term: t`Login name`, value: session.name },
                 { term: t`Role`, value: roleTitles[session.role] },
+                { term: t`Source`, value: providers.length > 0 && sourceText(providers) },
               ]}
             />
           </CardBody>
@@ -40,10 +44,19 @@ export function AccountTab() {
             <Trans>Password</Trans>
           </CardTitle>
           <CardBody>
-            <ChangePasswordForm />
+            {providers.length === 0 ? (
+              <ChangePasswordForm />
+            ) : (
+              <p>
+                {providers.includes('ldap')
+                  ? t`You sign in with your directory password. To change or reset it, use your organisation’s usual procedure.`
+                  : t`You sign in through single sign-on and have no Holdfast password.`}
+              </p>
+            )}
           </CardBody>
         </Card>
       </StackItem>
+      <SingleSignOnAccount />
       <StackItem>
         <FactorsCard />
       </StackItem>

@@ -7,7 +7,14 @@ import { Dialog } from '../../../components/dialog.tsx'
 import type { Invitee } from './invitation-sheet.tsx'
 import { PrintInvitations } from './print-invitations.tsx'
 
-export function InvitationDialog({ person, onClose }: { person: Invitee; onClose: () => void }) {
+interface InvitationDialogProps {
+  person: Invitee
+  /** The account signs in through an identity provider, so it cannot be given a password. */
+  isLinked?: boolean
+  onClose: () => void
+}
+
+export function InvitationDialog({ person, isLinked = false, onClose }: InvitationDialogProps) {
   return (
     <Dialog variant="small" isOpen onClose={onClose} aria-labelledby="invitation-title">
       <ModalHeader title={t`Invitation for ${{ name: person.displayName }}`} labelId="invitation-title" />
@@ -17,7 +24,7 @@ export function InvitationDialog({ person, onClose }: { person: Invitee; onClose
             The page shows the address, a QR code, the login name and how to trust the facility’s CA.
           </Trans>{' '}
           {person.password === null
-            ? t`It has no password. To include one, choose “Set password…”.`
+            ? !isLinked && t`It has no password. To include one, choose “Set password…”.`
             : t`It includes the password, so give it to the person directly.`}
         </Content>
       </ModalBody>

@@ -1,0 +1,133 @@
+'use client'
+
+import { type IdentityProvider, identityLimits } from '@holdfast/api/contract/identities'
+import { t } from '@lingui/core/macro'
+import { Alert, FormGroup, TextInput } from '@patternfly/react-core'
+import { useMutation } from '@tanstack/react-query'
+import { useId, useState } from 'react'
+import { ActionDialog } from '../../../components/action-dialog.tsx'
+import { ConfirmDialog } from '../../../components/confirm-dialog.tsx'
+import { Facts } from '../../../components/facts.tsx'
+import { useToasts } from '../../../components/toasts.tsx'
+import { api } from '../../../lib/api.ts'
+import type { PersonDialogProps } from '../person-dialogs.tsx'
+import { refreshPeople } from '../refresh.ts'
+import { ProviderChoice } from './provider-choice.tsx'
+import { useLinkableProviders } from './providers.ts'
+
+/** Links 1 account. A directory user is looked up and shown first. */
+export function LinkDialog({ person, onClose }: PersonDialogProps) {
+  const id = useId()
+  const toasts = useToasts()
+  const providers = useLinkableProviders().filter((each) => !person.providers.includes(each))
+  const [provider, setProvider] = useState<IdentityProvider>(providers[0] ?? 'ldap')
+  const [name, setName] = useState(person.name)
+  const call = (subject: string | null, dryRun: boolean) =>
+    api.identities.link.mutate({
+      provider,
+      people: [{ person: person.id, name: name.trim(), subject: subject ?? undefined }],
+      dryRun,
+    })
+  const lookup = useMutation({ mutationFn: () => call(null, true) })
+  const found = lookup.data?.linked[0]
+  const link = useMutation({
+    mutationFn: () => call(found?.subject ?? null, false),
+    onSuccess: ({ linked }) => {
+      if (linked.length === 0) return
+      toasts.success(t`${{ name: person.displayName }} linked`)
+      void refreshPeople()
+      onClose()
+    },
+  })
+  const reset = () => {
+    lookup.reset()
+    link.reset()
+  }
+  const needsLookup = provider === 'ldap' && found === undefined
+  const refusal = (link.data ?? lookup.data)?.refused[0]
+  return (
+    <ActionDialog
+      title={t`Link ${{ name: person.displayName }}`}
+      confirm={needsLookup ? t`Look up` : t`Link account`}
+      isReady={name.trim() !== ''}
+      isPending={lookup.isPending || link.isPending}
+      error={link.error ?? lookup.error}
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (needsLookup) lookup.mutate()
+        else link.mutate()
+      }}
+      onClose={onClose}
+    >
+      <p>{t`The provider’s user gets this account with all its messages and channels. The local password is deleted.`}</p>
+      <ProviderChoice
+        providers={providers}
+        value={provider}
+        onChange={(chosen) => {
+          setProvider(chosen)
+          reset()
+        }}
+      />
+      <FormGroup
+        label={
+          provider === 'ldap' ? t`Login name in the directory` : t`Login name at the single sign-on provider`
+        }
+        fieldId={id}
+        isRequired
+      >
+        <TextInput
+          id={id}
+          value={name}
+          maxLength={identityLimits.nameLength}
+          onChange={(_event, text) => {
+            setName(text)
+            reset()
+          }}
+          autoComplete="off"
+          spellCheck={false}
+        />
+      </FormGroup>
+      {provider === 'oidc' && <p>{t`The link is completed at the first single sign-on with this name.`}</p>}
+      {found && (
+        <div role="status">
+          <Facts
+            label={t`Directory user`}
+            facts={[
+              { term: t`Display name`, value: found.displayName },
+              { term: t`Login name`, value: found.name },
+              { term: 'ID', value: found.subject },
+            ]}
+          />
+        </div>
+      )}
+      {refusal && <Alert variant="danger" isInline role="alert" component="p" title={refusal.why} />}
+    </ActionDialog>
+  )
+}
+
+export function UnlinkDialog({ person, onClose }: PersonDialogProps) {
+  const toasts = useToasts()
+  const [provider, setProvider] = useState<IdentityProvider>(person.providers[0] ?? 'ldap')
+  const name = person.displayName
+  return (
+    <ConfirmDialog
+      isDanger
+      title={
+        provider === 'ldap' ? t`Unlink ${name} from the directory?` : t`Unlink ${name} from single sign-on?`
+      }
+      confirm={t`Unlink`}
+      run={async () => {
+        await api.identities.unlink.mutate({ personId: person.id, provider })
+        toasts.success(t`${name} unlinked`)
+        void refreshPeople()
+      }}
+      onClose={onClose}
+    >
+      <ProviderChoice providers={person.providers} value={provider} onChange={setProvider} />
+      <p>
+        {t`The provider can no longer sign in, update or suspend this account. Messages and memberships are kept.`}{' '}
+        {person.providers.length === 1 && t`The account has no password until you choose “Set password…”.`}
+      </p>
+    </ConfirmDialog>
+  )
+}
