@@ -5,6 +5,8 @@ import type { LdapSyncState } from '../../state/identities/ldap-sync-state.ts'
 
 /** A failed or held sync is repeated sooner, so that its alert ends soon after the cause. */
 const retryMinutes = 5
+/** Another node's clock may have dated the last attempt. */
+const clockToleranceMs = 60_000
 
 export interface Schedule {
   syncMinutes: number
@@ -17,6 +19,22 @@ export function nextSyncAt(state: LdapSyncState, { syncMinutes, configuredAt }: 
   const isRetry = state.failure !== null || state.hold !== null
   const minutes = isRetry ? Math.min(syncMinutes, retryMinutes) : syncMinutes
   return (state.attemptedAt ?? configuredAt) + minutes * 60_000
+}
+
+/**
+ * @param sinceOwnAttemptMs monotonic time since this node's last scheduled attempt. It spaces out attempts that could not be
+ *   recorded, and those that a clock correction has put in the future.
+ */
+export function isDue(
+  state: LdapSyncState,
+  schedule: Schedule,
+  { now, sinceOwnAttemptMs }: { now: number; sinceOwnAttemptMs: number },
+): boolean {
+  const nextAt = nextSyncAt(state, schedule)
+  const intervalMs = schedule.syncMinutes * 60_000
+  if (nextAt === null || sinceOwnAttemptMs < Math.min(intervalMs, retryMinutes * 60_000)) return false
+  const isClockSetBack = nextAt - now > intervalMs + clockToleranceMs
+  return now >= nextAt || (isClockSetBack && sinceOwnAttemptMs >= intervalMs)
 }
 
 export function updateAlerts(
