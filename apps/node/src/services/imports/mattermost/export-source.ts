@@ -1,7 +1,7 @@
 /** Opens an export: a JSONL file, or a ZIP archive with one. Nothing is extracted, so no name in an archive becomes a path on disk. */
 import { isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
-import { open } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import yauzl, { type Entry } from 'yauzl'
@@ -18,6 +18,8 @@ export interface ExportSource {
   /** The file that a post refers to, or the reason why it is unavailable. */
   attachment(path: string): { id: number; bytes: number } | NoteCode
 }
+
+const maxDeflateRatio = 1032
 
 /** By the first bytes in hexadecimal. */
 const otherFormats: [RegExp, string][] = [
@@ -89,6 +91,26 @@ function asDamage(error: unknown): unknown {
   return badExport(`The ZIP archive is truncated or damaged${detail}. Copy or export the file again.`)
 }
 
+/** yauzl's own reader throws an uncaught exception for an offset beyond 2^53, which a damaged ZIP64 record can hold. */
+class DirectoryReader extends yauzl.RandomAccessReader {
+  readonly #handle: FileHandle
+
+  constructor(handle: FileHandle) {
+    super()
+    this.#handle = handle
+  }
+
+  override read(
+    buffer: Buffer,
+    offset: number,
+    length: number,
+    position: number,
+    done: (error: Error | null, bytes?: number) => void,
+  ): void {
+    this.#handle.read(buffer, offset, length, position).then(({ bytesRead }) => done(null, bytesRead), done)
+  }
+}
+
 /** Stores the archive's directory in the staging database. @returns the JSONL file */
 async function indexArchive(
   file: string,
@@ -97,8 +119,12 @@ async function indexArchive(
 ): Promise<ZipEntry & { path: string }> {
   let best: { rank: number; count: number; entry: ZipEntry & { path: string } } | undefined
   let isSlack = false
+  await using handle = await open(file)
+  const { size } = await handle.stat()
   // With `decodeStrings`, yauzl would reject the whole archive for one unsafe name.
-  const zip = await yauzl.openPromise(file, { decodeStrings: false })
+  const zip = await yauzl.fromRandomAccessReaderPromise(new DirectoryReader(handle), size, {
+    decodeStrings: false,
+  })
   for await (const raw of zip.eachEntry()) {
     signal.throwIfAborted()
     const name = nameOf(raw)
@@ -118,6 +144,7 @@ async function indexArchive(
     throw badExport('The ZIP archive contains no JSONL file, so it is not a Mattermost export.')
   if (best.count > 1)
     throw badExport('The ZIP archive contains several JSONL files. Name the one to import "import.jsonl".')
+  if (best.entry.bytes > zip.fileSize * maxDeflateRatio) throw new Error('an entry has an impossible size')
   return best.entry
 }
 

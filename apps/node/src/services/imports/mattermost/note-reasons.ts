@@ -18,6 +18,7 @@ export const noteReasons = {
     `The author has more than ${exportLimits.simultaneousMessages} messages with this time in the channel.`,
   ),
   'not-participant': skipped('The author is not a member of the direct conversation.'),
+  'no-participants': skipped('The export lists no members for the conversation.'),
   'unknown-emoji': skipped('Custom and unknown emoji are not imported.'),
   'missing-message': skipped('The message of this reaction was skipped.'),
   'no-archive': skipped('A JSONL file contains no attachments. Import the ZIP archive instead.'),

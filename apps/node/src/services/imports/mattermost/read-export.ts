@@ -128,7 +128,10 @@ const readers: Record<string, (context: RecordContext) => void> = {
   }),
   direct_post: reader(
     directPostRecord,
-    ({ channel_members, replies }, { staging, roster, source, line, value }) =>
-      stagePost({ staging, roster, source, channel: roster.direct(channel_members), line }, value, replies),
+    ({ channel_members: members, replies }, { staging, roster, source, line, value }) => {
+      if (members.length > 0)
+        stagePost({ staging, roster, source, channel: roster.direct(members), line }, value, replies)
+      else staging.tally('no-participants', line, 'direct messages', 1 + replies.length)
+    },
   ),
 }

@@ -65,7 +65,7 @@ export type MessageRecord = z.output<typeof messageRecord>
 
 export const postRecord = z.object({ team: name, channel: name, replies: list(z.unknown()) })
 export const directPostRecord = z.object({
-  channel_members: z.array(name).min(1),
+  channel_members: list(name),
   replies: list(z.unknown()),
 })
 
