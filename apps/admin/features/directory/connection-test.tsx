@@ -5,7 +5,6 @@ import { t } from '@lingui/core/macro'
 import { Alert, Flex, FlexItem, FormSection, Stack, TextInput } from '@patternfly/react-core'
 import { useState } from 'react'
 import { BusyButton } from '../../components/busy-button.tsx'
-import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { type TestStep, TestSteps } from '../../components/test-steps.tsx'
 
@@ -79,7 +78,7 @@ function stepsOf({ steps, problem }: Pick<LdapTestResult, 'steps' | 'problem'>):
   ]
 }
 
-function Findings({ node, steps, problem, user }: LdapTestResult) {
+function Findings({ node, steps, problem }: LdapTestResult) {
   return (
     <Stack hasGutter>
       <Alert
@@ -90,22 +89,6 @@ function Findings({ node, steps, problem, user }: LdapTestResult) {
         title={problem === null ? t`Connection test passed on ${node}` : t`Connection test failed on ${node}`}
       />
       <TestSteps steps={stepsOf({ steps, problem })} />
-      {user && (
-        <Facts
-          label={t`Directory user`}
-          facts={[
-            { term: t`Login name`, value: user.name },
-            { term: t`Display name`, value: user.displayName },
-            { term: t`Status`, value: user.isDisabled ? t`Disabled` : t`Enabled` },
-            { term: 'DN', value: user.dn },
-            { term: 'ID', value: user.subject },
-            {
-              term: t`Mapped groups`,
-              value: user.groups.length === 0 ? t`None` : user.groups.map((dn) => <div key={dn}>{dn}</div>),
-            },
-          ]}
-        />
-      )}
     </Stack>
   )
 }

@@ -53,6 +53,12 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
     const { data } = schema.safeParse({ ...form.getValues(), mappings: [] })
     return data && draftOf(data)
   }
+  /** Submits only to show errors: a submitted form validates at each key, and would flag a mapping as soon as it is added. */
+  const withDraft = (use: (draft: LdapDraft) => void) => {
+    const { data } = schema.safeParse(form.getValues())
+    if (data === undefined) void form.handleSubmit(() => {})()
+    else use(draftOf(data))
+  }
   const discard = () => {
     test.reset()
     form.discard()
@@ -75,9 +81,7 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
         {!isReadOnly && (
           <ConnectionTest
             test={test}
-            onRun={(user) =>
-              void form.handleSubmit((checked) => test.mutate({ ...draftOf(checked), user }))()
-            }
+            onRun={(user) => withDraft((draft) => test.mutate({ ...draft, user }))}
           />
         )}
         <FormSection title={t`Groups and roles`} titleElement="h2">
@@ -89,10 +93,7 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
           />
           {!isReadOnly && (
             <div>
-              <Button
-                variant="secondary"
-                onClick={() => void form.handleSubmit((checked) => setPreviewed(draftOf(checked)))()}
-              >
+              <Button variant="secondary" onClick={() => withDraft(setPreviewed)}>
                 {t`Preview changes…`}
               </Button>
             </div>

@@ -13,6 +13,7 @@ import { useSchemaForm } from '../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../lib/api.ts'
 import { nodeNow } from '../../lib/clock.ts'
 import { refreshFactors } from '../factors/refresh.ts'
+import { useOwnProviders } from '../people/identities/providers.ts'
 import { useSession } from '../session/use-session.ts'
 import { KitSheet } from './kit-sheet.tsx'
 import type { RecoveryKit } from './kit-text.ts'
@@ -27,7 +28,10 @@ export function RenewCodes() {
   const session = useSession()
   const state = useQuery(trpc.setup.state.queryOptions())
   const mine = useQuery(trpc.factors.mine.queryOptions())
-  const { hasPassword = true, recoveryCodesLeft } = mine.data ?? {}
+  const providers = useOwnProviders()
+  const isLocal = providers.length === 0
+  const hasPassword = isLocal ? (mine.data?.hasPassword ?? true) : providers.includes('ldap')
+  const recoveryCodesLeft = mine.data?.recoveryCodesLeft
   const [kit, setKit] = useState<RecoveryKit | null>(null)
   const form = useSchemaForm({
     schema: hasPassword ? schema : noPasswordSchema,
@@ -72,10 +76,14 @@ export function RenewCodes() {
       isReady={state.data !== undefined}
     >
       <Content component="p">
-        <Trans>
-          If you forget your password or lose your second factor, choose “Use a recovery code” on the sign-in
-          page. Each code works once. Creating new codes invalidates all previous ones.
-        </Trans>
+        {isLocal ? (
+          <Trans>
+            If you forget your password or lose your second factor, choose “Use a recovery code” on the
+            sign-in page. Each code works once. Creating new codes invalidates all previous ones.
+          </Trans>
+        ) : (
+          t`If you lose your second factor, enter a recovery code in its place when you sign in. Each code works once. Creating new codes invalidates all previous ones.`
+        )}
       </Content>
       {recoveryCodesLeft !== undefined && (
         <Content component="p">
