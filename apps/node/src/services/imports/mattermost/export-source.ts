@@ -87,7 +87,9 @@ async function openArchive(file: string, staging: StagingWriter, signal: AbortSi
 function asDamage(error: unknown): unknown {
   const { message, syscall, code = '' } = error as NodeJS.ErrnoException
   if (error instanceof HoldfastError || syscall !== undefined || code.startsWith('SQLITE')) return error
-  const detail = message.startsWith('End of central directory') ? '' : ` (${oneLine(message, 120)})`
+  const detail = message.startsWith('End of central directory')
+    ? ''
+    : ` (${oneLine(message.split('. ')[0] ?? '', 120)})`
   return badExport(`The ZIP archive is truncated or damaged${detail}. Copy or export the file again.`)
 }
 

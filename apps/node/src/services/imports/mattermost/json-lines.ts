@@ -33,7 +33,7 @@ export class JsonLines {
     if (this.#bytes > 0) this.#endLine(false)
     if (this.#invalidLast !== null)
       throw badExport(
-        `The export is truncated: its last line (${this.#invalidLast}) is incomplete. Copy or export the file again.`,
+        `The export is truncated or damaged: its last line (${this.#invalidLast}) is not valid JSON. Copy or export the file again.`,
       )
   }
 

@@ -3,9 +3,13 @@ import { limits } from '@holdfast/api/contract/limits'
 import { emojiNamed } from './emoji-names.ts'
 import { type MessageRecord, propsRecord } from './records.ts'
 
-const controlCharacters = /[^\P{Cc}\t\n\r]/gu
-/** Code comes first, so that short names inside it stay as they are. */
-const codeOrShortName = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<![\w/]):([\w+-]{1,64}):(?!\w)/g
+/** Pasted terminal output has colour sequences, which are removed as a whole. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they begin with ESC
+const controlCharacters = /\u001b\[[\d;]*m|[^\P{Cc}\t\n\r]/gu
+/** Code comes first, so that emoji names and entities inside it stay as they are. */
+const codeOrEscape = /```[\s\S]*?(?:```|$)|`[^`\n]*`|(?<![\w/]):([\w+-]{1,64}):(?!\w)|&(?:lt|gt|amp);/g
+/** Slack escapes these characters. Mattermost displays entities as characters, and Holdfast does not. */
+const entities: Record<string, string> = { '&lt;': '<', '&gt;': '>', '&amp;': '&' }
 
 export function textOf({ message, props }: MessageRecord): { text: string; hadControls: boolean } {
   const raw = props ? withProps(message, props) : message
@@ -13,7 +17,7 @@ export function textOf({ message, props }: MessageRecord): { text: string; hadCo
   const text = clean
     .toWellFormed()
     .replaceAll(/\r\n?/g, '\n')
-    .replace(codeOrShortName, (match, name?: string) => (name && emojiNamed(name)) || match)
+    .replace(codeOrEscape, (match, name?: string) => (name ? emojiNamed(name) : entities[match]) ?? match)
   return { text: text.trim() === '' ? '' : text, hadControls: clean.length < raw.length }
 }
 

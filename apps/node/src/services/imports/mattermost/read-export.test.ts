@@ -18,7 +18,7 @@ describe('the file', () => {
   const whole = plant().post('ops', 'ann', 'Größe').jsonl()
 
   test.each<[string, string | Buffer, string]>([
-    ['a truncated file', whole.slice(0, -20), 'truncated: its last line (6)'],
+    ['a truncated file', whole.slice(0, -20), 'truncated or damaged: its last line (6)'],
     ['a truncated file that an editor saved', `${whole.slice(0, -20)}\r\n\r\n`, 'truncated'],
     ['a file that ends in zeros', whole + '\0'.repeat(100), 'truncated'],
     ['an empty file', '', 'is empty'],
@@ -132,7 +132,7 @@ describe('messages', () => {
   test('NUL characters and lone surrogates are removed or replaced', async () => {
     const { texts, codes } = await read(
       plant()
-        .post('ops', 'ann', '\0\u0001a\tb\r\nc\u001b\0')
+        .post('ops', 'ann', '\0\u0001a\tb\r\n\u001b[1;32mc\u001b\0')
         .post('ops', 'ann', '\0')
         .post('ops', 'ann', 'a\ud800'),
     )
@@ -195,6 +195,11 @@ describe('messages', () => {
     )
     expect(texts).toEqual([`🎉❌${rest}`])
     expect(notes).toEqual([['unknown-emoji', 6, 'reaction :logo: by bob in plant/ops']])
+  })
+
+  test("Slack's entities are decoded once, outside code", async () => {
+    const { texts } = await read(plant().post('ops', 'ann', '&gt; a &lt; b &amp;amp; `&lt;`'))
+    expect(texts).toEqual(['> a < b &amp; `&lt;`'])
   })
 
   test.each([
