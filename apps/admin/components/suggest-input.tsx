@@ -29,7 +29,6 @@ interface SuggestInputProps {
   notice: string
   /** Shown below the suggestions. */
   footer?: string | undefined
-  isDisabled?: boolean
   /** Lets the caller search only while the list is open. */
   onOpenChange?: (isOpen: boolean) => void
 }
@@ -81,11 +80,10 @@ export function SuggestInput({ label, value, onChange, suggestions, ...props }: 
           variant="typeahead"
           isFullWidth
           isExpanded={isOpen}
-          isDisabled={props.isDisabled}
           aria-label={t`${label}: show suggestions`}
           onClick={() => open(!isOpen)}
         >
-          <TextInputGroup isPlain isDisabled={props.isDisabled}>
+          <TextInputGroup isPlain>
             <TextInputGroupMain
               value={value}
               onChange={(_event, text) => {

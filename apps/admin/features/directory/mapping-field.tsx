@@ -7,6 +7,7 @@ import { MinusCircleIcon } from '@patternfly/react-icons/dist/esm/icons/minus-ci
 import { PlusCircleIcon } from '@patternfly/react-icons/dist/esm/icons/plus-circle-icon'
 import { type ReactNode, useRef } from 'react'
 import { flushSync } from 'react-dom'
+import { DataTable } from '../../components/data-table.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { CustomField } from '../../components/forms/custom-field.tsx'
 import type { FormField } from '../../components/forms/use-schema-form.ts'
@@ -19,7 +20,6 @@ export interface ExternalInputProps {
   label: string
   value: string
   onChange: (value: string) => void
-  isDisabled: boolean
 }
 
 interface MappingFieldProps {
@@ -56,6 +56,7 @@ export function MappingField({
   return (
     <CustomField field={field} label={label} help={help} role="group">
       {({ control: { isDisabled, ref }, value: rows, onChange }) => {
+        if (isDisabled) return <MappingList rows={rows} externalLabel={externalLabel} groups={groups.data} />
         const change = (index: number, part: Partial<MappingRow>) =>
           onChange(rows.map((row, at) => (at === index ? { ...row, ...part } : row)))
         const add = () => {
@@ -78,12 +79,10 @@ export function MappingField({
                   label: externalLabel,
                   value: row.external,
                   onChange: (external) => change(index, { external }),
-                  isDisabled,
                 })}
                 <FormSelect
                   aria-label={t`Holdfast group`}
                   value={row.group}
-                  isDisabled={isDisabled}
                   onChange={(_event, group) => change(index, { group })}
                 >
                   <FormSelectOption value="" label={t`No group`} />
@@ -97,7 +96,6 @@ export function MappingField({
                 <FormSelect
                   aria-label={t`Role`}
                   value={row.role}
-                  isDisabled={isDisabled}
                   onChange={(_event, role) => change(index, { role: role as MappingRow['role'] })}
                 >
                   <FormSelectOption value="" label={t`No role`} />
@@ -109,7 +107,6 @@ export function MappingField({
                   variant="plain"
                   icon={<MinusCircleIcon />}
                   aria-label={t`Remove mapping ${{ number: index + 1 }}`}
-                  isDisabled={isDisabled}
                   onClick={() => onChange(rows.toSpliced(index, 1))}
                 />
               </fieldset>
@@ -121,7 +118,7 @@ export function MappingField({
                 variant="link"
                 isInline
                 icon={<PlusCircleIcon />}
-                isDisabled={isDisabled || rows.length >= identityLimits.mappings}
+                isDisabled={rows.length >= identityLimits.mappings}
                 onClick={add}
               >
                 {t`Add mapping`}
@@ -131,5 +128,40 @@ export function MappingField({
         )
       }}
     </CustomField>
+  )
+}
+
+interface MappingListProps {
+  rows: MappingRow[]
+  externalLabel: string
+  /** Undefined for a role that may not list groups; it sees their ids. */
+  groups: { id: string; name: string }[] | undefined
+}
+
+/** The read-only form, because a disabled input would cut off a long DN. */
+function MappingList({ rows, externalLabel, groups }: MappingListProps) {
+  return (
+    <DataTable
+      label={t`Mappings`}
+      columns={[
+        {
+          key: 'external',
+          title: externalLabel,
+          cell: (row) => row.external,
+          modifier: 'breakWord',
+          width: 50,
+        },
+        {
+          key: 'group',
+          title: t`Holdfast group`,
+          cell: (row) => groups?.find(({ id }) => id === row.group)?.name ?? row.group,
+          modifier: 'breakWord',
+        },
+        { key: 'role', title: t`Role`, cell: (row) => row.role && roleTitles[row.role] },
+      ]}
+      rows={rows}
+      rowKey={(row) => String(rows.indexOf(row))}
+      empty={{ title: t`No mappings`, body: null }}
+    />
   )
 }
