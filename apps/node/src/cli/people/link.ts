@@ -51,12 +51,12 @@ export const linkCommand = (): Command =>
 export const unlinkCommand = (): Command =>
   provenCommand(
     remoteCommand('unlink')
-      .description('Unlink an account from its identity provider, and end its sessions.')
-      .argument('<name>', 'login name or id'),
+      .description('Unlink accounts from their identity provider, and end their sessions.')
+      .argument('<names...>', 'login names or ids'),
   )
     .option(
       '--provider <provider>',
-      `${providerNames.join(' or ')}; needed only if the account has both`,
+      `${providerNames.join(' or ')}; needed only if an account has both`,
       oneOf(providerNames),
     )
     .action(unlink)
@@ -125,16 +125,24 @@ function printMatches({ linked }: LinkResult): void {
   })
 }
 
-async function unlink(name: string, flags: RemoteFlags & { provider?: ProviderName }): Promise<void> {
+async function unlink(names: string[], flags: RemoteFlags & { provider?: ProviderName }): Promise<void> {
   await using remote = await openRemote(flags)
-  const person = await findPerson(remote.api, name)
-  if (flags.provider === undefined && person.providers.length > 1)
-    throw new CommandError(`${person.name} is linked to both providers; choose one with --provider.`)
-  const provider = flags.provider === undefined ? person.providers[0] : providerOf[flags.provider]
-  if (provider === undefined) throw new CommandError(`${person.name} is not linked to an identity provider.`)
-  await remote.api.identities.unlink.mutate({ personId: person.id, provider })
-  if (flags.json) return printJson({ id: person.id, provider })
-  print(`Unlinked ${person.name} (${providerLabels[provider]}).`)
-  if (person.providers.length === 1)
-    print(`Set a password so that they can sign in: holdfast person set-password ${person.name}`)
+  // All names are checked first, so that a typo unlinks nobody.
+  const links = new Map<string, { name: string; provider: IdentityProvider; isLast: boolean }>()
+  for (const each of names) {
+    const { id, name, providers = [] } = await findPerson(remote.api, each)
+    if (flags.provider === undefined && providers.length > 1)
+      throw new CommandError(`${name} is linked to both providers; choose one with --provider.`)
+    const provider = flags.provider === undefined ? providers[0] : providerOf[flags.provider]
+    if (provider === undefined || !providers.includes(provider))
+      throw new CommandError(`${name} is not linked to ${flags.provider ? 'this' : 'an'} identity provider.`)
+    links.set(id, { name, provider, isLast: providers.length === 1 })
+  }
+  for (const [personId, { name, provider, isLast }] of links) {
+    await remote.api.identities.unlink.mutate({ personId, provider })
+    const hint = isLast ? ` To let them sign in, run: holdfast person set-password ${name}` : ''
+    if (!flags.json) print(`Unlinked ${name} (${providerLabels[provider]}).${hint}`)
+  }
+  if (flags.json)
+    printJson({ unlinked: [...links].map(([personId, { provider }]) => ({ personId, provider })) })
 }

@@ -1,0 +1,103 @@
+import type { LdapConfig } from '@holdfast/api/contract/ldap'
+import { expect, test } from 'vitest'
+import type { Log } from '../../../log/log.ts'
+import { Proposer } from '../../../log/proposer.ts'
+import { settleOne } from '../../../log/settle.ts'
+import { owner, TestMachine } from '../../../state/machine-fixture.ts'
+import { TestClock } from '../../../trust/clock-fixture.ts'
+import type { LdapAuthentication } from '../../ldap/ldap-source.ts'
+import { LdapMethod } from './ldap.ts'
+
+const hourMs = 3_600_000
+const user = { subject: 's1', name: 'kari', displayName: 'Kari', groups: [], dn: '', isDisabled: false }
+const ok: LdapAuthentication = { outcome: 'ok', user }
+const down: LdapAuthentication = { outcome: 'unreachable', problem: { code: 'unreachable', message: '' } }
+
+/** Kari has signed in once with the password `first`. */
+async function afterSignIn(offlineHours = 2) {
+  const machine = new TestMachine().setUp()
+  const log: Pick<Log, 'propose'> = {
+    propose: (command, settle) => {
+      const { outcomes, at } = machine.apply([JSON.parse(command)])
+      settleOne(settle, outcomes[0], at)
+    },
+  }
+  const { db } = machine
+  const proposer = new Proposer(log as Log)
+  const clock = new TestClock(0)
+  const config = { offlineHours, mappings: [] } as unknown as LdapConfig
+  let next = ok
+  const method = new LdapMethod({
+    directory: machine.machine.directory,
+    db,
+    proposer,
+    clock,
+    ldap: { config: () => config, authenticate: async () => next },
+    passwords: {
+      hash: async (secret) => `hash of ${secret}`,
+      verify: async (hash, secret) => hash === `hash of ${secret}`,
+      needsRehash: () => false,
+    },
+  })
+  const signIn = (answer: LdapAuthentication, password = 'first') => {
+    next = answer
+    return method.identify({ name: 'Kari', password }, { queue: { who: 'kari' }, remote: '' })
+  }
+  const person = await signIn(ok)
+  const stored = (column: string) => db.prepare(`SELECT ${column} FROM identity`).pluck().get()
+  clock.advance(Number(stored('signedInAt')))
+  const confirm = (answer: LdapAuthentication, password = 'first') => {
+    next = answer
+    return method.confirm(person, password)
+  }
+  const dispose = () => machine[Symbol.dispose]()
+  return { signIn, confirm, person, clock, config, proposer, stored, [Symbol.dispose]: dispose }
+}
+
+test('the cached password expires after offlineHours, and using it does not extend that time', async () => {
+  using core = await afterSignIn()
+  const signedInAt = core.stored('signedInAt')
+  core.clock.advance(2 * hourMs - 1)
+  expect((await core.signIn(down)).id).toBe(core.person.id)
+  await core.confirm(down)
+  expect(core.stored('signedInAt')).toBe(signedInAt)
+  core.clock.advance(1)
+  await expect(core.signIn(down)).rejects.toThrow('more than 2 h ago')
+  await expect(core.confirm(down)).rejects.toThrow('more than 2 h ago')
+  await expect(core.signIn(down, 'guess')).rejects.toMatchObject({ code: 'wrong-credentials' })
+})
+
+test('offlineHours 0 stores no hash, and disables one that is already stored', async () => {
+  using never = await afterSignIn(0)
+  expect(never.stored('cachedHash')).toBeNull()
+  await expect(never.signIn(down)).rejects.toThrow('unreachable')
+  using core = await afterSignIn()
+  core.config.offlineHours = 0
+  await expect(core.signIn(down)).rejects.toThrow('turned off')
+})
+
+test.each<[string, LdapAuthentication, string, boolean]>([
+  ['a wrong guess keeps', { outcome: 'wrong', subject: 's1' }, 'guess', true],
+  ['a rejection of the cached password drops', { outcome: 'wrong', subject: 's1' }, 'first', false],
+  ['a new password replaces', ok, 'second', false],
+  ['a disabled user loses', { outcome: 'disabled', subject: 's1' }, 'guess', false],
+  ['a removed user loses', { outcome: 'unknown' }, 'first', false],
+])('%s the cached password', async (_, answer, password, isKept) => {
+  using core = await afterSignIn()
+  const succeeds = (attempt: Promise<unknown>) => attempt.then(Boolean, () => false)
+  expect(await succeeds(core.signIn(answer, password))).toBe(answer === ok)
+  expect(await succeeds(core.signIn(down))).toBe(isKept)
+})
+
+test('a suspended account cannot use its cached password', async () => {
+  using core = await afterSignIn()
+  await core.proposer.propose('person.suspend', owner, { id: core.person.id })
+  await expect(core.signIn(down)).rejects.toMatchObject({ code: 'wrong-credentials' })
+})
+
+test("re-authentication rejects the password of a login name's next holder", async () => {
+  using core = await afterSignIn()
+  const namesake: LdapAuthentication = { outcome: 'ok', user: { ...user, subject: 's2' } }
+  await expect(core.confirm(namesake)).rejects.toThrow('no longer knows your login name')
+  await expect(core.signIn(namesake)).rejects.toMatchObject({ code: 'name-taken' })
+})
