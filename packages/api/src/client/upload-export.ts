@@ -1,5 +1,5 @@
 /** Uploads another chat server's export for an import, from a terminal or a browser. */
-import type { ImportView } from '../contract/imports.ts'
+import type { ImportUpload, ImportView } from '../contract/imports.ts'
 import { uploadChunkBytes } from '../contract/uploads.ts'
 import type { Api } from './api.ts'
 import { uploadInParts } from './upload-parts.ts'
@@ -14,7 +14,9 @@ export interface ExportFile {
 
 /** Only the calls that the upload makes, so that any tRPC client of the node fits. */
 export interface ImportCalls {
-  imports: Pick<Api['imports'], 'create' | 'upload' | 'status'>
+  imports: Pick<Api['imports'], 'create' | 'status'> & {
+    upload: { mutate: (part: ImportUpload) => Promise<{ bytes: number }> }
+  }
 }
 
 /**

@@ -1,0 +1,108 @@
+'use client'
+
+import { type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
+import { t } from '@lingui/core/macro'
+import { Alert, Card, CardBody, CardTitle, Progress, Stack } from '@patternfly/react-core'
+import css from '../../components/detail.module.css'
+import { Facts } from '../../components/facts.tsx'
+import { formatBytes, formatDateTime } from '../../lib/format.ts'
+import { CancelButton, StartForm } from './import-actions.tsx'
+import { ImportCountsTable, ImportReport } from './import-result.tsx'
+import { ImportStateLabel, stateTitles } from './import-state.tsx'
+
+export function ImportDetail({ view }: { view: ImportView }) {
+  const { state, counts, progress, finishedAt } = view
+  const isRunning = isImportRunning(state)
+  const mayStart = view.hasUpload && !isRunning && state !== 'uploading'
+  const hasResult = counts !== null && !isRunning
+  return (
+    <>
+      <Card>
+        <CardTitle component="h2" className={css.title}>
+          {view.fileName}
+        </CardTitle>
+        <CardBody>
+          <Stack hasGutter className="hf-form-card">
+            <Facts
+              label={t`Import`}
+              facts={[
+                {
+                  term: t`Status`,
+                  value: (
+                    <span role="status">
+                      <ImportStateLabel state={state} />
+                    </span>
+                  ),
+                },
+                { term: t`Size`, value: formatBytes(view.size) },
+                { term: t`Node`, value: view.node },
+                { term: t`Source label`, value: !mayStart && view.source },
+                { term: t`Finished`, value: finishedAt !== null && formatDateTime(finishedAt) },
+              ]}
+            />
+            {isRunning && (
+              <Progress
+                title={stateTitles[state]}
+                value={progress?.total ? Math.floor((progress.done / progress.total) * 100) : 0}
+                helperText={t`The job runs on the node. You can close this page.`}
+              />
+            )}
+            <Outcome view={view} />
+            {view.warnings.map((warning) => (
+              <Alert key={warning} variant="warning" isInline component="p" title={warning} />
+            ))}
+            {hasResult && <ImportCountsTable counts={counts} isDryRun={view.dryRun} />}
+            {mayStart && <StartForm view={view} />}
+            {view.hasUpload && !mayStart && (
+              <div>
+                <CancelButton view={view} />
+              </div>
+            )}
+          </Stack>
+        </CardBody>
+      </Card>
+      {hasResult && <ImportReport view={view} />}
+    </>
+  )
+}
+
+function Outcome({ view }: { view: ImportView }) {
+  const { state, dryRun, counts, hasUpload } = view
+  const look = { isInline: true, component: 'p' } as const
+  if (state === 'failed')
+    return (
+      <Alert
+        {...look}
+        variant="danger"
+        role="alert"
+        title={dryRun ? t`The dry run failed` : t`The import failed`}
+      >
+        {view.error}
+      </Alert>
+    )
+  if (state === 'uploading')
+    return <Alert {...look} variant="info" title={t`To continue the upload, choose the same file again.`} />
+  if (state === 'planned')
+    return (
+      <Alert {...look} variant="info" title={t`The dry run changed nothing`}>
+        {hasUpload
+          ? t`Check the numbers and the report below, then start the import.`
+          : t`The upload has expired. To import the file, upload it again.`}
+      </Alert>
+    )
+  if (state === 'done')
+    return (
+      <Alert {...look} variant="success" title={t`The import is complete`}>
+        {counts?.people.added
+          ? t`Imported people cannot sign in until you reset their passwords or link their accounts, on the People page.`
+          : undefined}
+      </Alert>
+    )
+  if (state === 'cancelled' && !dryRun && counts !== null)
+    return (
+      <Alert {...look} variant="warning" title={t`The import is incomplete`}>
+        {t`Imported content stays, and new channels stay archived. To finish, import the file again.`}
+      </Alert>
+    )
+  return null
+}
