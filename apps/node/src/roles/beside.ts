@@ -22,6 +22,7 @@ import { FactorDuties } from '../services/factors/duties.ts'
 import { Files } from '../services/files/files.ts'
 import { indexPart } from '../services/messages/index-part.ts'
 import { LostEntries } from '../services/messages/lost-entries.ts'
+import { oidcPart } from '../services/oidc/oidc-part.ts'
 import { loadTeller } from '../services/overview/loads.ts'
 import { pagersPart } from '../services/pagers/pagers.ts'
 import { peoplePart } from '../services/people/people.ts'
@@ -57,6 +58,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
     profilesPart(shared),
     has('auth') && signInPart(shared),
     has('auth') && new FactorDuties(shared),
+    has('auth') && oidcPart(shared),
     has('identity') && peoplePart(shared),
     has('identity') && new TokensService(shared),
     has('messaging') && messagesPart(shared, new LostEntries(core)),

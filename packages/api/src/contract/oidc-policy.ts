@@ -10,4 +10,5 @@ export const oidcPolicy = {
   'oidc.beginLink': { who: 'session', result: 'signsin' },
   'oidc.finish': { who: 'public', result: 'enters' },
   'oidc.login': { who: 'public', result: 'enters' },
+  'oidc.prove': { who: 'session', result: 'enters' },
 } as const satisfies Record<string, Rule>

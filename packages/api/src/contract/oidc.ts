@@ -12,15 +12,17 @@
  *    `code-needed`, `passkey-needed` or `wrong-credentials`, and can be repeated with `factor` and a new `proof`.
  *
  * A terminal calls `terminals.ask` and shows the code. The user types it into the /terminal page, which runs steps 2-4
- * with the purpose `terminal`. The terminal receives the ticket from `terminals.answer` and performs step 5 itself.
+ * with the purpose `terminal`. The terminal receives the ticket from `terminals.answer` and performs step 5 itself,
+ * or re-authenticates its session with `oidc.prove`.
  *
- * Any node of a cluster can serve steps 4 and 5.
+ * Any node of a cluster can serve steps 4 and 5, except that a terminal's code exists only on the node that issued it.
  */
 import * as z from 'zod'
 import type { SignedIn } from './auth.ts'
 import type { Caller, Origin } from './calls.ts'
 import { factorProof } from './factors.ts'
-import { idSchema, lineSchema, roleSchema } from './names.ts'
+import { providerMappings } from './identities.ts'
+import { lineSchema } from './names.ts'
 import { terminalCode } from './terminals.ts'
 import { pushCaSchema } from './tokens.ts'
 
@@ -35,16 +37,6 @@ export const oidcDefaults = {
 } as const
 
 const text = (length: number) => lineSchema(length).min(1)
-
-const providerMappings = z
-  .array(
-    z.object({
-      external: text(500),
-      group: idSchema.optional(),
-      role: roleSchema.exclude(['owner']).optional(),
-    }),
-  )
-  .max(200)
 
 function isIssuer(value: string): boolean {
   const url = URL.parse(value)
@@ -144,9 +136,12 @@ export type OidcFinished =
   | { purpose: 'sign-in'; name: string; ticket: string }
   | { purpose: 'reauthenticate' | 'terminal' | 'link'; name: string }
 
-export const oidcLogin = z.object({
-  /** Valid for 5 minutes and 1 session. */
+export const oidcTicket = z.object({
+  /** Valid for 5 minutes and 1 sign-in or re-authentication. */
   ticket: z.string().max(1000),
+})
+
+export const oidcLogin = oidcTicket.extend({
   factor: factorProof.optional(),
   /** As at `auth.login`, for the path `/trpc/oidc.login`. */
   proof: z.string().max(4096).optional(),
@@ -168,4 +163,6 @@ export interface OidcApi {
   beginLink(origin: Origin, caller: Caller): Promise<OidcRedirect>
   finish(value: OidcFinish, origin: Origin, caller: Caller | null): Promise<OidcFinished>
   login(value: OidcLogin, origin: Origin, caller: Caller | null): Promise<SignedIn>
+  /** Re-authenticates a terminal's session. A user with a second factor calls `auth.prove`. */
+  prove(value: { ticket: string }, caller: Caller): Promise<void>
 }

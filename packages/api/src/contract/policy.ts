@@ -347,6 +347,7 @@ export const beforeFactor: ReadonlySet<string> = new Set([
   ...beforeDevice,
   'auth.renewRecoveryCodes',
   'auth.prove',
+  'oidc.prove',
   'factors.mine',
   'factors.addCode',
   'factors.newPasskey',

@@ -1,4 +1,12 @@
-import { oidcBegin, oidcFinish, oidcLogin, oidcRemove, oidcSet, oidcTestInput } from '../contract/oidc.ts'
+import {
+  oidcBegin,
+  oidcFinish,
+  oidcLogin,
+  oidcRemove,
+  oidcSet,
+  oidcTestInput,
+  oidcTicket,
+} from '../contract/oidc.ts'
 import { handOver } from './session-cookie.ts'
 import { open, procedure, router } from './trpc.ts'
 
@@ -26,4 +34,5 @@ export const oidc = router({
     .mutation(async ({ ctx, input }) =>
       handOver(ctx, await ctx.services.oidc.login(input, ctx.origin, ctx.caller), input.cookie),
     ),
+  prove: procedure.input(oidcTicket).mutation(({ ctx, input }) => ctx.services.oidc.prove(input, ctx.caller)),
 })

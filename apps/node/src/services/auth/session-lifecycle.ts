@@ -29,6 +29,7 @@ export type SessionRequest = Origin & {
   passwordHash?: string
   factor?: ShownFactor
   after?: string
+  sso?: { isFresh: boolean }
 }
 
 /** Opens, lists and ends the sessions of authenticated users. It checks no credentials. */

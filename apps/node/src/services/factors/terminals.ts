@@ -1,6 +1,6 @@
 import type { Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { TerminalConfirm, TerminalsApi } from '@holdfast/api/contract/terminals'
+import type { Answer, TerminalConfirm, TerminalsApi } from '@holdfast/api/contract/terminals'
 import type { Clock } from '../../platform/clock.ts'
 import { randomToken } from '../../platform/random.ts'
 import { groupCode, normaliseCode, randomCode } from '../../trust/crockford.ts'
@@ -8,7 +8,7 @@ import { addressKey, RateLimiter } from '../../trust/rate-limit.ts'
 import { hashToken } from '../../trust/tokens.ts'
 import type { FactorsService } from './factors.ts'
 
-/** 40 bits, good for minutes, and of use only to somebody with a passkey. */
+/** 40 bits, valid for minutes, and useful only to someone who can sign in. */
 const codeCharacters = 8
 const requestMs = 10 * 60_000
 /** Open requests of a facility; the oldest gives way. */
@@ -33,7 +33,7 @@ export interface TerminalsOptions {
   host: (remote: string) => string
 }
 
-/** Requests of terminals for a passkey that is shown in a browser. They are in the memory of the node that was asked. */
+/** Requests of terminals for a passkey or single sign-on in a browser. They are in the memory of the node that was asked. */
 export class Terminals implements TerminalsApi {
   readonly #o: TerminalsOptions
   readonly #tries: RateLimiter
@@ -76,6 +76,11 @@ export class Terminals implements TerminalsApi {
     if (person?.status !== 'active' || !(await factors.prove(person, proof, origin)))
       throw new HoldfastError('wrong-credentials', 'This passkey no longer belongs to an active account.')
     request.answer = { ticket: await factors.ticketFor(passkey), name: person.name }
+  }
+
+  /** Answers a request with a single sign-on ticket. @throws HoldfastError `wrong-code`, `rate-limited` */
+  approve(code: string, answer: Answer, { remote }: Origin): void {
+    this.#open(code, remote).answer = answer
   }
 
   /** @throws HoldfastError `not-found` when it is too late */

@@ -86,8 +86,10 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
     refuse('wrong-credentials', unknownPasskey)
   const before = applying.directory.sessions.get(s.after ?? '')
   if (s.factor === 'session' && before?.personId !== person.id) refuse('code-needed', codeNeeded)
+  // Anyone at an unlocked browser can reuse the provider's session, so that is no re-authentication.
+  const provenAt = s.sso?.isFresh === false && s.factor === undefined ? 0 : null
   // It proves no more than the one before, or one could be opened by the other for ever.
-  insertSession(applying, s, before ? (before.provenAt ?? before.createdAt) : null)
+  insertSession(applying, s, before ? (before.provenAt ?? before.createdAt) : provenAt)
   askForPassword(applying, person, s.deviceId ?? s.shownOn)
   if (!isPresent && person.failedLogins > 0) {
     applying.run('UPDATE person SET failedLogins = 0, lockedUntil = 0 WHERE id = ?', person.id)
@@ -101,6 +103,7 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
       device: s.deviceId,
       userAgent: s.userAgent,
       ...(s.factor && { factor: s.factor }),
+      ...(s.sso && { method: 'oidc' }),
     },
   })
 }

@@ -18,6 +18,8 @@ export interface SessionPayload {
   browser?: string
   /** The device that was shown at the sign-in, though the session is not bound to it. */
   shownOn?: string
+  /** Set for single sign-on. `isFresh`: the user entered credentials, rather than the provider reusing its session. */
+  sso?: { isFresh: boolean }
 }
 
 /** `session`: one that was opened with a factor a moment before. */
