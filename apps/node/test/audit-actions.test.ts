@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { repoRoot, sourceFiles } from './source-files.ts'
@@ -18,8 +18,10 @@ it('every event of the audit log has its words on the Audit page and its row in 
       .flatMap(({ text }) => [...text.matchAll(eventName)].map(([, action]) => action)),
   )
   expect(written.size).toBeGreaterThan(30)
-  const page = ['action-text', 'account-actions', 'system-actions']
-    .map((name) => readFileSync(join(repoRoot, `apps/admin/features/audit/${name}.ts`), 'utf8'))
+  const folder = join(repoRoot, 'apps/admin/features/audit')
+  const page = readdirSync(folder)
+    .filter((name) => name === 'action-text.ts' || name.endsWith('-actions.ts'))
+    .map((name) => readFileSync(join(folder, name), 'utf8'))
     .join('')
   const manual = readFileSync(join(repoRoot, 'docs/concepts/audit.md'), 'utf8')
   const lacking = [...written].flatMap((action = '') => {
