@@ -7,7 +7,7 @@ const changed = (reason: string) => ({ outcome: 'changed', reason }) as const
 
 export const noteReasons = {
   'invalid-json': skipped('The line is not valid JSON.'),
-  'line-too-long': skipped(`The line is longer than ${exportLimits.lineBytes / 2 ** 20} MiB.`),
+  'line-too-long': skipped(`The line is longer than ${exportLimits.lineBytes / 2 ** 20} MB.`),
   'invalid-field': skipped('A field is missing or has an invalid value.'),
   'unsupported-type': skipped('Records of this type are not imported.'),
   'unknown-channel': skipped('The export does not define the channel, or defines it after its posts.'),
@@ -28,7 +28,7 @@ export const noteReasons = {
   'empty-attachment': skipped('The file is empty.'),
   'control-characters': changed('NUL and other control characters were removed from the text.'),
   'split-message': changed(
-    `Split into several messages, because the limit is ${limits.bodyBytes / 1024} KiB and ${limits.messageFiles} attachments.`,
+    `Split into several messages, because the limit is ${limits.bodyBytes / 1024} KB and ${limits.messageFiles} attachments.`,
   ),
   'missing-root': changed('Imported outside a thread, because the first message of its thread was skipped.'),
   'early-reply': changed('The reply is older than the first message of its thread, and takes its time.'),

@@ -71,7 +71,7 @@ async function demandRoom(folder: string, bytes: number): Promise<void> {
   if ((await diskSpace(folder)).freeBytes >= bytes) return
   throw new HoldfastError(
     'disk-full',
-    `Reading the export needs ${Math.ceil(bytes / 2 ** 20)} MiB of free space in the node's data folder. Free some space, then start the import again.`,
+    `Reading the export needs ${Math.ceil(bytes / 2 ** 20)} MB of free space in the node's data folder. Free some space, then start the import again.`,
   )
 }
 
