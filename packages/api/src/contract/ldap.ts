@@ -1,27 +1,13 @@
 /** The connection to an LDAP directory or Active Directory. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
-import { roles } from './policy-rule.ts'
+import { type ExternalUser, providerMappings } from './identities.ts'
 import { pushCaSchema } from './tokens.ts'
-
-const providerMapping = z.object({
-  external: z.string().min(1).max(1024),
-  group: z.string().max(64).optional(),
-  role: z.enum(roles).exclude(['owner']).optional(),
-})
-
-interface ExternalUser {
-  subject: string
-  name: string
-  displayName: string
-  groups: string[]
-}
 
 export const ldapKinds = ['active-directory', 'openldap'] as const
 export type LdapKind = (typeof ldapKinds)[number]
 
 export const maxLdapUrls = 3
-export const maxLdapMappings = 200
 export const maxLdapGroupResults = 50
 export const maxBindPasswordLength = 1024
 
@@ -86,7 +72,7 @@ export const ldapConfig = z.object({
   /** Holds the members' DNs; `memberUid` holds their sign-in names. */
   memberAttribute: attribute,
   /** `external` is a group's DN. */
-  mappings: z.array(providerMapping).max(maxLdapMappings).default([]),
+  mappings: providerMappings.default([]),
   /** How long the last successful sign-in counts while the directory is unreachable; 0: never. */
   offlineHours: z.int().min(0).max(8760).default(ldapDefaults.offlineHours),
   /** Interval of the scheduled sync; 0: only on request. */
