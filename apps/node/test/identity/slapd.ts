@@ -92,7 +92,7 @@ export const ldifEntry = (dn: string, attributes: Record<string, string | readon
     .flatMap(([name, values]) => [values].flat().map((value) => line(name, value)))
     .join('')}\n`
 
-const replacement = (dn: string, attribute: string, values: readonly string[]) =>
+export const ldifReplacement = (dn: string, attribute: string, values: readonly string[]): string =>
   `${line('dn', dn)}changetype: modify\nreplace: ${attribute}\n${values.map((value) => line(attribute, value)).join('')}\n`
 
 const userEntry = ({ name, displayName, password, isDisabled }: DirectoryUser) =>
@@ -191,12 +191,12 @@ export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
         `${line('dn', userDn(name))}changetype: modrdn\n${line('newrdn', `uid=${newName}`)}deleteoldrdn: 1\n`,
       ),
     setDisabled: (name, isDisabled) =>
-      modify(replacement(userDn(name), 'pwdAccountLockedTime', isDisabled ? [lockedForever] : [])),
-    setAttribute: (name, attribute, value) => modify(replacement(userDn(name), attribute, [value])),
+      modify(ldifReplacement(userDn(name), 'pwdAccountLockedTime', isDisabled ? [lockedForever] : [])),
+    setAttribute: (name, attribute, value) => modify(ldifReplacement(userDn(name), attribute, [value])),
     async setGroup(name, members) {
       await modify(
         groups.has(name)
-          ? replacement(groupDn(name), 'member', orPlaceholder(members))
+          ? ldifReplacement(groupDn(name), 'member', orPlaceholder(members))
           : groupEntry(name, members),
       )
       groups.add(name)

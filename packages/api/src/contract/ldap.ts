@@ -50,7 +50,7 @@ const filter = text.regex(/^\(.+\)$/, 'must be an LDAP filter in parentheses, su
 const attribute = text.max(64).regex(/^[a-z][a-z\d-]*$/i, 'must be an attribute name')
 
 export const ldapConfig = z.object({
-  /** Decides how a disabled account is recognised. */
+  /** Active Directory has primary groups, and returns large groups in ranges. */
   kind: z.enum(ldapKinds),
   /** Replicas of one directory, tried in order. */
   urls: z.array(ldapUrl).min(1).max(maxLdapUrls),

@@ -16,9 +16,9 @@ export const userAttributes = (config: LdapConfig): string[] => [
     config.idAttribute,
     config.nameAttribute,
     config.displayNameAttribute,
-    ...(config.kind === 'active-directory'
-      ? ['userAccountControl', 'accountExpires', 'objectSid', 'primaryGroupID']
-      : ['pwdAccountLockedTime', 'nsAccountLock']),
+    // Servers ignore attributes that they lack, so choosing the wrong kind cannot hide that an account is disabled.
+    ...['userAccountControl', 'accountExpires', 'pwdAccountLockedTime', 'nsAccountLock'],
+    ...(config.kind === 'active-directory' ? ['objectSid', 'primaryGroupID'] : []),
   ]),
 ]
 

@@ -7,6 +7,7 @@ import {
   ldapSettingKey,
   type StoredLdap,
 } from '../identities/ldap-settings.ts'
+import { ldapSyncKey, neverSynced } from '../identities/ldap-sync-state.ts'
 import { storeSetting } from '../store-setting.ts'
 
 type Mapping = LdapConfig['mappings'][number]
@@ -64,6 +65,7 @@ const remove: Handler<{ version: number }> = (applying, { version }, actor) => {
   checkVersion(applying, version)
   const { urls } = ldapConfigOf(applying.directory) ?? refuse('not-found', 'No directory is connected.')
   storeSetting(applying, ldapSettingKey, null)
+  storeSetting(applying, ldapSyncKey, neverSynced)
   applying.audit(actor, { action: 'directory.removed', target: 'facility', detail: { urls } })
 }
 
