@@ -227,7 +227,7 @@ export class LdapConnection implements Disposable {
     parser.on('error', () => invalid('is not valid LDAP'))
     return (data) => {
       this.#answerBytes += data.length
-      if (this.#answerBytes > maxAnswerBytes) return void invalid(`exceeds ${maxAnswerBytes / 2 ** 20} MiB`)
+      if (this.#answerBytes > maxAnswerBytes) return void invalid(`exceeds ${maxAnswerBytes / 2 ** 20} MB`)
       try {
         parser.read(data, new Map())
       } catch {
