@@ -40,17 +40,23 @@ async function sync(flags: SyncFlags): Promise<void> {
   const isHeld = 'outcome' in result && result.outcome === 'held'
   if (isHeld) process.exitCode = exitCodes.refused
   if (flags.json) return printJson(result)
-  const isApplied = !flags.dryRun && !isHeld
-  printChanges(result)
-  if (flags.dryRun) printMappings(result)
-  const users = count(result.directoryUsers, 'directory user')
-  if (isApplied) print(`Synced ${users}: ${summary(result.counts)}.`)
-  else print(`Nothing was changed. Result of a sync of ${users}: ${summary(result.counts)}.`)
-  if (isApplied || result.hold === null) return
+  if (!flags.dryRun && !isHeld) {
+    printChanges(result)
+    return void print(`Synced ${count(result.directoryUsers, 'directory user')}: ${summary(result.counts)}.`)
+  }
+  printPreview(result)
+  if (result.hold === null) return
   if (flags.confirm !== undefined)
     note('The code does not match the accounts that the sync would now suspend.')
   note(`${holdText(result.hold)} Check the list. To apply it, run:`)
   note(`  holdfast directory sync --confirm ${result.hold.confirmation}`)
+}
+
+export function printPreview(result: LdapSyncPreview): void {
+  printChanges(result)
+  printMappings(result)
+  const users = count(result.directoryUsers, 'directory user')
+  print(`Nothing was changed. Result of a sync of ${users}: ${summary(result.counts)}.`)
 }
 
 function printChanges({ changes, counts }: LdapSyncPreview): void {
