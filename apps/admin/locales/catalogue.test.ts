@@ -79,6 +79,11 @@ const literalText = new Set([
   'FACILITY-NODE-TIME.hfbackup',
   'mDNS (Bonjour, Avahi)',
   'Fedora, Red Hat',
+  'Active Directory',
+  'ldaps://dc1.example.org ldaps://dc2.example.org',
+  'ou=people,dc=example,dc=org',
+  'ou=groups,dc=example,dc=org',
+  'https://id.example.org/realms/staff',
 ])
 
 test('no UI text bypasses the catalogue', () => {
