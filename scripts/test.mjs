@@ -17,6 +17,7 @@ npm test -- NAME…           the tests of a runner (${runnerNames.join(', ')}),
                             or those with NAME in their path
 npm run test:full           the quick and the slow tests; needs root
 npm test -- --rest          only the slow tests; with --changed or --since, only those of the changed areas
+--start-within MINUTES      starts no runner after this time; its files are listed and counted as skipped
 --list                      prints the selected files and runs nothing`
 const slowestCount = 10
 const startedAt = performance.now()
@@ -30,15 +31,26 @@ if (flags.list) {
     for (const path of files) console.log(`${runner.padEnd(12)}${path}`.trimEnd())
 } else {
   if (await outcome('prepare', prepareAll))
-    for (const group of groups) await outcome(titleOf(group), () => runGroup(group))
+    for (const group of groups) await outcome(titleOf(group), () => runInTime(group))
   report()
 }
 
 function readArguments() {
   const flag = { type: 'boolean' }
-  const options = { changed: flag, since: { type: 'string' }, full: flag, rest: flag, list: flag, help: flag }
+  const text = { type: 'string' }
+  const options = {
+    changed: flag,
+    since: text,
+    full: flag,
+    rest: flag,
+    'start-within': text,
+    list: flag,
+    help: flag,
+  }
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
+    if (!/^\d+$/.test(values['start-within'] ?? '0'))
+      throw new Error('--start-within takes a whole number of minutes.')
     if (!values.help) return { flags: values, words: positionals }
   } catch (error) {
     stop(`${error.message}\n\n${help}`)
@@ -83,6 +95,15 @@ function slowTestsOfChange() {
 
 function titleOf({ runner, part }) {
   return part === 'rest' ? `${runner} (slow)` : runner
+}
+
+/** Runs the group, unless the time given with `--start-within` has passed. */
+function runInTime(group) {
+  const minutes = Number(flags['start-within'] ?? Number.POSITIVE_INFINITY)
+  if (performance.now() - startedAt < minutes * 60_000) return runGroup(group)
+  const { files = [group.runner] } = group
+  console.log(`Not run, because ${minutes} minutes have passed:\n${files.join('\n')}`)
+  return { passed: 0, failed: 0, skipped: files.length }
 }
 
 async function prepareAll() {
