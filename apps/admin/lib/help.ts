@@ -16,6 +16,9 @@ export const pageHelp: Readonly<Record<string, string>> = {
   [paths.storedFiles()]: 'concepts/channels',
   [paths.alerts()]: 'operating/monitoring#alerts',
   [paths.audit()]: 'concepts/audit',
+  [paths.directory()]: 'operating/directory',
+  [paths.singleSignOn()]: 'operating/single-sign-on',
+  [paths.import()]: 'operating/import',
 }
 
 export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
@@ -46,6 +49,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
   'device-offline': 'operating/people-and-devices#offline-devices',
   'devices-offline': 'operating/people-and-devices#offline-devices',
+  'directory-sync-failing': 'operating/directory#failures',
+  'directory-sync-held': 'operating/directory#confirm-a-large-suspension',
   disk: 'operating/troubleshooting#disk-full',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',
