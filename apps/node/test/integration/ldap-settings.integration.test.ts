@@ -60,6 +60,8 @@ test('the terminal connects a directory, maps its groups and removes it', async 
   const failed = await run.result('directory', 'test', '--user-base', 'dc=other', '--json')
   expect([failed.code, JSON.parse(failed.out).problem.code]).toEqual([1, 'base-not-found'])
 
+  expect(await run('directory', 'unmap', 'officers', '--dry-run')).toContain('Nothing was changed')
+  expect(await saved()).toMatchObject({ mappings })
   await run('directory', 'unmap', 'officers')
   expect(await saved()).toMatchObject({ mappings: [] })
   await run('directory', 'remove')
@@ -86,7 +88,7 @@ test('the saved bind password goes only to the server, CA and account for which 
   const { version } = await connectDirectory(api, slapd)
   for (const changes of [{ urls: [slapd.startTlsUrl] }, { ca: null }, { bindDn: slapd.userDn('kari') }]) {
     const config = { ...slapd.config, ...changes }
-    for (const call of [api.ldap.set, api.ldap.test, api.ldap.groups])
+    for (const call of [api.ldap.set, api.ldap.test, api.ldap.groups, api.ldapSync.preview])
       await expect(call.mutate({ version, config } as never)).rejects.toThrow(/enter the password/)
   }
 })

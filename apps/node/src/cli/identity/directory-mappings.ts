@@ -14,15 +14,18 @@ import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { allRows, findGroup } from '../resolve.ts'
 import { notConnected } from './directory-flags.ts'
+import { printPreview } from './directory-sync.ts'
 
 interface MappingFlags extends RemoteFlags {
   group?: string
   role?: MappableRole
+  dryRun?: boolean
 }
 
 const mappingCommand = (name: string): Command =>
   provenCommand(remoteCommand(name))
     .argument('<directory-group>', 'name or DN', characters(1, identityLimits.externalLength))
+    .option('--dry-run', 'preview the next sync with this change, without saving')
 
 export const mappingCommands = (): Command[] => [
   remoteCommand('groups')
@@ -112,6 +115,10 @@ async function changeMappings(
   const config: LdapConfig = { ...saved, mappings: await change(remote, saved.mappings) }
   if (config.mappings.length > identityLimits.mappings)
     throw new CommandError(`A directory can have at most ${identityLimits.mappings} mappings.`)
+  if (flags.dryRun) {
+    const preview = await remote.api.ldapSync.preview.mutate({ config })
+    return flags.json ? printJson(preview) : printPreview(preview)
+  }
   const settings = await remote.api.ldap.set.mutate({ version, config })
   if (flags.json) return printJson(settings)
   await printMappings(remote, config.mappings)
