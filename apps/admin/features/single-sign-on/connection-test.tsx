@@ -1,12 +1,12 @@
 'use client'
 
 import { type OidcCheck, type OidcTest, oidcChecks } from '@holdfast/api/contract/oidc'
-import { i18n } from '@lingui/core'
 import { t } from '@lingui/core/macro'
 import { Alert, Stack } from '@patternfly/react-core'
 import { Facts } from '../../components/facts.tsx'
 import { FailureAlert } from '../../components/failure-alert.tsx'
 import { TestSteps } from '../../components/test-steps.tsx'
+import { i18n } from '../../lib/i18n.ts'
 
 const titles: Record<OidcCheck['check'], string> = {
   connection: t`Connection`,
