@@ -1,3 +1,4 @@
+import type { Caller } from '@holdfast/api/contract/calls'
 import { type ExternalUser, mappableRoles, type ProviderMapping } from '@holdfast/api/contract/identities'
 import { nameSchema } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
@@ -7,6 +8,7 @@ import { Proposer } from '../../log/proposer.ts'
 import { settleOne } from '../../log/settle.ts'
 import { callerActor } from '../../state/commands.ts'
 import { idOf, owner, ownerId, TestMachine } from '../../state/machine-fixture.ts'
+import { IdentitiesService } from './identities.ts'
 import { accountName } from './plan-account.ts'
 import { applyAccountChanges, planAccounts, provision } from './provision.ts'
 
@@ -159,4 +161,14 @@ test('a link by name binds the first single sign-on only, and only an owner link
     code: 'name-taken',
   })
   await expect(core.signIn({ name: 'anna' }, 'ldap')).rejects.toMatchObject({ code: 'name-taken' })
+})
+
+test('an account keeps its password if it is linked before single sign-on is set up', async () => {
+  using core = facility()
+  const identities = new IdentitiesService({ ...core, directoryUsers: async () => [] })
+  const caller = { personId: ownerId, name: owner.name, remote: '' } as Caller
+  await expect(
+    identities.link({ provider: 'oidc', people: [{ person: 'anna' }], dryRun: false }, caller),
+  ).rejects.toThrow('not set up')
+  expect(core.db.prepare('SELECT passwordHash FROM person WHERE id = ?').pluck().get(anna)).not.toBeNull()
 })

@@ -39,3 +39,11 @@ test.each([
 ])('the members are partial if %s', async (_, answer) => {
   await expect(memberships(firstRange, answer)).rejects.toMatchObject({ problem: { code: 'partial' } })
 })
+
+test.each([
+  ['CN=Crew, DC=x', []],
+  ['cn=crew,ou=moved,dc=x', [crew]],
+])('a mapped group is missing unless an entry has its DN: %s', async (dn, missing) => {
+  const reader = new LdapGroupReader({ url: 'ldaps://dc', search: async () => [entry(dn)] }, config)
+  expect(await reader.missingGroups()).toEqual(missing)
+})

@@ -65,6 +65,16 @@ export class LdapGroupReader {
     return this.#mapped.filter((dn) => found.has(dnKey(dn)))
   }
 
+  /** The mapped groups that were renamed, moved or deleted. A group whose RDN is not its `cn` also counts. */
+  async missingGroups(): Promise<string[]> {
+    const terms = this.#mapped.map((dn) => equals('cn', firstValue(dn)))
+    const found = new Set<string>()
+    while (terms.length > 0)
+      for (const { dn } of await this.#find(anyOf(terms.splice(0, termsPerFilter)), noAttributes))
+        found.add(dnKey(dn))
+    return this.#mapped.filter((dn) => !found.has(dnKey(dn)))
+  }
+
   /** Reads the members of all mapped groups, and returns the equivalent of `groupsOf` for any user. */
   async memberships(): Promise<(user: Entry) => string[]> {
     if (this.#mapped.length === 0) return () => []

@@ -20,7 +20,8 @@ export interface SessionOptions extends LdapCredentials {
 }
 
 export type LdapVerdict =
-  | { outcome: 'ok'; user: LdapUser }
+  /** `missingGroups`: mapped groups that the directory does not have, so that the user's membership is unknown. */
+  | { outcome: 'ok'; user: LdapUser; missingGroups?: string[] }
   /** Active Directory reports an expired password only if it was the right one. */
   | { outcome: 'wrong'; subject: string | null; isPasswordExpired?: true }
   /** Does not imply that the password was right, so the client must not learn it. */
@@ -66,7 +67,9 @@ export class LdapSession implements Disposable {
     if (result.status !== resultCodes.success) throw serverError(this.connection.url, result)
     // The user may not be allowed to read groups.
     if (this.#o.config.mappings.length > 0) await this.bind()
-    return { outcome: 'ok', user: this.#user(entry, await this.groups.groupsOf(entry)) }
+    const user = this.#user(entry, await this.groups.groupsOf(entry))
+    const missingGroups = await this.groups.missingGroups()
+    return { outcome: 'ok', user, ...(missingGroups.length > 0 && { missingGroups }) }
   }
 
   async find(name: string): Promise<LdapUser | null> {

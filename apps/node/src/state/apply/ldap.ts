@@ -20,6 +20,10 @@ function checkVersion({ directory }: Applying, version: number): void {
     refuse('conflict', 'Someone else changed the directory settings; reload them and try again.')
 }
 
+function dropCachedPasswords(applying: Applying): void {
+  applying.run('UPDATE identity SET cachedHash = NULL WHERE cachedHash NOT NULL')
+}
+
 /** The mappings that `others` lacks, those with a role first. */
 const difference = (mappings: readonly Mapping[], others: readonly Mapping[]): Mapping[] =>
   mappings
@@ -46,6 +50,7 @@ const set: Handler<{
       return `${external.slice(0, 256)}: ${targets.filter(Boolean).join(', ')}`
     })
   storeSetting(applying, ldapSettingKey, stored)
+  if (settings.offlineHours === 0) dropCachedPasswords(applying)
   applying.audit(actor, {
     action: 'directory.configured',
     target: 'facility',
@@ -66,6 +71,7 @@ const remove: Handler<{ version: number }> = (applying, { version }, actor) => {
   const { urls } = ldapConfigOf(applying.directory) ?? refuse('not-found', 'No directory is connected.')
   storeSetting(applying, ldapSettingKey, null)
   storeSetting(applying, ldapSyncKey, neverSynced)
+  dropCachedPasswords(applying)
   applying.audit(actor, { action: 'directory.removed', target: 'facility', detail: { urls } })
 }
 

@@ -1,9 +1,10 @@
-import type { LdapConfig } from '@holdfast/api/contract/ldap'
+import { type LdapConfig, ldapConfig, ldapPresets } from '@holdfast/api/contract/ldap'
 import { expect, test } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
 import { settleOne } from '../../../log/settle.ts'
-import { owner, TestMachine } from '../../../state/machine-fixture.ts'
+import { ldapConfigVersion } from '../../../state/identities/ldap-settings.ts'
+import { idOf, owner, TestMachine } from '../../../state/machine-fixture.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import type { LdapAuthentication } from '../../ldap/ldap-source.ts'
 import { LdapMethod } from './ldap.ts'
@@ -51,7 +52,8 @@ async function afterSignIn(offlineHours = 2) {
     return method.confirm(person, password)
   }
   const dispose = () => machine[Symbol.dispose]()
-  return { signIn, confirm, person, clock, config, proposer, stored, [Symbol.dispose]: dispose }
+  const { directory } = machine.machine
+  return { signIn, confirm, directory, person, clock, config, proposer, stored, [Symbol.dispose]: dispose }
 }
 
 test('the cached password expires after offlineHours, and using it does not extend that time', async () => {
@@ -100,4 +102,52 @@ test("re-authentication rejects the password of a login name's next holder", asy
   const namesake: LdapAuthentication = { outcome: 'ok', user: { ...user, subject: 's2' } }
   await expect(core.confirm(namesake)).rejects.toThrow('no longer knows your login name')
   await expect(core.signIn(namesake)).rejects.toMatchObject({ code: 'name-taken' })
+})
+
+test('a missing directory group withdraws its role, but keeps its members', async () => {
+  using core = await afterSignIn()
+  const group = idOf('g', 1)
+  await core.proposer.propose('group.create', owner, {
+    id: group,
+    name: 'crew',
+    description: '',
+    members: [],
+  })
+  core.config.mappings = [
+    { external: 'cn=crew', group, role: 'operator' },
+    { external: 'cn=guests', group },
+  ]
+  const after = async (answer: LdapAuthentication) => {
+    const { id, role } = await core.signIn(answer)
+    return [role, core.directory.groupIdsOf(id)]
+  }
+  expect(await after({ outcome: 'ok', user: { ...user, groups: ['cn=crew'] } })).toEqual([
+    'operator',
+    [group],
+  ])
+  expect(await after({ outcome: 'ok', user, missingGroups: ['cn=crew'] })).toEqual(['member', [group]])
+  expect(await after(ok)).toEqual(['member', []])
+})
+
+test('turning off cached sign-in or removing the directory deletes the cached passwords', async () => {
+  using core = await afterSignIn()
+  const version = () => ldapConfigVersion(core.directory)
+  const save = (offlineHours: number) => {
+    const connection = { urls: ['ldaps://dc'], bindDn: 'reader', userBase: 'dc=x', offlineHours }
+    const config = ldapConfig.parse({ kind: 'openldap', ...ldapPresets.openldap, ...connection })
+    return core.proposer.propose('ldap.set', owner, {
+      version: version(),
+      stored: { config, sealedPassword: 'sealed' },
+      caFingerprints: [],
+      hasNewPassword: false,
+    })
+  }
+  await save(1)
+  expect(core.stored('cachedHash')).toBe('hash of first')
+  await save(0)
+  expect(core.stored('cachedHash')).toBeNull()
+  await core.signIn(ok)
+  expect(core.stored('cachedHash')).toBe('hash of first')
+  await core.proposer.propose('ldap.remove', owner, { version: version() })
+  expect(core.stored('cachedHash')).toBeNull()
 })

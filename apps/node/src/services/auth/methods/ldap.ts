@@ -1,5 +1,6 @@
 import type { LoginInput } from '@holdfast/api/contract/auth'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { ProviderMapping } from '@holdfast/api/contract/identities'
 import type { Clock } from '../../../platform/clock.ts'
 import { wrongPassword } from '../../../state/apply/auth.ts'
 import { systemActor } from '../../../state/commands.ts'
@@ -76,7 +77,8 @@ export class LdapMethod {
     const isReusable = cached !== undefined && isCached && !passwords.needsRehash(cached.hash)
     const cachedHash =
       config.offlineHours === 0 ? null : isReusable ? cached.hash : await passwords.hash(password, queue.who)
-    return provision(this.#o, 'ldap', answer.user, { mappings: config.mappings, remote, cachedHash })
+    const mappings = usableMappings(config.mappings, answer)
+    return provision(this.#o, 'ldap', answer.user, { mappings, remote, cachedHash })
   }
 
   /** Checks the password of a signed-in user, with or without a quorum. @throws HoldfastError `wrong-credentials`, `forbidden` */
@@ -115,6 +117,20 @@ export class LdapMethod {
       "SELECT cachedHash AS hash, signedInAt FROM identity WHERE personId = ? AND provider = 'ldap' AND cachedHash NOT NULL"
     return this.#o.db.prepare(sql).get(person?.id ?? '') as CachedSignIn | undefined
   }
+}
+
+/**
+ * A renamed directory group must not remove users from its Holdfast group, because they would lose the history of its private
+ * channels. Its role is withdrawn, since correcting the mapping restores that.
+ */
+function usableMappings(
+  mappings: readonly ProviderMapping[],
+  { user, missingGroups = [] }: Extract<LdapAuthentication, { outcome: 'ok' }>,
+): ProviderMapping[] {
+  const undecided = new Set(
+    mappings.filter(({ external }) => missingGroups.includes(external)).map(({ group }) => group),
+  )
+  return mappings.filter(({ external, group }) => user.groups.includes(external) || !undecided.has(group))
 }
 
 /** A disabled account is reported like a wrong password, because the directory has not checked the password. */
