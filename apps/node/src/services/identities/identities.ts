@@ -18,7 +18,6 @@ import type { PersonRecord } from '../../state/directory.ts'
 import type { RefusedChange } from '../../state/identities/account-change.ts'
 import { identityOf, loginKey } from '../../state/identities/identity.ts'
 import { oidcSettingOf } from '../../state/identities/oidc.ts'
-import { notSetUp } from '../oidc/settings.ts'
 import { accountName, printable } from './plan-account.ts'
 import type { ProvisionOptions } from './provision.ts'
 
@@ -74,7 +73,8 @@ export class IdentitiesService implements IdentitiesApi {
   async #plan(provider: IdentityProvider, people: IdentityLink['people']): Promise<LinkResult> {
     const { directory } = this.#o
     // Linking deletes the local password, so without a provider the account would be locked out.
-    if (provider === 'oidc' && oidcSettingOf(directory).config === null) throw notSetUp()
+    if (provider === 'oidc' && oidcSettingOf(directory).config === null)
+      throw new HoldfastError('not-found', 'Single sign-on is not set up.')
     const users = provider === 'ldap' ? new UserIndex(await this.#o.directoryUsers()) : null
     const everyone = [...directory.people.values()].filter(({ status }) => status !== 'erased')
     const isMatching = (person: PersonRecord) =>
