@@ -86,7 +86,8 @@ export function ExportUpload({ onUploading, onUploaded }: ExportUploadProps) {
             hideDefaultPreview
             isDisabled={isPending}
             isClearButtonDisabled={!upload.isError && !isPaused}
-            onFileInputChange={(_event, chosen) => start(chosen)}
+            // `onFileInputChange` fires twice per file.
+            dropzoneProps={{ disabled: isPending, onDropAccepted: ([chosen]) => chosen && start(chosen) }}
             onClearClick={upload.reset}
           />
           {file && (isPending || isPaused) && (

@@ -2,9 +2,8 @@
 
 import { type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
 import { t } from '@lingui/core/macro'
-import { Alert, Card, CardBody, CardTitle, Progress, Stack } from '@patternfly/react-core'
+import { Alert, Card, CardBody, CardTitle, Flex, Progress, Stack } from '@patternfly/react-core'
 import css from '../../components/detail.module.css'
-import { Facts } from '../../components/facts.tsx'
 import { formatBytes, formatDateTime } from '../../lib/format.ts'
 import { CancelButton, StartForm } from './import-actions.tsx'
 import { ImportCountsTable, ImportReport } from './import-result.tsx'
@@ -15,6 +14,7 @@ export function ImportDetail({ view }: { view: ImportView }) {
   const isRunning = isImportRunning(state)
   const mayStart = view.hasUpload && !isRunning && state !== 'uploading'
   const hasResult = counts !== null && !isRunning
+  const facts = [formatBytes(view.size), view.node, view.source, finishedAt && formatDateTime(finishedAt)]
   return (
     <>
       <Card>
@@ -23,23 +23,12 @@ export function ImportDetail({ view }: { view: ImportView }) {
         </CardTitle>
         <CardBody>
           <Stack hasGutter className="hf-form-card">
-            <Facts
-              label={t`Import`}
-              facts={[
-                {
-                  term: t`Status`,
-                  value: (
-                    <span role="status">
-                      <ImportStateLabel state={state} />
-                    </span>
-                  ),
-                },
-                { term: t`Size`, value: formatBytes(view.size) },
-                { term: t`Node`, value: view.node },
-                { term: t`Source label`, value: !mayStart && view.source },
-                { term: t`Finished`, value: finishedAt !== null && formatDateTime(finishedAt) },
-              ]}
-            />
+            <Flex columnGap={{ default: 'columnGapMd' }}>
+              <span role="status" aria-label={t`Status`}>
+                <ImportStateLabel state={state} />
+              </span>
+              <span className="hf-subtle">{facts.filter(Boolean).join(' · ')}</span>
+            </Flex>
             {isRunning && (
               <Progress
                 title={stateTitles[state]}
