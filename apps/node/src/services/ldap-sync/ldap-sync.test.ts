@@ -175,6 +175,20 @@ test('only the leader runs the schedule, and its successor keeps the schedule an
   expect([follower.alertCodes(), site.statusOf('crew9')]).toEqual([[], 'active'])
 })
 
+test('scheduled syncs are audited only when the outcome changes', async () => {
+  using site = await facility(crew(10))
+  for (const count of [10, 10, 8, 8, 10, 10]) {
+    site.server.users = crew(count)
+    await site.after(60)
+  }
+  const actions = site.db.prepare("SELECT event ->> 'action' FROM audit_event ORDER BY seq").pluck().all()
+  expect(actions.filter((action) => String(action).startsWith('directory.sync'))).toEqual([
+    'directory.synced',
+    'directory.sync-held',
+    'directory.synced',
+  ])
+})
+
 test('a failed sync is retried every 5 minutes, and the third failure raises an alert', async () => {
   using site = await facility(crew(1))
   site.server.duringRead = () => Promise.reject(ldapError('refused', 'The server is down.'))
