@@ -194,6 +194,7 @@ export class EntryImport {
     this.#pendingBytes.clear()
     for (const [index, { staged, entry }] of batch.entries()) {
       const reason = refused.get(index)
+      if (reason === undefined && entry.files !== undefined) await writer.replicate(entry.files)
       if (reason === undefined) continue
       report.count(countedAs[staged.kind], true, -1)
       report.count('files', true, -(entry.files?.length ?? 0))

@@ -11,6 +11,8 @@ export interface ImportWriter {
   propose<N extends ControlName>(name: N, payload: ControlPayload<N>): Promise<unknown>
   /** @returns null if the attachment's data is damaged */
   storeFile(attachment: StagedAttachment): Promise<ImportedFile | null>
+  /** Waits until a quorum of a cluster has the files of a stored message. */
+  replicate(files: readonly ImportedFile[]): Promise<void>
 }
 
 export interface ImportRun {

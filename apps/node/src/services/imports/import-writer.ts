@@ -16,7 +16,7 @@ import type { StagedAttachment, StagedExport } from './staged-export.ts'
 const retries = 120
 const retryMs = 1000
 
-export type ImportFiles = Pick<Files, 'store' | 'keys' | 'reasonToHold'>
+export type ImportFiles = Pick<Files, 'store' | 'keys' | 'reasonToHold' | 'copies'>
 
 export interface WriterOptions {
   proposer: Pick<Proposer, 'propose'>
@@ -44,6 +44,10 @@ export function importWriter(options: WriterOptions): ImportWriter {
       }
     },
     storeFile: (attachment) => storeFile(options, attachment),
+    async replicate(files) {
+      signal.throwIfAborted()
+      await options.files.copies?.spread(files.map(({ id }) => id))
+    },
   }
 }
 

@@ -213,13 +213,17 @@ const update: Handler<ChannelChange> = (applying, p, actor) => {
   applying.audit(actor, { action: 'channel.updated', target: p.id, detail: { before, after } })
 }
 
-const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor) => {
-  const channel = groupLike(applying, p.id)
+function refuseUnfinishedImport(channel: ChannelRecord): void {
   if (isUnfinishedImport(channel))
     refuse(
       'conflict',
       'The import of this channel is not finished. If it was stopped, import the file again.',
     )
+}
+
+const archive: Handler<{ id: string; archived: boolean }> = (applying, p, actor) => {
+  const channel = groupLike(applying, p.id)
+  refuseUnfinishedImport(channel)
   if ((channel.archivedAt !== null) === p.archived)
     refuse('conflict', p.archived ? 'The channel is already archived.' : 'The channel is not archived.')
   applying.run('UPDATE channel SET archivedAt = ? WHERE id = ?', p.archived ? applying.at : null, p.id)
@@ -242,6 +246,8 @@ interface MembersPayload {
 export const addMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
   demandManager(applying, channel, { actor, byRole: p.byRole })
+  // A member added now would read the history that is still to be imported.
+  refuseUnfinishedImport(channel)
   changeMembers(applying, { channels: [p.id], actor, named: p.members }, () => {
     for (const member of p.members) insertMember(applying, p.id, member, 'member')
     for (const group of p.groups) insertGroup(applying, p.id, group)

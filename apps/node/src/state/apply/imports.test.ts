@@ -74,6 +74,33 @@ test('nobody can join or unarchive a channel before its history is complete', ()
   expect(machine.control('channel.join', { id: channelId }, annaActor)).toEqual({ value: null })
 })
 
+test('an administrator cannot add anybody to a private channel before its history is complete', () => {
+  using machine = importing()
+  const payload = { id: channelId, members: [ownerId], groups: [], byRole: true }
+  expect(machine.control('channel.addMembers', payload)).toEqual({
+    refused: ['conflict', expect.stringContaining('not finished')],
+  })
+  finish(machine, [anna])
+  expect(machine.control('channel.addMembers', payload)).toEqual({ value: null })
+})
+
+test.each([
+  ['helpdesk', 2],
+  ['security', 2],
+  ['owner', 1],
+])('after a first password from the role %s, an imported person reads from message %i', (role, from) => {
+  using machine = importing()
+  add(machine, message('a', 1))
+  finish(machine, [anna])
+  const ben = { id: idOf('p', 3), name: 'ben', remote: '' }
+  const people = [{ id: ben.id, name: 'ben', displayName: 'Ben', look: 'b', isSuspended: false }]
+  machine.control('import.addPeople', { importId, people })
+  expect(machine.control('person.setRole', { id: ben.id, role })).toEqual({ value: null })
+  const password = { id: anna, passwordHash: 'y', mustChange: true, keepSession: null }
+  expect(machine.control('person.setPassword', password, ben)).toEqual({ value: null })
+  expect(machine.machine.directory.channels.get(channelId)?.members.get(2)?.from).toBe(from)
+})
+
 test('a later import cannot add anybody to a private channel', () => {
   using machine = importing()
   finish(machine, [anna])

@@ -13,6 +13,8 @@ import { mayConfirm } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, DeviceRecord, PersonRecord } from '../directory.ts'
+import { notImportedSql } from '../imports/imported.ts'
+import { messageKey } from '../keys.ts'
 import { tell } from '../notices.ts'
 import { presentRulesHold } from '../present-rules.ts'
 import { dropGivenPowers } from './given-powers.ts'
@@ -24,13 +26,23 @@ const confirmers = ({ directory }: Applying, person: PersonRecord, except: strin
       id !== person.id && id !== except && status === 'active' && mayConfirm(role, person.role),
   )
 
+const importedSql = `SELECT 1 FROM message WHERE key > ? AND key <= ? AND NOT ${notImportedSql} LIMIT 1`
+
+const hasImportedHistory = (applying: Applying, person: PersonRecord): boolean =>
+  [...applying.directory.channelsOf(person.no)].some(
+    ({ kind, no, head }) =>
+      kind !== 'open' && applying.get(importedSql, messageKey(no, 0), messageKey(no, head)) !== undefined,
+  )
+
 /** Closes the conversations that the person is in, up to now, unless nobody else could open them again. */
 export function closePast(applying: Applying, person: PersonRecord, actor: Actor): void {
   // Without a password nobody has read anything yet; a program never has one, and who has only a passkey has recovery codes.
   const unused =
     'SELECT 1 FROM person WHERE id = ? AND passwordHash IS NULL AND can IS NULL AND lastSeenAt IS NULL AND NOT EXISTS (SELECT 1 FROM recovery_code WHERE personId = person.id)'
-  if (applying.get(unused, person.id) !== undefined) return
   const isByOwner = applying.directory.people.get(actor.id)?.role === 'owner'
+  // An imported account has a history before its first use. Only owners, who also have the export, hand that over unconfirmed.
+  if (applying.get(unused, person.id) !== undefined && (isByOwner || !hasImportedHistory(applying, person)))
+    return
   if (person.kind === 'service' && isByOwner) return
   if (person.pastClosedAt !== null) {
     // Somebody has chosen a password since it was closed, and what they got is closed now, too.
