@@ -111,7 +111,7 @@ export async function openRemote(flags: RemoteFlags, only?: string): Promise<Rem
   }
   const fetch = createNodeFetch({ ca, userAgent, onCertificate })
   const credentials = { token, ...(deviceKey ? { deviceKey } : {}) }
-  const prove = async (): Promise<ProveInput> => {
+  const prove = async (): Promise<ProveInput | null> => {
     const { showAgain } = await import('./session/show-factor.ts')
     const { passwordFile, passwordFlag, codeFile } = flags
     return showAgain(createApi({ urls: nodes, fetch, ...credentials }), {

@@ -28,8 +28,11 @@ export interface ApiOptions {
   hedgeMs?: number
   /** How long a call is made again while the nodes have no majority, milliseconds; none of those tries changed anything. */
   quorumWaitMs?: number
-  /** Asked when a call needs a fresh proof of the person: what `auth.prove` takes. Without it such a call fails. */
-  prove?: () => Promise<ProveInput>
+  /**
+   * Called when a call requires re-authentication; without it, such a call fails.
+   * @returns the input of `auth.prove`, or null if it has re-authenticated the session itself
+   */
+  prove?: () => Promise<ProveInput | null>
   /** Whether calls that change something may be made again when it is not known whether the first arrived. */
   repeatable?: boolean
 }
@@ -89,7 +92,8 @@ export function createApi(options: ApiOptions): Api {
       const { prove } = options
       if (prove === undefined || !(error instanceof HoldfastError) || error.code !== 'proof-needed')
         throw error
-      await call(['auth', 'prove', 'mutate'], await prove())
+      const proof = await prove()
+      if (proof !== null) await call(['auth', 'prove', 'mutate'], proof)
       return await call(path, input)
     }
   }

@@ -21,6 +21,8 @@ export interface LoginOptions {
   password?: string
   /** Stands for a passkey that the person showed in a browser (`terminals.answer`). */
   ticket?: string
+  /** Stands for a single sign-on in a browser (`terminals.answer`). */
+  ssoTicket?: string
   deviceKey?: DeviceKey
   /** How the device is called in the registry when it must be enrolled. */
   device?: { name: string; platform?: string }
@@ -149,7 +151,7 @@ async function signIn(options: SignInOptions, prove: boolean): Promise<SignedIn>
 }
 
 async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn> {
-  const { urls, name, password, ticket, deviceKey, fetch, clock, token: shown } = options
+  const { urls, name, password, ticket, ssoTicket, deviceKey, fetch, clock, token: shown } = options
   const proofFor = async (procedure: string) => {
     if (!prove || !deviceKey) return {}
     const atMs = Date.now() + clock.offsetMs
@@ -163,6 +165,12 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
       return await api.auth.loginWithPasskey.mutate({
         factor: { kind: 'ticket', ticket },
         ...(await proofFor('auth.loginWithPasskey')),
+      })
+    if (ssoTicket !== undefined)
+      return await api.oidc.login.mutate({
+        ticket: ssoTicket,
+        ...(factor && { factor }),
+        ...(await proofFor('oidc.login')),
       })
     return await api.auth.login.mutate({
       name,

@@ -67,6 +67,10 @@ export const oidcConfig = z.object({
 })
 export type OidcConfig = z.infer<typeof oidcConfig>
 
+/** The stored secret is never sent to another server, so that an owner cannot obtain it. */
+export const keepsClientSecret = (stored: OidcConfig | null, { issuer, clientId, ca }: OidcConfig): boolean =>
+  stored?.issuer === issuer && stored.clientId === clientId && stored.ca === ca
+
 /** Omitted: the stored secret, if issuer, client ID and CA are unchanged. Null: a public client without a secret. */
 const clientSecret = z.string().min(1).max(1024).nullable().optional()
 

@@ -9,7 +9,7 @@ import { approvalCode } from '@holdfast/api/contract/approval-code'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { exactName, plainName } from '@holdfast/api/contract/name-text'
 import { allowed } from '@holdfast/api/contract/policy'
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { findNodes } from '../nodes.ts'
 import { dateTime, note, print, printJson } from '../output.ts'
@@ -37,6 +37,7 @@ interface LoginFlags {
   recoveryCodeFile?: string
   codeFile?: string
   passkey?: boolean
+  sso?: boolean
   ca?: string
   fingerprint?: string
   device: boolean
@@ -58,6 +59,14 @@ export function loginCommand(): Command {
       'file with an authenticator app code or a recovery code, if you have a second factor; - reads standard input',
     )
     .option('--passkey', 'sign in with a passkey in a browser instead of a password')
+    .addOption(
+      new Option('--sso', 'sign in with single sign-on in a browser').conflicts([
+        'passkey',
+        'recover',
+        'passwordFile',
+        'user',
+      ]),
+    )
     .option('--new-password-file <file>', 'file with the new password, if a password change is required')
     .option('--recover', 'set a new password with a recovery code, then sign in')
     .option(
@@ -79,7 +88,9 @@ async function login(flags: LoginFlags): Promise<void> {
   const last = await loadProfile(flags.profile)
   const urls = flags.url ?? last?.urls
   const given = flags.user ?? last?.user
-  if (urls === undefined || (given === undefined && !flags.passkey))
+  if (urls === undefined && flags.sso)
+    throw new UsageError('The first sign-in with a profile requires --url https://NODE:7443.')
+  if (urls === undefined || (given === undefined && !flags.passkey && !flags.sso))
     throw new UsageError('The first sign-in with a profile requires --url https://NODE:7443 and --user NAME.')
   const { loginOrigin } = await import('./login-origin.ts')
   const origins = urls.map((url) => loginOrigin(url, note))
@@ -88,12 +99,13 @@ async function login(flags: LoginFlags): Promise<void> {
   const nodes = new NodeList(origins, { discover: () => findNodes(ca) })
   const { createNodeFetch } = await import('@holdfast/api/client/node')
   using fetch = createNodeFetch({ ca, userAgent: programName() })
-  const { showPasskey } = await import('./show-factor.ts')
+  const { showPasskey, signInAtProvider } = await import('./show-factor.ts')
   const passkey = flags.passkey ? await showPasskey(nodes.best, fetch) : null
-  const name = passkey?.name ?? given ?? ''
+  const sso = flags.sso ? await signInAtProvider(nodes.best, fetch) : null
+  const name = passkey?.name ?? sso?.name ?? given ?? ''
   const recovered = flags.recover ? await recover({ nodes, name, fetch, flags }) : null
   const password =
-    passkey === null
+    passkey === null && sso === null
       ? (recovered?.password ??
         (await readPassword({
           file: flags.passwordFile,
@@ -108,7 +120,9 @@ async function login(flags: LoginFlags): Promise<void> {
   const done = await signIn({
     urls: nodes,
     name,
-    ...(passkey === null ? { password } : { ticket: passkey.ticket }),
+    ...(password !== undefined && { password }),
+    ...(passkey && { ticket: passkey.ticket }),
+    ...(sso && { ssoTicket: sso.ticket }),
     fetch,
     flags,
     enrolled: sameDevice && last.enrolled,
@@ -259,6 +273,7 @@ async function signIn(options: {
   name: string
   password?: string
   ticket?: string
+  ssoTicket?: string
   fetch: NodeFetch
   flags: LoginFlags
   enrolled: boolean

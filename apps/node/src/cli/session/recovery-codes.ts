@@ -3,6 +3,7 @@ import { print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { readPassword } from '../secrets.ts'
 import { ownerCodeCommand } from './owner-code.ts'
+import { hasOnlySingleSignOn } from './show-factor.ts'
 
 export function recoveryCodesCommand(): Command {
   return new Command('recovery-codes')
@@ -24,11 +25,13 @@ export function recoveryCodesCommand(): Command {
 
 async function renew(flags: RemoteFlags & { passwordFile?: string }): Promise<void> {
   await using remote = await openRemote(flags)
-  const password = await readPassword({
-    file: flags.passwordFile,
-    flag: '--password-file',
-    prompt: `Password for ${remote.profile.user}: `,
-  })
+  const password = (await hasOnlySingleSignOn(remote.api))
+    ? undefined
+    : await readPassword({
+        file: flags.passwordFile,
+        flag: '--password-file',
+        prompt: `Password for ${remote.profile.user}: `,
+      })
   const { recoveryCodes } = await remote.api.auth.renewRecoveryCodes.mutate({ password })
   if (flags.json) {
     printJson({ recoveryCodes })

@@ -14,6 +14,7 @@ interface Opening extends Origin {
   factor?: ShownFactor
   /** The session in which the factor was shown. */
   after?: string
+  method?: 'ldap' | 'ldap-cache'
   sso?: { isFresh: boolean }
   /** Milliseconds since 1970, and how long it lives. */
   now: number
@@ -24,7 +25,7 @@ interface Opening extends Origin {
 export function newSession(
   person: PersonRecord,
   device: DeviceRecord | null,
-  { remote, userAgent, browser, isBrowser, passwordHash, factor, after, sso, now, days }: Opening,
+  { remote, userAgent, browser, isBrowser, passwordHash, factor, after, method, sso, now, days }: Opening,
 ): { session: SessionPayload; secrets: { token: string; browser?: string } } {
   const token = newSessionToken()
   // A browser cannot prove a key with each request, so what its cookie holds is bound to none.
@@ -41,6 +42,7 @@ export function newSession(
     ...(passwordHash !== undefined && { checked: hashToken(passwordHash) }),
     ...(factor && { factor }),
     ...(after !== undefined && { after }),
+    ...(method && { method }),
     ...(sso && { sso }),
   }
   if (!isBrowser) return { session, secrets: { token: token.token } }

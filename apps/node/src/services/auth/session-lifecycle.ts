@@ -29,6 +29,7 @@ export type SessionRequest = Origin & {
   passwordHash?: string
   factor?: ShownFactor
   after?: string
+  method?: 'ldap' | 'ldap-cache'
   sso?: { isFresh: boolean }
 }
 

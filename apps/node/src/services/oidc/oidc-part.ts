@@ -1,3 +1,4 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OidcApi } from '@holdfast/api/contract/oidc'
 import type { Part } from '../../data/part.ts'
 import { randomToken } from '../../platform/random.ts'
@@ -11,7 +12,7 @@ export type OidcOptions = Omit<SettingsOptions & TicketOptions & FlowOptions, 'k
 
 export function oidcPart(shared: OidcOptions): Part & { api: { oidc: OidcApi } } {
   const { directory, proposer, folder } = shared
-  const authorities = () => keptAuthorities(folder.path)
+  const authorities = () => authoritiesOf(folder.path)
   // Core nodes can open this key, and edge nodes cannot.
   const key = new FactorKey({ directory, proposer, authorities, random: randomToken })
   const settings = new OidcSettings({ ...shared, key })
@@ -31,4 +32,18 @@ export function oidcPart(shared: OidcOptions): Part & { api: { oidc: OidcApi } }
   }
   // Terminal requests and failed attempts are in the memory of the `auth` service's process.
   return { name: 'oidc', service: 'auth', api: { oidc } }
+}
+
+/** A node receives the CA's key shortly after it becomes a voter. */
+function authoritiesOf(dataFolder: string) {
+  try {
+    return keptAuthorities(dataFolder)
+  } catch (error) {
+    if (!(error instanceof HoldfastError) || error.code !== 'busy') throw error
+    throw new HoldfastError(
+      'busy',
+      'This node is still joining the cluster and cannot handle single sign-on yet. Try again, or use another node.',
+      { retryAfterMs: 1000 },
+    )
+  }
 }

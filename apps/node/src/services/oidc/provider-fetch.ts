@@ -11,7 +11,7 @@ import { certificateProblem, quote } from '../../trust/certificate-problem.ts'
 type Phase = 'connect' | 'handshake' | 'transfer'
 
 const timeoutMs = 5000
-const maxResponseBytes = 1024 * 1024
+const maxResponseBytes = 1_000_000
 
 /** The provider gave no complete HTTP response. */
 export class ProviderUnreachable extends HoldfastError {
@@ -89,7 +89,7 @@ async function responseOf(response: IncomingMessage, address: string): Promise<R
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length
     if (bytes > maxResponseBytes)
-      throw new ProviderUnreachable(`${address} sent a response larger than 1 MiB.`)
+      throw new ProviderUnreachable(`${address} sent a response larger than 1 MB.`)
     chunks.push(chunk)
   }
   const headers = Object.entries(response.headersDistinct).flatMap(([name, values = []]) =>

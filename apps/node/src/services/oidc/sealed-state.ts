@@ -37,8 +37,9 @@ export class SealedState<T extends object> {
     let opened: Opened<T>
     try {
       opened = JSON.parse(this.#key.unseal(sealed, this.#kind)) as Opened<T>
-    } catch {
-      throw notStartedHere()
+    } catch (error) {
+      // A HoldfastError concerns the node's key, not the value.
+      throw error instanceof HoldfastError ? error : notStartedHere()
     }
     if (opened.expiresAt > this.#clock.now()) return opened
     throw new HoldfastError(

@@ -1,7 +1,14 @@
 /** The provider's configuration. The client secret is stored sealed and leaves this class only towards the provider. */
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { OidcConfig, OidcSet, OidcStatus, OidcTest, OidcTestInput } from '@holdfast/api/contract/oidc'
+import {
+  keepsClientSecret,
+  type OidcConfig,
+  type OidcSet,
+  type OidcStatus,
+  type OidcTest,
+  type OidcTestInput,
+} from '@holdfast/api/contract/oidc'
 import type { Authority } from '../../data/authority.ts'
 import { callerActor } from '../../state/commands.ts'
 import { type OidcSetting, oidcSettingKey, oidcSettingOf } from '../../state/identities/oidc.ts'
@@ -102,7 +109,8 @@ export class OidcSettings {
     const sealed = this.#storedSecretFor(config)
     try {
       return { config, clock, clientSecret: sealed && key.unseal(sealed, oidcSettingKey) }
-    } catch {
+    } catch (error) {
+      if (error instanceof HoldfastError && error.code === 'busy') throw error
       throw new HoldfastError(
         'conflict',
         'This node cannot decrypt the client secret. An owner must enter it again.',
@@ -110,11 +118,10 @@ export class OidcSettings {
     }
   }
 
-  /** Otherwise an owner could obtain the secret by naming a server of their own. */
-  #storedSecretFor({ issuer, clientId, ca }: OidcConfig): string | null {
+  /** A public client stays public. */
+  #storedSecretFor(draft: OidcConfig): string | null {
     const { config, sealedSecret } = oidcSettingOf(this.#o.directory)
-    const isSame = config?.issuer === issuer && config.clientId === clientId && config.ca === ca
-    if (isSame || (config !== null && sealedSecret === null)) return sealedSecret
+    if (keepsClientSecret(config, draft) || (config !== null && sealedSecret === null)) return sealedSecret
     throw new HoldfastError(
       'bad-request',
       'clientSecret: enter the client secret for this issuer, client ID and CA',

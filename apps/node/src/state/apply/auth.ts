@@ -103,6 +103,7 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
       device: s.deviceId,
       userAgent: s.userAgent,
       ...(s.factor && { factor: s.factor }),
+      ...(s.method && { method: s.method }),
       ...(s.sso && { method: 'oidc' }),
     },
   })

@@ -18,6 +18,8 @@ export interface SessionPayload {
   browser?: string
   /** The device that was shown at the sign-in, though the session is not bound to it. */
   shownOn?: string
+  /** Set for directory accounts. `ldap-cache`: the directory was unreachable, and the cached password matched. */
+  method?: 'ldap' | 'ldap-cache'
   /** Set for single sign-on. `isFresh`: the user entered credentials, rather than the provider reusing its session. */
   sso?: { isFresh: boolean }
 }
