@@ -26,7 +26,7 @@ import { addressKey } from '../../trust/rate-limit.ts'
 import { newRecoveryCodes } from '../../trust/recovery-codes.ts'
 import { activePerson, directoryPerson } from './active-person.ts'
 import { isWrong } from './attempts.ts'
-import { LdapMethod, type LdapMethodOptions } from './methods/ldap.ts'
+import { type LdapMatch, LdapMethod, type LdapMethodOptions } from './methods/ldap.ts'
 import { PasskeyMethod, type PasskeyOptions } from './methods/passkey.ts'
 import { PasswordMethod, type PasswordOptions } from './methods/password.ts'
 import { RecoveryCodeMethod, type RecoveryCodeOptions } from './methods/recovery-code.ts'
@@ -52,6 +52,9 @@ export type AuthOptions = PasswordOptions &
     /** Set only on an edge node, which checks sign-ins itself only during an outage. */
     home?: { offline: Pick<Home['offline'], 'has' | 'leaseMs' | 'isLeaseOver'> } | null
   }
+
+/** A directory account has a `method` and no `hash`. */
+type Identified = { person: PersonRecord; hash: string | null; method?: LdapMatch['method'] }
 
 /** Orders the steps of each authentication call: throttling, the credential checks in `methods/`, then the session. */
 export class AuthService implements AuthApi {
@@ -94,7 +97,7 @@ export class AuthService implements AuthApi {
         known === null
           ? ({ rank: 'stranger', who: addressKey(origin.remote) } as const)
           : ({ rank: 'known', who: plainName(name) } as const)
-      const { person, hash } = home
+      const { person, hash, method }: Identified = home
         ? await this.password.identify({ ...value, name }, queue)
         : await this.identify(value, { queue, remote: origin.remote })
       const device = ownDevice(shown, { person, isBrowser: value.cookie })
@@ -103,6 +106,7 @@ export class AuthService implements AuthApi {
         ...origin,
         isBrowser: value.cookie,
         ...(hash !== null && { passwordHash: hash }),
+        ...(method && { method }),
         ...(factor && { factor }),
         ...(factor === 'session' && caller && { after: caller.sessionId }),
       })
@@ -229,11 +233,11 @@ export class AuthService implements AuthApi {
     return this.lifecycle.end(id, caller)
   }
 
-  /** Tries the local password, then the directory. @returns a null `hash` for a directory account */
+  /** Tries the local password, then the directory. */
   private async identify(
     value: LoginInput,
     request: { queue: { rank: Rank; who: string }; remote: string },
-  ): Promise<{ person: PersonRecord; hash: string | null }> {
+  ): Promise<Identified> {
     const local = this.o.directory.personNamed(value.name)
     // The password of an owner or a service never reaches the directory, not even a mistyped one.
     if (!this.ldap.isEnabled || local?.role === 'owner' || local?.kind === 'service')
@@ -242,7 +246,7 @@ export class AuthService implements AuthApi {
       return await this.password.identify(value, request.queue)
     } catch (error) {
       if (!isWrong(error)) throw error
-      return { person: await this.ldap.identify(value, request), hash: null }
+      return { ...(await this.ldap.identify(value, request)), hash: null }
     }
   }
 

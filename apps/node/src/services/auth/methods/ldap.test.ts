@@ -44,7 +44,7 @@ async function afterSignIn(offlineHours = 2) {
     next = answer
     return method.identify({ name: 'Kari', password }, { queue: { who: 'kari' }, remote: '' })
   }
-  const person = await signIn(ok)
+  const { person } = await signIn(ok)
   const stored = (column: string) => db.prepare(`SELECT ${column} FROM identity`).pluck().get()
   clock.advance(Number(stored('signedInAt')))
   const confirm = (answer: LdapAuthentication, password = 'first') => {
@@ -60,7 +60,7 @@ test('the cached password expires after offlineHours, and using it does not exte
   using core = await afterSignIn()
   const signedInAt = core.stored('signedInAt')
   core.clock.advance(2 * hourMs - 1)
-  expect((await core.signIn(down)).id).toBe(core.person.id)
+  expect(await core.signIn(down)).toMatchObject({ person: { id: core.person.id }, method: 'ldap-cache' })
   await core.confirm(down)
   expect(core.stored('signedInAt')).toBe(signedInAt)
   core.clock.advance(1)

@@ -18,6 +18,11 @@ export interface LdapMethodOptions extends ProvisionOptions {
   clock: Clock
 }
 
+export interface LdapMatch {
+  person: PersonRecord
+  method: 'ldap' | 'ldap-cache'
+}
+
 interface Queue {
   rank?: Rank
   who: string
@@ -53,7 +58,7 @@ export class LdapMethod {
   async identify(
     { name, password }: Pick<LoginInput, 'name' | 'password'>,
     { queue, remote }: { queue: Queue; remote: string },
-  ): Promise<PersonRecord> {
+  ): Promise<LdapMatch> {
     const { directory, ldap, passwords } = this.#o
     const answer = await ldap.authenticate(name, password)
     const config = ldap.config()
@@ -67,7 +72,7 @@ export class LdapMethod {
     if (answer.outcome === 'unreachable') {
       if (!isCached || !cached || person?.status !== 'active') throw wrongCredentials(unreachable)
       this.#requireRecent(cached)
-      return person
+      return { person, method: 'ldap-cache' }
     }
     // A wrong guess leaves the cache alone; otherwise anyone could lock a user out of the next outage.
     const isOutdated = answer.outcome === 'ok' ? !isCached : answer.outcome !== 'wrong' || isCached
@@ -78,7 +83,8 @@ export class LdapMethod {
     const cachedHash =
       config.offlineHours === 0 ? null : isReusable ? cached.hash : await passwords.hash(password, queue.who)
     const mappings = usableMappings(config.mappings, answer)
-    return provision(this.#o, 'ldap', answer.user, { mappings, remote, cachedHash })
+    const account = await provision(this.#o, 'ldap', answer.user, { mappings, remote, cachedHash })
+    return { person: account, method: 'ldap' }
   }
 
   /** Checks the password of a signed-in user, with or without a quorum. @throws HoldfastError `wrong-credentials`, `forbidden` */
