@@ -11,7 +11,7 @@ import { certificateProblem, quote } from '../../trust/certificate-problem.ts'
 type Phase = 'connect' | 'handshake' | 'transfer'
 
 const timeoutMs = 5000
-const maxResponseBytes = 1_000_000
+const maxResponseBytes = 1024 * 1024
 
 /** The provider gave no complete HTTP response. */
 export class ProviderUnreachable extends HoldfastError {
