@@ -46,7 +46,7 @@ export function ldapSource(options: LdapSourceOptions): LdapSource {
       if (ldapConfigOf(directory) === null) return { outcome: 'unknown' }
       if (secret === '') return { outcome: 'wrong', subject: null }
       try {
-        return await servers.ask(forSignIn(), (session) => session.authenticate(name, secret))
+        return await servers.askUnlessSilent(forSignIn(), (session) => session.authenticate(name, secret))
       } catch (error) {
         if (!(error instanceof LdapError)) throw error
         logger.warn({ problem: error.problem }, 'the directory could not check a sign-in')

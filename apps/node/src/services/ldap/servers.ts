@@ -7,10 +7,25 @@ import type { LdapSession, SessionOptions } from './session.ts'
 export const signInTimeouts: Timeouts = { connectMs: 3000, requestMs: 5000 }
 export const readTimeouts: Timeouts = { connectMs: 5000, requestMs: 30_000 }
 const avoidFailedMs = 60_000
+const skipSilentMs = 15_000
 
 export class LdapServers {
   /** When each URL last failed. */
   readonly #failedAt = new Map<string, number>()
+  /** The last time that no server answered and at least one timed out. */
+  #outage: { at: number; urls: string; error: LdapError } | null = null
+
+  /**
+   * Like `ask`, but fails at once for 15 s after a timeout. Sign-ins from one address take turns, so each would otherwise
+   * add its own timeout to the wait of all others.
+   */
+  async askUnlessSilent<T>(options: SessionOptions, work: (session: LdapSession) => Promise<T>): Promise<T> {
+    const { clock, config } = options
+    const outage = this.#outage
+    if (outage?.urls === config.urls.join(' ') && Math.abs(clock.now() - outage.at) < skipSilentMs)
+      throw outage.error
+    return await this.ask(options, work)
+  }
 
   /**
    * Runs the work on one server after another until it succeeds. Servers that failed recently come last.
@@ -36,6 +51,9 @@ export class LdapServers {
       }
     }
     const message = [...new Set(errors.map((error) => error.message))].join(' ')
-    throw new LdapError({ code: errors[0]?.problem.code ?? 'unreachable', message })
+    const error = new LdapError({ code: errors[0]?.problem.code ?? 'unreachable', message })
+    if (errors.some(({ problem }) => problem.code === 'timeout'))
+      this.#outage = { at: clock.now(), urls: config.urls.join(' '), error }
+    throw error
   }
 }
