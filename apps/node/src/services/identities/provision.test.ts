@@ -74,6 +74,36 @@ test('mapped groups and roles follow the provider, and other groups stay', async
   expect((await core.signIn({ groups: ['cn=ops'] })).role).toBe('installer')
 })
 
+test('a sync that an owner starts opens no private history, like a scheduled one', async () => {
+  using core = facility()
+  const id = idOf('c', 9)
+  const channel = {
+    id,
+    kind: 'group',
+    name: 'private',
+    topic: '',
+    directKey: null,
+    retentionDays: null,
+  } as const
+  await core.propose('channel.create', owner, { ...channel, members: [ownerId], groups: [ops] })
+  // An addition by role posts a notice, which is the channel's history here.
+  await core.propose(
+    'channel.addMembers',
+    { id: idOf('p', 4), name: 'cara', remote: '' },
+    { id, members: [idOf('p', 5)], groups: [], byRole: true },
+  )
+  const { no } = await core.signIn()
+  const plans = await planAccounts(core, 'ldap', [{ ...kari, groups: ['cn=ops'] }], mappings)
+  await applyAccountChanges(
+    core,
+    'ldap',
+    plans.flatMap((plan) => ('change' in plan ? [plan.change] : [])),
+    owner,
+  )
+  const { head, members } = core.directory.channels.get(id) ?? expect.unreachable()
+  expect([head, members.get(no)?.from]).toEqual([1, 2])
+})
+
 test('one sign-in leaves nothing more to change', async () => {
   using core = facility()
   const { id } = await core.signIn()

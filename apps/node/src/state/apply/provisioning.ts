@@ -2,7 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type IdentityProvider, mappableRoles } from '@holdfast/api/contract/identities'
 import { type Applying, type Handler, refuse } from '../applying.ts'
-import type { Actor } from '../commands.ts'
+import { type Actor, systemActor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import type {
   AccountChange,
@@ -183,7 +183,8 @@ function changeGroups({ applying, provider, actor }: Batch, changes: AccountChan
       JSON.stringify([...edits.keys()]),
     )
     .map(({ channelId }) => channelId)
-  changeMembers(applying, { channels, actor }, () => {
+  // The provider chose these members. An owner who only started the sync must not open a channel's history to them.
+  changeMembers(applying, { channels, actor: systemActor }, () => {
     for (const [id, { name, added, removed }] of edits) {
       for (const member of added)
         applying.run(
