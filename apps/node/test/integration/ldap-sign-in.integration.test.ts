@@ -131,6 +131,9 @@ test('the second-factor policy applies, and an outage admits only the last passw
   await expect(node.login('finn', password)).rejects.toMatchObject({ code: 'code-needed' })
   const factor = { kind: 'code', code: code(1) } as const
   expect((await node.api().auth.login.mutate({ name: 'finn', password, factor })).person.id).toBe(id)
+  const { rows } = await node.owner.api.audit.search.query({ action: 'auth.login' })
+  const logins = rows.filter(({ action, target }) => action === 'auth.login' && target === id)
+  expect(logins.map(({ detail }) => detail.method).sort()).toEqual(['ldap', 'ldap-cache'])
   await expect(node.login('finn', 'a guess')).rejects.toThrow('directory is unreachable')
   await expect(node.login('newcomer', password)).rejects.toThrow('directory is unreachable')
   expect((await node.login(ownerName)).person.role).toBe('owner')

@@ -118,7 +118,7 @@ test('a missing directory group withdraws its role, but keeps its members', asyn
     { external: 'cn=guests', group },
   ]
   const after = async (answer: LdapAuthentication) => {
-    const { id, role } = await core.signIn(answer)
+    const { id, role } = (await core.signIn(answer)).person
     return [role, core.directory.groupIdsOf(id)]
   }
   expect(await after({ outcome: 'ok', user: { ...user, groups: ['cn=crew'] } })).toEqual([
