@@ -111,6 +111,8 @@ test('a user signs in, re-authenticates at the provider, and then needs a second
   await page.goto(`${node.url}/login?next=/account`)
   await providerButton(page).click()
   await expect(page.getByText('You sign in with Harbour ID.')).toBeVisible()
+  // Auditors receive no messages, so they have no pagers.
+  await expect(page.getByRole('heading', { name: 'Pagers' })).toBeHidden()
   await button(page, 'Add an authenticator app').click()
   const dialog = page.getByRole('dialog', { name: 'Add an authenticator app' })
   const secret = ((await dialog.locator('.hf-code-wrap').textContent()) ?? '').replaceAll(' ', '')

@@ -9,7 +9,7 @@ import { FactorsCard } from '../factors/factors-card.tsx'
 import { PagersCard } from '../pagers/pagers-card.tsx'
 import { sourceText, useOwnProviders } from '../people/identities/providers.ts'
 import { RenewCodes } from '../recovery/renew-codes.tsx'
-import { useSession } from '../session/use-session.ts'
+import { useAllowed, useSession } from '../session/use-session.ts'
 import { SingleSignOnAccount } from '../single-sign-on/single-sign-on-account.tsx'
 import { ChangePasswordForm } from './change-password-form.tsx'
 import { SessionsTable } from './sessions-table.tsx'
@@ -17,6 +17,7 @@ import { SessionsTable } from './sessions-table.tsx'
 /** The user's own account: profile, password, second factors, pagers, sessions and recovery codes. */
 export function AccountTab() {
   const session = useSession()
+  const may = useAllowed()
   const providers = useOwnProviders()
   return (
     <Stack hasGutter>
@@ -60,9 +61,11 @@ export function AccountTab() {
       <StackItem>
         <FactorsCard />
       </StackItem>
-      <StackItem>
-        <PagersCard />
-      </StackItem>
+      {may('pagers.mine') && (
+        <StackItem>
+          <PagersCard />
+        </StackItem>
+      )}
       <StackItem>
         <Card>
           <CardTitle component="h2">
