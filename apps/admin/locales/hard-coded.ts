@@ -11,12 +11,9 @@ const codeElements = new Set(['code', 'kbd', 'pre', 'CodeBlockCode'])
 /** Names and symbols that are the same in every language. */
 const untranslated =
   /\b(Holdfast|Windows|macOS|Android|Debian|Ubuntu|Fedora|Firefox|Linux|Prometheus|iPhone|iPad|etcd|mDNS|[kM]bit\/s|ms)\b/g
-/** A section of the manual, as in the `help` attribute of a page header. */
-const manualSection = /^(concepts|operating|reference|using)\/[a-z0-9#-]+$/
 
 /** Text has a word with a lower-case letter; acronyms such as CSV do not count. */
-const isText = (value: string) =>
-  !manualSection.test(value) && /\p{L}\p{Ll}/u.test(value.replace(untranslated, ''))
+const isText = (value: string) => /\p{L}\p{Ll}/u.test(value.replace(untranslated, ''))
 
 /** The literals that an expression can evaluate to. */
 function literalsOf(node: types.Node | null | undefined): string[] {

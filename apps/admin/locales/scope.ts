@@ -9,7 +9,7 @@ import { readSource, uiFiles, uiFolder } from './extract.ts'
 const chatSources = [
   /^features\/(messages|session|factors)\//,
   /^app\/[^/]+$/,
-  /^app\/(\(\w+\)\/)*(login|terminal|messages|account)\//,
+  /^app\/(\(\w+\)\/)*(login|sso|terminal|messages|account)\//,
 ]
 const chatLibraries =
   /^@patternfly\/.*\/(Alert|HelperText|MenuToggle|Modal|NotificationDrawer|Popover|SearchInput|Spinner|Table)\/|\/(issue-text|names|factors|password-faults|protocol|upload-errors)\.ts$/

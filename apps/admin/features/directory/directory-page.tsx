@@ -15,8 +15,6 @@ import { DirectoryForm } from './directory-form.tsx'
 import { refreshSync } from './refresh.ts'
 import { SyncCard } from './sync-card.tsx'
 
-const manualSection = 'operating/directory'
-
 function store(settings: LdapSettings): void {
   queryClient.setQueryData(trpc.ldap.get.queryKey(), settings)
   void refreshSync()
@@ -34,7 +32,6 @@ export function DirectoryPage() {
       <PageHeader
         title={t`Directory`}
         description={t`Sign-in and groups from Active Directory or LDAP.`}
-        help={manualSection}
         status={settings && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}
         actions={
           isOn && mayChange ? (

@@ -50,7 +50,6 @@ export function ImportPage() {
       <PageHeader
         title={t`Import`}
         description={t`People, channels and history from Mattermost, Slack or Rocket.Chat.`}
-        help="operating/import"
       />
       <PageSection>
         <Stack hasGutter>

@@ -42,7 +42,6 @@ export function SingleSignOnPage() {
       <PageHeader
         title={t`Single sign-on`}
         description={t`Sign-in through an OpenID Connect provider.`}
-        help="operating/single-sign-on"
         status={status && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}
         actions={
           isOn && mayChange ? (
