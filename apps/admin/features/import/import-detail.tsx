@@ -7,7 +7,7 @@ import css from '../../components/detail.module.css'
 import { formatBytes, formatDateTime } from '../../lib/format.ts'
 import { CancelButton, StartForm } from './import-actions.tsx'
 import { ImportCountsTable, ImportReport } from './import-result.tsx'
-import { ImportStateLabel, stateTitles } from './import-state.tsx'
+import { ImportStateLabel } from './import-state.tsx'
 
 export function ImportDetail({ view }: { view: ImportView }) {
   const { state, counts, progress, finishedAt } = view
@@ -31,7 +31,7 @@ export function ImportDetail({ view }: { view: ImportView }) {
             </Flex>
             {isRunning && (
               <Progress
-                title={stateTitles[state]}
+                title={view.dryRun ? t`Dry run` : t`Import`}
                 value={progress?.total ? Math.floor((progress.done / progress.total) * 100) : 0}
                 helperText={t`The job runs on the node. You can close this page.`}
               />
@@ -83,7 +83,7 @@ function Outcome({ view }: { view: ImportView }) {
     return (
       <Alert {...look} variant="success" title={t`The import is complete`}>
         {counts?.people.added
-          ? t`Imported people cannot sign in until you reset their passwords or link their accounts, on the People page.`
+          ? t`Imported people cannot sign in until you reset their passwords or link their accounts.`
           : undefined}
       </Alert>
     )

@@ -5,7 +5,7 @@ import { t } from '@lingui/core/macro'
 import { StatusLabel } from '../../components/status-label.tsx'
 import { queryClient, trpc } from '../../lib/api.ts'
 
-export const stateTitles: Record<ImportState, string> = {
+const stateTitles: Record<ImportState, string> = {
   uploading: t`Upload incomplete`,
   uploaded: t`Uploaded`,
   reading: t`Reading the export`,

@@ -267,11 +267,14 @@ test('an interrupted upload, a cancellation and a kill lose and double nothing',
   const stored = () => Number(queryNode(node, 'SELECT count(*) FROM message WHERE kind = 0').flat()[0])
   const progressed = async (from: number) => {
     // Polls faster than `eventually`, whose pauses grow.
-    while (stored() <= from) await new Promise((resolve) => setTimeout(resolve, 2))
+    while (stored() <= from) await new Promise((resolve) => setTimeout(resolve, 10))
   }
 
   const first = await startImport(api, path)
   expect(first).toBe(partial?.id)
+  // The first kill interrupts the reading of the export.
+  await node.kill('SIGKILL')
+  await node.startAgain()
   await progressed(0)
   expect(await api.imports.cancel.mutate({ id: first })).toMatchObject({
     state: 'cancelled',

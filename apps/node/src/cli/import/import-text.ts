@@ -10,7 +10,7 @@ import {
 import { oneLine } from '@holdfast/api/contract/printable'
 import { count, print, table } from '../output.ts'
 
-export const stateNames: Record<ImportState, string> = {
+const stateNames: Record<ImportState, string> = {
   uploading: 'uploading',
   uploaded: 'uploaded',
   reading: 'reading the export',
