@@ -139,6 +139,8 @@ test('taken names are replaced, and existing people and channels gain nothing', 
   ])
   const other = await importFile(api, path, { dryRun: true, source: 'another server' })
   expect(other.counts).toMatchObject({ people: { added: 2 }, channels: { added: 1 }, messages: { added: 1 } })
+  // Otherwise a later `holdfast import cancel` finds 2 unfinished imports.
+  await api.imports.cancel.mutate({ id: other.id })
 })
 
 test('a newer export adds only its new posts, behind the live ones, also at an edge node', async () => {
