@@ -9,7 +9,8 @@ import { csvLines } from './csv-lines.ts'
 export const exportFormats = ['csv', 'jsonl'] as const
 export type ExportFormat = (typeof exportFormats)[number]
 
-const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'lostNode', 'imported'] as const
+/** Scripts read these by position, so later fields are only in JSONL. */
+const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'lostNode'] as const
 
 /**
  * The parts of the file, oldest message first; what was deleted or only changes another message is left out.
