@@ -35,6 +35,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   { table: 'alarm', kind: 'alarm', columns: ['at', 'takenAt', 'closedAt'] },
   { table: 'acknowledgement', kind: 'acknowledgement', columns: ['at'] },
   { table: 'factor', columns: ['createdAt', 'usedAt'] },
+  { table: 'identity', columns: ['linkedAt', 'signedInAt'] },
   { table: 'file', columns: ['at'] },
   { table: 'file_key', columns: ['at'] },
   { table: 'browser', columns: ['at'] },
