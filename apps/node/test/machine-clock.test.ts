@@ -22,6 +22,7 @@ const readers: Record<string, string> = {
   'services/enrolment/join-edge.ts': 'a node that has no state yet',
   'services/machine/machine-part.ts': 'shows it beside the time servers',
   'services/nodes/restart.ts': 'tells one start of the node from the next',
+  'services/oidc/relying-party.ts': 'gives openid-client, which reads it, the offset to the facility’s time',
   'platform/log-files.ts': 'dates log lines',
   'services/time/timekeeper.ts': 'compares and sets it',
   'services/discovery/discover.ts': 'runs without a node',
