@@ -131,7 +131,7 @@ function mapped(
   return { role, groups }
 }
 
-/** A role that a mapping granted follows the mappings. One that an administrator set gives way only to a higher one. */
+/** A role that a mapping granted follows the mappings. Only a higher mapped role replaces a manually assigned role. */
 function roleChange(
   current: MappableRole,
   { grantedRole }: IdentityRecord,

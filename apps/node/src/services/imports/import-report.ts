@@ -1,4 +1,4 @@
-/** The counts, warnings and rows that one run of an import produces. Every run writes them anew, so they need no durability. */
+/** The counts, warnings and rows that one run of an import produces. Every run regenerates them, so they need not be durable. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import type { Page } from '@holdfast/api/contract/calls'
 import {
