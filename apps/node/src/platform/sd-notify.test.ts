@@ -51,9 +51,11 @@ test('ready, signs of life and stopping reach the service manager', async () => 
   }
 })
 
-test('without systemd, or with its tool missing, the service goes on', async () => {
+test('without systemd, or with its tool missing, the service continues', async () => {
+  const warn = vi.spyOn(logger, 'warn')
   await using absent = new ServiceManager({ socket: null, watchdogMs: null, logger })
   await absent.ready('Serving')
+  expect(warn).not.toHaveBeenCalled()
   await using broken = new ServiceManager({
     socket: '/nowhere',
     watchdogMs: null,
@@ -62,6 +64,10 @@ test('without systemd, or with its tool missing, the service goes on', async () 
   })
   await broken.ready('Serving')
   await broken.stopping()
+  expect(warn.mock.calls).toMatchObject([
+    [{ err: { code: 'ENOENT' } }, 'systemd could not be notified (READY=1)'],
+    [{ err: { code: 'ENOENT' } }, 'systemd could not be notified (STOPPING=1)'],
+  ])
 })
 
 test('2 heartbeats are sent before the watchdog expires, so 1 may fail', async () => {

@@ -39,9 +39,10 @@ async function start() {
   await processes.start()
   const onGone = vi.fn()
   const { signal } = new AbortController()
-  const socket = await linkToLog({ dataDir, ...shared, services: ['discovery'], signal })
+  const link = () => linkToLog({ dataDir, ...shared, services: ['discovery'], signal })
+  const socket = await link()
   const clock = { begin() {}, heard() {} } as unknown as FacilityTime
-  return { processes, onCopy, socket, log: new BesideLog(socket, { clock, onGone }), onGone }
+  return { processes, onCopy, socket, log: new BesideLog(socket, { clock, onGone }), onGone, link, clock }
 }
 
 test('regression: a node whose discovery is a process of its own hears of its copies too', async () => {
@@ -102,7 +103,11 @@ test('regression: nobody waits for a process that was stopped', async () => {
 })
 
 test('regression: a process that talks nonsense is cut off, and does not end the one with the log', async () => {
-  const { socket } = await start()
+  const { processes, socket, link, clock, onGone } = await start()
   socket.send('nonsense')
-  await once(socket, 'close')
-}, 10_000)
+  const [code] = await once(socket, 'close')
+  expect(code).toBe(1006)
+  expect(onGone).toHaveBeenCalledOnce()
+  new BesideLog(await link(), { clock, onGone }).ready()
+  expect(await processes.reach('discovery')).toContain('discovery')
+})
