@@ -22,6 +22,14 @@ test('a workbook is previewed, and imported once its login names are chosen', as
   await expect(dialog.getByText('Line 2: a quote')).toBeVisible()
   await expect(confirm).toBeDisabled()
 
+  await choose('roles.csv', Buffer.from('Login;Rolle\nkroth;Operator\n'))
+  await expect(dialog.getByText('would grant a staff role')).toBeVisible()
+  await expect(confirm).toBeDisabled()
+  const role = dialog.getByRole('combobox', { name: 'Role' })
+  await expect(role.locator('option:checked')).toHaveText('Choose…')
+  await role.selectOption({ label: 'Rolle' })
+  await expect(dialog.getByText('Add as operator')).toBeVisible()
+
   const name = `x.boehm-${process.pid}`
   const staff = [
     ['Personalliste'],

@@ -19,6 +19,8 @@ interface MappingProps {
 type Choice = readonly [value: string, label: string]
 
 const labelLength = 40
+/** Neither a column nor none, so that the user can choose either. */
+const undecided = '?'
 
 /** The worksheet, the header row and the column of each field: as recognised, until the user changes them. */
 export function ImportMapping({ file, source, options, onChange }: MappingProps) {
@@ -31,7 +33,9 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
       title.trim() || t`Column ${{ number: at + 1 }}: ${{ sample: cellOf(sample, at) }}`,
     ],
   )
+  const needsChoice = (field: Field) => file.refused.some((problem) => problem.field === field)
   const chosenFor = (field: Field) => {
+    if (needsChoice(field)) return undecided
     const column = file.columns[field]
     return options.columns?.[field] ?? (column === undefined ? '' : `#${column + 1}`)
   }
@@ -72,7 +76,11 @@ export function ImportMapping({ file, source, options, onChange }: MappingProps)
               choices={
                 field === 'name'
                   ? [['', t`Choose…`], ...columns, [firstDotLast, t`First and last name (anna.berg)`]]
-                  : [['', t`None`], ...columns]
+                  : [
+                      ...(needsChoice(field) ? [[undecided, t`Choose…`] as const] : []),
+                      ['', t`None`],
+                      ...columns,
+                    ]
               }
               onChange={(value) => choose(field, value)}
             />

@@ -9,7 +9,7 @@
  * An invalid value refuses its row. A doubt about the structure rejects the file, because it may affect any row.
  */
 import { decodeHex, isActive } from './people-import/accounts.ts'
-import { type ColumnChoice, type Field, mapColumns } from './people-import/columns.ts'
+import { type ColumnChoice, type Field, mapColumns, readHeader } from './people-import/columns.ts'
 import { readCsv } from './people-import/csv.ts'
 import { groupHeadings, layOut, misplacedPerson, swallowsRows } from './people-import/layout.ts'
 import { type PersonRow, personOf, type RowFormat, sheetIdOf } from './people-import/person-row.ts'
@@ -116,14 +116,14 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
   if (first === undefined) return reject(file, [{ line: 1, why: 'the file is empty' }])
   const { headerLine, columns: choice = {} } = options
   const widest = file.firstRows.reduce((best, row) => (filledCells(row) > filledCells(best) ? row : best))
-  const header =
+  const titles =
     headerLine === undefined
       ? findHeader(table.rows, chosen)
       : headerLine === 0
         ? { line: 0, cells: widest.cells.map(() => '') }
         : table.rows.find(({ line }) => line === headerLine)
-  file.header = header ?? widest
-  if (header === undefined) {
+  file.header = titles ?? widest
+  if (titles === undefined) {
     const why =
       headerLine === undefined
         ? 'no header with known column titles, such as name,displayName,role,password, was found'
@@ -131,12 +131,13 @@ function readTable(table: Table, options: ReadOptions, chosen: readonly string[]
     return reject(file, [{ line: headerLine ?? widest.line, why, option: 'headerLine' }])
   }
 
+  const header = readHeader(titles, choice)
   const { rows, notes, skipped, problems } = layOut(table, header)
   const mapping = mapColumns(header, rows, choice)
   const { columns } = mapping
-  const kinds = header.cells.map(kindOf)
+  const { kinds, isOwnFormat } = header
   const dropsDomain = choice.name !== undefined || kinds[columns.name ?? -1] === 'principalName'
-  const format: RowFormat = { ...mapping, kinds, dropsDomain }
+  const format: RowFormat = { ...mapping, kinds, isOwnFormat, dropsDomain }
   if (rows.some((row) => sheetIdOf(row, kinds) !== undefined)) file.isSheet = true
   file.columns = columns
   file.skipped = skipped
@@ -193,11 +194,12 @@ function cellProblem(row: Row, header: Row, { separator }: Table, format: RowFor
 function readPeople(rows: readonly Row[], format: RowFormat, file: PeopleFile): void {
   const { name, status } = format.columns
   const hasStatus = rows.some((row) => cellOf(row, status) !== '')
+  const statusKind = kindOf(cellOf(file.header, status))
   const lines = new Map<string, number>()
   for (const row of rows) {
     const { line } = row
     const state = cellOf(row, status)
-    const isWanted = hasStatus ? isActive(state, format.kinds[status ?? -1]) : true
+    const isWanted = hasStatus ? isActive(state, statusKind) : true
     if (isWanted === undefined) {
       file.refused.push({ line, why: `status: ${excerpt(state)} is neither yes nor no` })
       continue

@@ -114,6 +114,10 @@ export function noteFix({ refused, header, columns }: PeopleFile): void {
   if (options.has('headerLine'))
     note('Specify the header line with --header-line N, or 0 if the file has none.')
   note('Choose columns with --column FIELD=TITLE or FIELD=#N (FIELD= for none), and check with --dry-run.')
+  if (columns.role !== undefined && refused.some(({ field }) => field === 'role'))
+    note(
+      `Grant the roles with --column role=#${columns.role + 1}, or add everyone as a member with --column role=`,
+    )
   if (columns.name !== undefined) return
   const example = (choice: string, result: string) => note(`  --column name=${choice.padEnd(12)}${result}`)
   const email = header.cells.findIndex((title) => kindOf(title) === 'email')

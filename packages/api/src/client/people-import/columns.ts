@@ -1,6 +1,7 @@
 /** Decides which column supplies which field. A login name is permanent, so any doubt about its column rejects the file. */
 import { roles } from '../../contract/policy.ts'
 import { decodeHex, isDirectoryExport, type Kinds } from './accounts.ts'
+import { isOwnFormat, isOwnTitle } from './own-format.ts'
 import { cellOf, excerpt, type Problem, type Row } from './table.ts'
 import { type Kind, keyOf, kindOf } from './titles.ts'
 
@@ -22,6 +23,18 @@ export const firstDotLast = 'first.last'
 
 /** By field: a title, `#3` for the third column, or the empty text for none. */
 export type ColumnChoice = Partial<Record<Field, string>>
+
+export interface Header extends Row {
+  isOwnFormat: boolean
+  /** The meaning of each column that is read without being chosen. */
+  kinds: Kinds
+}
+
+export function readHeader(row: Row, choice: ColumnChoice): Header {
+  const isOwn = choice.name === undefined && isOwnFormat(row)
+  const kinds = row.cells.map((title) => (isOwn && !isOwnTitle(title) ? undefined : kindOf(title)))
+  return { ...row, isOwnFormat: isOwn, kinds }
+}
 
 export interface Mapping {
   /** From 0. */
@@ -47,23 +60,23 @@ const hasSpace = (value: string): boolean => /\s/.test(value)
 export const looksLikeLogin = (value: string): boolean => !/[\s\p{Lu}\p{Lo}]/u.test(value)
 
 /** @param rows those of people, without skipped ones */
-export function mapColumns(header: Row, rows: readonly Row[], choice: ColumnChoice): Mapping {
+export function mapColumns(header: Header, rows: readonly Row[], choice: ColumnChoice): Mapping {
   return new Mapper(header, rows, choice).map()
 }
 
 class Mapper {
-  private readonly header: Row
+  private readonly header: Header
   private readonly rows: readonly Row[]
   private readonly choice: ColumnChoice
   private readonly kinds: Kinds
   private readonly columns: Mapping['columns'] = {}
   private readonly problems: Problem[] = []
 
-  constructor(header: Row, rows: readonly Row[], choice: ColumnChoice) {
+  constructor(header: Header, rows: readonly Row[], choice: ColumnChoice) {
     this.header = header
     this.rows = rows
     this.choice = choice
-    this.kinds = header.cells.map(kindOf)
+    this.kinds = header.kinds
   }
 
   map(): Mapping {
@@ -138,15 +151,19 @@ class Mapper {
 
   private loginColumn(): number | undefined {
     const account = this.unused('samAccountName')
-    if (account !== undefined) return account
+    const hasObjects = this.kinds.includes('distinguishedName') || this.kinds.includes('objectClass')
+    if (account !== undefined && hasObjects) return account
     const name = this.unused('name')
+    if (this.header.isOwnFormat) return name
     const isLogin = name !== undefined && this.hasLoginNames(name)
     const either = (other: number) =>
       this.doubt(`both ${this.title(name!)} and ${this.title(other)} could be the login name; choose one`)
 
-    const login = this.unused('login')
-    if (login !== undefined && this.values(login).length > 0)
-      return isLogin && this.differ(name, login) ? either(login) : login
+    const login = account ?? this.unused('login')
+    if (login !== undefined && (login === account || this.values(login).length > 0)) {
+      const isRival = name !== undefined && (isLogin || this.resemblesOwnFormat(name))
+      return isRival && this.differ(name, login) ? either(login) : login
+    }
     if (isLogin) return name
     const principal = this.unused('principalName')
     if (principal !== undefined) return principal
@@ -162,6 +179,13 @@ class Mapper {
       `${this.title(name)} has personal names such as ${excerpt(decodeHex(cellOf(row ?? this.header, name)))}, and no column has login names; add a column "username", or choose their source`,
       row?.line,
     )
+  }
+
+  /** Single words beside the title "Display name". */
+  private resemblesOwnFormat(name: number): boolean {
+    const values = this.values(name)
+    const isShownOwn = isOwnTitle(cellOf(this.header, this.columns.displayName))
+    return isShownOwn && values.length > 0 && !values.some(hasSpace) && !this.isPersonalName(name)
   }
 
   /** Beside display names, as in Holdfast's own format, `ABerg` is a login name too. */
@@ -187,9 +211,7 @@ class Mapper {
       return displayName === undefined || this.values(displayName).length === 0 || this.rows.some(isShown)
     if (!values.some(hasSpace)) return false
     if (firstName !== undefined || isDirectoryExport(this.kinds)) return true
-    // In Holdfast's own format, "Night watch" is the login name night-watch.
-    const isOwnHeader = this.header.cells.every((title) => /^(name|role|password|id|)$/.test(title.trim()))
-    return displayName === undefined && !isOwnHeader
+    return displayName === undefined
   }
 
   /** A column "Name" that is not the login name completes the first or last name, or is the full name. */
@@ -212,12 +234,16 @@ class Mapper {
   private checkRoles(): void {
     const { role } = this.columns
     if (role === undefined || this.choice.role !== undefined || this.kinds[role] === 'role') return
-    const known: readonly string[] = ['', ...roles]
-    const row = this.rows.find((each) => !known.includes(cellOf(each, role).toLowerCase()))
-    if (row !== undefined)
-      this.doubt(
-        `${excerpt(cellOf(row, role))} in ${this.title(role)} is not one of the roles ${roles.join(', ')}; correct it, or choose no column for the role`,
-        row.line,
-      )
+    const outside = (known: readonly string[]) =>
+      this.rows.find((each) => !['', ...known].includes(cellOf(each, role).toLowerCase()))
+    const unknown = outside(roles)
+    const row = unknown ?? outside(['member'])
+    if (row === undefined) return
+    const value = excerpt(cellOf(row, role))
+    const why =
+      unknown === undefined
+        ? `${value} in ${this.title(role)} would grant a staff role; choose that column for the role to confirm it, or choose none`
+        : `${value} in ${this.title(role)} is not one of the roles ${roles.join(', ')}; correct it, or choose no column for the role`
+    this.problems.push({ line: row.line, why, option: 'columns', field: 'role' })
   }
 }

@@ -1,6 +1,6 @@
 /** CSV (RFC 4180) with any usual separator and any mix of line ends. */
 import Papa from 'papaparse'
-import { appendRow, filledCells, type Table } from './table.ts'
+import { appendRow, filledCells, type Table, tooManyColumns } from './table.ts'
 import { findHeader, headerScore, headerSearchRows } from './titles.ts'
 
 /** `mayNameStaff` in contract/policy.ts must split at each of these. */
@@ -26,8 +26,11 @@ export function readCsv(source: string, chosen: readonly string[] = []): Table {
 /** The separator that yields the most known titles, or else the most cells. */
 function separatorOf(sample: string, chosen: readonly string[]): string {
   const trials = separators.map((separator) => {
-    const { rows } = parse(sample, separator, headerSearchRows)
+    const { rows, problem } = parse(sample, separator, headerSearchRows)
     const header = findHeader(rows, chosen)
+    // A row above the column limit is not among `rows`, but shows the separator.
+    if (header === undefined && problem?.why === tooManyColumns)
+      return { separator, score: 0, width: sampleLength }
     return header === undefined
       ? { separator, score: 0, width: rows.reduce((sum, row) => sum + filledCells(row), 0) }
       : { separator, score: headerScore(header, chosen), width: header.cells.length }

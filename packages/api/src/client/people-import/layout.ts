@@ -1,6 +1,6 @@
 /** Separates the people of a table from its other rows, and finds rows whose cells are out of place. */
 import { otherObject } from './accounts.ts'
-import { looksLikeLogin, type Mapping } from './columns.ts'
+import { type Header, looksLikeLogin, type Mapping } from './columns.ts'
 import { cellOf, excerpt, filledCells, type Problem, type Row, type RowReport, type Table } from './table.ts'
 import { headerScore, keyOf, kindOf } from './titles.ts'
 
@@ -21,9 +21,9 @@ const textOf = (row: Row): string =>
     .join('\t')
     .trimEnd()
 
-export function layOut(table: Table, header: Row): Layout {
+export function layOut(table: Table, header: Header): Layout {
   const layout: Layout = { rows: [], notes: [], skipped: [], problems: [] }
-  const kinds = header.cells.map(kindOf)
+  const { kinds, isOwnFormat } = header
   const titles = textOf(header)
   const isWide = filledCells(header) > 1
   const place = (row: Row, index: number): unknown => {
@@ -45,8 +45,8 @@ export function layOut(table: Table, header: Row): Layout {
     const [first = '', ...rest] = row.cells.filter((cell) => cell.trim() !== '')
     const isLast = index === table.rows.length - 1 && layout.rows.length > 0
     const isSum = isLast && total.test(keyOf(first)) && rest.every((cell) => /^[\d\s.,]+$/.test(cell))
-    if (isSum && (rest.length > 0 || first !== keyOf(first))) return skip('a total')
-    const isNote = isWide && rest.length === 0 && wordsOf(row) > (followsGap ? 1 : 2)
+    if (isSum && (rest.length > 0 || (!isOwnFormat && first !== keyOf(first)))) return skip('a total')
+    const isNote = !isOwnFormat && isWide && rest.length === 0 && wordsOf(row) > (followsGap ? 1 : 2)
     return (isNote ? layout.notes : layout.rows).push(row)
   }
   table.rows.forEach(place)

@@ -38,7 +38,17 @@ test.each([
   ['name,displayName,firstName\nABerg,Anna Berg,Anna', 'aberg=Anna Berg'],
   ['name,displayName,UPN\nABerg,Anna Berg,anna.berg@site.example', 'aberg=Anna Berg'],
   ['name,displayName\na,A\nBen,', 'a=A | ben='],
-  ['name\nNight watch', 'night-watch=Night watch'],
+  ['name\nNight watch', 'night-watch='],
+  ['name,displayName,sAMAccountName\naberg,Anna Berg,u10442', 'aberg=Anna Berg'],
+  ['name,displayName,username\nJonas,Jonas Lie,u20553', 'jonas=Jonas Lie'],
+  ['name,displayName,login\nABerg,Anna Berg,yes', 'aberg=Anna Berg'],
+  ['name,displayName,firstName\nBerg,Anna Berg,Anna\nlie,,Jonas', 'berg=Anna Berg | lie='],
+  ['name,displayName,role,password\nmeng,Mia Eng,member,\nGate house 2,,,', 'meng=Mia Eng | gate-house-2='],
+  ['Name;Display Name;Team\na;A;\n\nNight watch;;\nSum;;', 'a=A | night-watch= | sum='],
+  ['name,displayName,status,type\na,A,left,\nb,B,,Contact', 'a=A | b=B'],
+  ['name,role,team\nNight watch,member,Gate', 'night-watch='],
+  // Similar titles in a directory's export.
+  ['Name,DisplayName,SamAccountName,Enabled\nPer Sand,Per,psand,True\nOld,Old,old,False', 'psand=Per'],
   ['Name,Display Name\nNight watch,The watch\nABerg,', 'night-watch=The watch | aberg='],
   ['name,displayName,uid,phone,phone\nanna,Anna,u17,1,2', 'anna=Anna'],
   ['name,displayName\nanna,Anna,,\nben', 'anna=Anna | ben='],
@@ -58,7 +68,9 @@ test.each([
   ['Name,Display Name,Name\ndua,Dua Lie,Cranes', 1, 'same meaning'],
   ['Username,Login\na,b', 1, 'same meaning'],
   ['name,username\nanna,aberg', 1, 'could be the login name'],
-  ['name,displayName,login\nABerg,Anna Berg,yes', 1, 'could be the login name'],
+  ['name,sAMAccountName\naberg,u10442', 1, 'could be the login name'],
+  ['Name,Display Name,Username\nJonas,Jonas Lie,u20553', 1, 'could be the login name'],
+  ['Login;Rolle\na;Member\nb;Operator', 3, 'would grant a staff role'],
   ['Name;Vorname(n)\nMüller;Jürgen', 2, 'personal names'],
   ['anna,Berg,User\nben,Osei,Admin', 1, 'no header'],
   ['Name;Vorname\nMüller;Jürgen', 2, 'personal names'],
@@ -79,6 +91,23 @@ test.each([
   })
 })
 
+test.each<[string, ReadOptions, string]>([
+  ['name,displayName,Rolle\nkroth,Kai Roth,Operator', {}, 'member'],
+  ['name,displayName,Rolle\nkroth,Kai Roth,Operator', { columns: { role: 'Rolle' } }, 'operator'],
+  ['Login;Rolle\nkroth;Operator', { columns: { role: 'Rolle' } }, 'operator'],
+  ['Login;Rolle\nkroth;Operator', { columns: { role: '' } }, 'member'],
+  ['Login;Rolle\nkroth;Member', {}, 'member'],
+  ['name,role\nkroth,Operator', {}, 'operator'],
+])('%j with %j grants the role %s', (text, options, role) => {
+  expect(readPeopleFile(text, options).people).toMatchObject([{ person: { name: 'kroth', role } }])
+})
+
+test.each([...',;\t|'])('a header with too many %j names the column limit', (separator) => {
+  expect(readPeopleFile(`name${`${separator}c`.repeat(200_000)}\na`).refused).toEqual([
+    { line: 1, why: 'the row has more than 1000 columns' },
+  ])
+})
+
 test('a list above the row limit adds nobody', () => {
   expect(readPeopleFile(`name\n${'a\n'.repeat(limits.importRows)}`).refused).toEqual([
     { line: limits.importRows + 1, why: expect.stringContaining('more than 50000 rows') },
@@ -87,7 +116,7 @@ test('a list above the row limit adds nobody', () => {
 
 test.each([
   ['name,displayName\na,A\nA,Other', 'is already in line 2'],
-  ['name,displayName\na,A\nPrinted by the office', 'looks like a note'],
+  ['Login,Full name\na,A\nPrinted by the office', 'looks like a note'],
   ['Username,Name\naberg,Anna Berg\nCranes,', 'looks like a note'],
   ['Username,Name\naberg,Anna Berg\nNight shift,', 'looks like a note'],
   ['name,enabled\na,yes\nb,perhaps', 'neither yes nor no'],
@@ -113,6 +142,8 @@ test.each<[string, ReadOptions, string]>([
     'psa=Per Sand',
   ],
   ['a,A\nb,B', { headerLine: 0, columns: { name: '#1', displayName: '#2' } }, 'a=A | b=B'],
+  ['name,displayName,Disabled\na,A,no\nb,B,yes', { columns: { status: 'Disabled' } }, 'a=A'],
+  ['name,displayName,username\nJonas,Jonas Lie,u2', { columns: { name: 'username' } }, 'u2=Jonas Lie'],
   ['name,role,status\na,Welder,left', { columns: { role: '', status: '' } }, 'a='],
 ])('%j with %j is read as %s', (text, options, expected) => {
   expect(namesOf(text, options)).toBe(expected)

@@ -8,10 +8,10 @@ const formula = new RegExp(`^'*${formulaSigns}`)
 const guard = new RegExp(`^'(?='*${formulaSigns})`)
 
 /**
- * Everybody with their password, to be handed out. Importing the sheet resumes an interrupted import. It begins with a byte order mark,
- * without which Excel reads it in the local code page.
+ * Everybody with their password, to be handed out. Importing the sheet resumes an interrupted import.
+ * @param hasBom without a byte order mark, Excel reads the file in the local code page
  */
-export function passwordSheet(people: readonly { person: PersonImport }[]): string {
+export function passwordSheet(people: readonly { person: PersonImport }[], hasBom = true): string {
   const rows = people.map(({ person }) => [
     person.name,
     // A spreadsheet would run what begins like a formula; what looks guarded is guarded as well, or it would lose that in an import.
@@ -20,7 +20,7 @@ export function passwordSheet(people: readonly { person: PersonImport }[]): stri
     person.password,
     person.id,
   ])
-  return `\uFEFF${Papa.unparse([titles, ...rows])}\r\n`
+  return `${hasBom ? '\uFEFF' : ''}${Papa.unparse([titles, ...rows])}\r\n`
 }
 
 /** A display name of the sheet, without its protection against formulas. */

@@ -16,6 +16,7 @@ export interface PersonRow {
 
 export interface RowFormat extends Mapping {
   kinds: Kinds
+  isOwnFormat: boolean
   /** The login name is `anna` of `anna@example.org` or `SITE\anna`. */
   dropsDomain: boolean
 }
@@ -44,7 +45,7 @@ export function personOf(row: Row, format: RowFormat): PersonRow | RowReport {
     text(columns.displayName) ||
     (first !== '' && last !== '' ? fullName(first, last) : '') ||
     text(format.fullName) ||
-    (/\s/.test(name) ? name : first || last)
+    (!format.isOwnFormat && /\s/.test(name) ? name : first || last)
   if (shown.includes('?') && isDirectoryExport(kinds))
     return {
       line,

@@ -28,6 +28,8 @@ export interface RowReport {
 export interface Problem extends RowReport {
   /** The option that resolves it; without one the file must be corrected. */
   option?: 'columns' | 'headerLine' | 'sheet'
+  /** The field whose guessed column needs confirmation. */
+  field?: 'role'
 }
 
 /** The file is too large, damaged, or of an unsupported format. */
@@ -39,14 +41,14 @@ export class UnreadableFileError extends Error {
 }
 
 const maxColumns = 1_000
+export const tooManyColumns = `the row has more than ${maxColumns} columns`
 const excerptLength = 40
 
 /** Appends a row unless it is empty. @returns false when it exceeds a limit, which `table.problem` then names */
 export function appendRow(table: Table, row: Row): boolean {
   const width = row.cells.findLastIndex((cell) => cell.trim() !== '') + 1
   if (width === 0) return true
-  if (width > maxColumns)
-    table.problem = { line: row.line, why: `the row has more than ${maxColumns} columns` }
+  if (width > maxColumns) table.problem = { line: row.line, why: tooManyColumns }
   else if (table.rows.length >= limits.importRows)
     table.problem = { line: row.line, why: `the list has more than ${limits.importRows} rows; split it` }
   else table.rows.push({ ...row, cells: row.cells.slice(0, maxColumns) })

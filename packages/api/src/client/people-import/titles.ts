@@ -57,7 +57,7 @@ const kinds = new Map(
 export const kindOf = (title: string): Kind | undefined =>
   kinds.get(keyOf(title).replace(/(required|optional|readonly|pflichtfeld)$/, ''))
 
-const nameKinds: readonly Kind[] = [
+export const nameKinds: readonly Kind[] = [
   'name',
   'samAccountName',
   'login',

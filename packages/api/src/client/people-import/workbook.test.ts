@@ -70,6 +70,7 @@ test.each([
   ['neither', () => strToU8('a binary\0file of some length')],
   ['larger than 16 MB', () => new Uint8Array(limits.importFileBytes + 1)],
   ['unpacks to more than 64 MB', () => declaring(65 * 1024 * 1024)],
+  ['a list may have 50000', () => workbook({ A: Array(250_001).fill([1]) })],
   ['span more than', () => sheetOf('<row r="1048576"><c r="XFD1048576"><v>1</v></c></row>')],
   ['span more than', () => sheetOf('<row r="4000000000"/>')],
 ])('a file is refused with the cause: %s', async (cause, bytes) => {

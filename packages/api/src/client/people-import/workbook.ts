@@ -1,6 +1,7 @@
 /** Excel workbooks (.xlsx, ECMA-376). Loaded on demand. */
 import { strFromU8, type Unzipped, unzipSync, zipSync } from 'fflate'
 import readXlsxFile from 'read-excel-file/universal'
+import { limits } from '../../contract/limits.ts'
 import { sizeText } from '../../contract/size-text.ts'
 import { appendRow, type Row, type Table, UnreadableFileError } from './table.ts'
 
@@ -11,6 +12,9 @@ export interface Sheet extends Table {
 const maxUnpackedBytes = 64 * 1024 * 1024
 /** Rows × columns of all sheets. The library allocates the empty cells too. */
 const maxCells = 5_000_000
+/** Rows with content in all sheets, including those beside the list. The library's parser recurses, and overflows its stack on many more. */
+const maxFilledRows = 250_000
+const tooManyRows = `The workbook has too many rows: a list may have ${limits.importRows}, and all sheets together ${maxFilledRows}. Copy the list into a new workbook, or split it.`
 /** Excel keeps 15 digits of a number. */
 const exactInteger = /^\d{1,15}(?=(\.0+)?$)/
 
@@ -25,7 +29,10 @@ export async function readWorkbook(bytes: Uint8Array): Promise<Sheet[]> {
           : 'The file is an OpenDocument file (.ods). Save it as .xlsx or "CSV UTF-8".',
       )
     const texts = Object.values(parts).map((part) => strFromU8(part))
-    if (texts.reduce((sum, xml) => sum + cellsIn(xml), 0) > maxCells)
+    const extents = texts.map(extentOf)
+    if (extents.reduce((sum, { filledRows }) => sum + filledRows, 0) > maxFilledRows)
+      throw new UnreadableFileError(tooManyRows)
+    if (extents.reduce((sum, { cells }) => sum + cells, 0) > maxCells)
       throw new UnreadableFileError(
         `The sheets of the workbook span more than ${maxCells} cells. Copy the list into a new workbook, or save it as "CSV UTF-8".`,
       )
@@ -61,20 +68,21 @@ function unpack(bytes: Uint8Array): Unzipped {
   })
 }
 
-/** The area from A1 to the last cell with content, plus the empty rows below it. */
-function cellsIn(xml: string): number {
-  let [allRows, rows, columns] = [0, 0, 0]
+/** `cells` is the area from A1 to the last cell with content, plus the empty rows below it. */
+function extentOf(xml: string): { cells: number; filledRows: number } {
+  let [allRows, rows, columns, filledRows] = [0, 0, 0, 0]
   for (const [tag, element] of xml.matchAll(/<(?:\w{1,20}:)?(row|c)\s[^<>]*>/g)) {
     const [, letters = '', digits = '0'] = /\sr=["']([A-Z]*)(\d+)/.exec(tag) ?? []
     allRows = Math.max(allRows, Number(digits))
     if (element === 'row' || tag.endsWith('/>')) continue
+    if (Number(digits) > rows) filledRows += 1
     rows = Math.max(rows, Number(digits))
     columns = Math.max(
       columns,
       [...letters].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0),
     )
   }
-  return rows * columns + allRows
+  return { cells: rows * columns + allRows, filledRows }
 }
 
 /** @param hasPadding a number format of the workbook adds leading zeros; the library does not tell to which cells */
