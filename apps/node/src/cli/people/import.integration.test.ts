@@ -1,10 +1,13 @@
 /** Lists of people as spreadsheets save them, imported by the command into a real node; and confirming a person. */
+import { execFile } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { readPeopleFile } from '@holdfast/api/client/people-file'
 import { workbook } from '@holdfast/api/client/people-import/workbook-fixture'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { runCommand } from '../../../test/command.ts'
+import { command, runCommand } from '../../../test/command.ts'
 import { ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
 
 let node: TestNode
@@ -73,20 +76,48 @@ test('regression: the file of passwords has nobody whom the import refused', asy
   expect(existsSync(passwords)).toBe(false)
 })
 
-test('the passwords are printed and written to a file, and another import from the same file name follows', async () => {
-  for (const [name, sheet] of [
-    ['ida', 'new-passwords.csv'],
-    ['jon', 'new-passwords-2.csv'],
-  ] as const) {
-    writeFileSync(file('new.csv'), `name\n${name}\n`)
-    const { code, out, err } = await importFile(file('new.csv'))
-    const [, password] = new RegExp(`^NAME +PASSWORD\n${name} +(\\S+)\n$`).exec(out) ?? []
-    expect([code, err]).toEqual([0, expect.stringContaining(file(sheet))])
-    expect(readFileSync(file(sheet), 'utf8')).toContain(`${name},member,${password}`)
-  }
+test('the passwords are written to a new file for each import, and printed only to a terminal or on request', async () => {
+  writeFileSync(file('new.csv'), 'name\nida\n')
+  const piped = await importFile(file('new.csv'))
+  const sheet = readFileSync(file('new-passwords.csv'), 'utf8')
+  expect(sheet).toMatch(/^name,displayName,role,password,id\r\nida,ida,member,[^,]+,p_/)
+  expect(piped).toEqual({
+    code: 0,
+    out: `1 person added.\n1 password in ${file('new-passwords.csv')}: hand them out, then delete the file.\n`,
+    err: '',
+  })
+
+  writeFileSync(file('new.csv'), 'name\njon\n')
+  // script(1) gives the command a terminal.
+  const { stdout } = await promisify(execFile)(
+    'script',
+    ['-qefc', `'${command}' person import new.csv --bom`, '/dev/null'],
+    { cwd: home, env: { ...process.env, XDG_CONFIG_HOME: home } },
+  )
+  const [, password] = /^jon +(\S+)/m.exec(stdout) ?? []
+  expect(readFileSync(file('new-passwords-2.csv'), 'utf8')).toContain(
+    `\uFEFFname,displayName,role,password,id\r\njon,jon,member,${password},`,
+  )
+
   writeFileSync(file('bare.csv'), 'name\nkai\n')
   expect((await importFile(file('bare.csv'), '--no-passwords-file')).out).toMatch(/^kai +\S+$/m)
   expect(existsSync(file('bare-passwords.csv'))).toBe(false)
+})
+
+test('a job whose password file cannot be written adds nobody', async () => {
+  // The password file's name exceeds 255 bytes.
+  const path = file(`${'x'.repeat(250)}.csv`)
+  writeFileSync(path, 'name\nunwritten\n')
+  expect(await importFile(path)).toEqual({ code: 1, out: '', err: expect.stringContaining('--passwords') })
+  expect((await node.owner.api.people.list.query({ text: 'unwritten' })).total).toBe(0)
+})
+
+test('regression: a request that is repeated while the first still runs refuses nobody', async () => {
+  const people = readPeopleFile('name\ntwice-a\ntwice-b\ntwice-c').people.map(({ person }) => person)
+  const send = () => node.owner.api.people.addMany.mutate({ people })
+  expect(await Promise.all([send(), send()])).toEqual([{ refused: [] }, { refused: [] }])
+  expect((await node.owner.api.people.list.query({ text: 'twice-' })).total).toBe(3)
+  for (const { name, password } of people) await node.signIn(name, password)
 })
 
 test('a dry run changes nothing, and refuses the same lines as the import', async () => {

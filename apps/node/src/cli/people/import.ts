@@ -17,6 +17,7 @@ import { columnChoice, noteFix, noteMapping, type ReadFlags, readPeople } from '
 interface ImportFlags extends RemoteFlags, ReadFlags {
   passwords?: string
   passwordsFile: boolean
+  bom?: boolean
 }
 
 /** The output of --json. */
@@ -52,9 +53,15 @@ export function importCommand(): Command {
     .option('--sheet <name>', 'worksheet to read, if the workbook has several')
     .option(
       '--passwords <file>',
-      'write the generated passwords to this new file instead of printing them; by default they are printed and written to FILE-passwords.csv',
+      'write the generated passwords to this new file instead of printing them; by default they are written to FILE-passwords.csv, and printed if the output is a terminal',
     )
-    .addOption(new Option('--no-passwords-file', 'only print the generated passwords').conflicts('passwords'))
+    .addOption(
+      new Option(
+        '--no-passwords-file',
+        'print the generated passwords, even to a pipe or file, and write no password file',
+      ).conflicts('passwords'),
+    )
+    .option('--bom', 'start the password file with a byte order mark, which Excel needs for non-ASCII names')
     .option(
       '--encoding <name>',
       'accept a non-Unicode file without confirmation: windows-1252',
@@ -81,7 +88,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   const sheet = made > 0 ? written : null
   // Those who were refused may be in the facility already, with passwords of their own.
   if (written !== null && sheet === null) await rm(written)
-  else if (sheet !== null && refused.length > 0) await rewriteSheet(sheet, added)
+  else if (sheet !== null && refused.length > 0) await rewriteSheet(sheet, added, flags)
   refused.push(...file.refused)
   refused.sort((a, b) => a.line - b.line)
   const rows = added.map(({ person, isMade }) => ({
@@ -95,7 +102,7 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
       : [`${count(made, 'password')} in ${sheet}: hand them out, then delete the file.`]),
   ]
   if (flags.json) printResult({ added: rows, refused, skipped: file.skipped, passwords: sheet })
-  else if (flags.passwords !== undefined || file.isSheet || added.length === 0)
+  else if (!printsPasswords(flags) || (file.isSheet && made === 0) || added.length === 0)
     for (const line of summary) print(line)
   else {
     // Scripts parse this table, so standard output has nothing else.
@@ -109,6 +116,11 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
     for (const line of summary) note(line)
   }
   reportRows('was', file.skipped, refused)
+}
+
+/** The output of a job usually ends in a log, so it gets passwords only on request. */
+function printsPasswords({ passwords, passwordsFile, json }: ImportFlags): boolean {
+  return passwords === undefined && Boolean(process.stdout.isTTY || json || !passwordsFile)
 }
 
 function printResult(result: Result): void {
@@ -163,8 +175,9 @@ async function dryRun(file: PeopleFile, flags: ImportFlags): Promise<void> {
 async function writeSheet(
   path: string,
   people: readonly PersonRow[],
-  { passwords, passwordsFile }: ImportFlags,
+  flags: ImportFlags,
 ): Promise<string | null> {
+  const { passwords, passwordsFile, bom = false } = flags
   if (!passwordsFile) return null
   if (passwords !== undefined && existsSync(passwords))
     throw new CommandError(
@@ -173,10 +186,15 @@ async function writeSheet(
   const sheet = passwords ?? unusedSheetPath(path)
   const { passwordSheet } = await import('@holdfast/api/client/people-file')
   try {
-    await keepText(sheet, passwordSheet(people))
+    await keepText(sheet, passwordSheet(people, bom))
     return sheet
   } catch (error) {
     if (passwords !== undefined) throw error
+    if (!printsPasswords(flags))
+      throw new CommandError(
+        `${(error as Error).message} No people were added. Choose a file for the passwords with --passwords.`,
+        { cause: error },
+      )
     // The list may be in a read-only folder, or be a pipe.
     note(`holdfast: the passwords are only printed. ${(error as Error).message}`)
     return null
@@ -196,9 +214,13 @@ function unusedSheetPath(path: string): string {
   }
 }
 
-async function rewriteSheet(sheet: string, people: readonly PersonRow[]): Promise<void> {
+async function rewriteSheet(
+  sheet: string,
+  people: readonly PersonRow[],
+  { bom = false }: ImportFlags,
+): Promise<void> {
   const { passwordSheet } = await import('@holdfast/api/client/people-file')
-  await atomicWriteFile(sheet, passwordSheet(people))
+  await atomicWriteFile(sheet, passwordSheet(people, bom))
 }
 
 /** Draws how many of `all` are done; for a log or a script in a few lines. */

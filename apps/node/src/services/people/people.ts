@@ -193,7 +193,8 @@ export class PeopleService {
         if (!this.isImported(id, person.name)) await this.addAs(id, person, caller)
       } catch (error) {
         if (!(error instanceof HoldfastError) || isTransient(error.code)) throw error
-        refused.push({ id, why: error.message })
+        // A client repeats a slow request, and the other request may have added the person meanwhile.
+        if (this.o.directory.people.get(id)?.name !== person.name) refused.push({ id, why: error.message })
       }
     }
     return { refused }
