@@ -25,6 +25,7 @@ const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
  */
 const tlsFirst = '--import=node:tls'
 const setupFiles = ['apps/node/test/property-seed.ts']
+const tags = [{ name: 'full', description: 'A slow variation, which only the full tier runs' }]
 const folders = ['packages', 'apps/node', 'apps/admin', 'bench', 'appliance']
 const files = (suffix: string) => folders.map((folder) => `${folder}/**/*.${suffix}`)
 const ignored = ['**/node_modules/**', '**/out/**', '**/e2e/**', '**/.next/**']
@@ -64,6 +65,7 @@ export default defineConfig({
       {
         test: {
           name: 'integration',
+          tags,
           setupFiles,
           include: integration.flatMap(files),
           exclude: ignored,
@@ -80,6 +82,7 @@ export default defineConfig({
         oxc: { jsx: { runtime: 'automatic' } },
         test: {
           name: 'unit',
+          tags,
           setupFiles,
           include: files('test.ts'),
           exclude: [...ignored, ...[...integration, ...packages, ...machines].flatMap(files)],

@@ -1,6 +1,7 @@
 // `npm test` and `npm run test:full`: installs what is missing, runs groups of tests one after another, and ends with the
 // slowest files and one line of totals.
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installCondaPrograms } from './lib/conda.mjs'
 import { installPrograms } from './lib/debian.mjs'
@@ -8,17 +9,14 @@ import { installOlderNodes } from './lib/older-nodes.mjs'
 import { prepare, root } from './lib/prepare.mjs'
 import { StepError, seconds } from './lib/run.mjs'
 import { runGroup } from './lib/runners.mjs'
-import { changedFiles, full, named, quick, rest, runnerNames, slowTestsOf } from './lib/selection.mjs'
+import { ci, full, named, quick, runnerNames } from './lib/selection.mjs'
 
-const help = `npm test                    the quick run: every layer with real parts
-npm test -- --changed       the quick run, and the slow tests of the areas that differ from the upstream branch or main
-npm test -- --since COMMIT  the same for the areas that differ from this commit
-npm test -- NAME…           the tests of a runner (${runnerNames.join(', ')}),
-                            or those with NAME in their path
-npm run test:full           the quick and the slow tests; needs root
-npm test -- --rest          only the slow tests; with --changed or --since, only those of the changed areas
---start-within MINUTES      starts no runner after this time; its files are listed and counted as skipped
---list                      prints the selected files and runs nothing`
+const help = `npm test            the quick tier: every layer with real parts
+npm test -- --ci    the tests that .ci/run adds to it: every feature; needs root
+npm run test:full   all 3 tiers, including VMs and builds of earlier releases; needs root
+npm test -- NAME…   the tests of a runner (${runnerNames.join(', ')}),
+                    or those with NAME in their path
+--list              prints the selected files and runs nothing`
 const slowestCount = 10
 const startedAt = performance.now()
 
@@ -31,26 +29,15 @@ if (flags.list) {
     for (const path of files) console.log(`${runner.padEnd(12)}${path}`.trimEnd())
 } else {
   if (await outcome('prepare', prepareAll))
-    for (const group of groups) await outcome(titleOf(group), () => runInTime(group))
+    for (const group of groups) await outcome(group.runner, () => runGroup(group))
   report()
 }
 
 function readArguments() {
   const flag = { type: 'boolean' }
-  const text = { type: 'string' }
-  const options = {
-    changed: flag,
-    since: text,
-    full: flag,
-    rest: flag,
-    'start-within': text,
-    list: flag,
-    help: flag,
-  }
+  const options = { ci: flag, full: flag, list: flag, help: flag }
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
-    if (!/^\d+$/.test(values['start-within'] ?? '0'))
-      throw new Error('--start-within takes a whole number of minutes.')
     if (!values.help) return { flags: values, words: positionals }
   } catch (error) {
     stop(`${error.message}\n\n${help}`)
@@ -65,59 +52,27 @@ function stop(message) {
 }
 
 function select() {
-  const isByChange = flags.changed || flags.since !== undefined
-  if (words.length > 0) {
-    if (isByChange || flags.rest)
-      stop(`Names cannot be combined with --changed, --since or --rest.\n\n${help}`)
-    return named(words)
-  }
-  if (isByChange) return [...(flags.rest ? [] : quick()), ...slowTestsOfChange()]
-  if (!flags.full && !flags.rest) return quick()
+  if (flags.ci && (flags.full || words.length > 0))
+    stop(`--ci cannot be combined with names or --full.\n\n${help}`)
+  if (words.length > 0) return named(words)
+  if (!flags.full && !flags.ci) return quick()
   if (!flags.list && process.getuid() !== 0)
-    stop('The slow tests create network namespaces and mounts: run them as root. `npm test` needs no root.')
-  return flags.rest ? rest() : full()
-}
-
-function slowTestsOfChange() {
-  try {
-    const { base, files } = changedFiles(flags.since)
-    const { groups: slow, areaNames } = slowTestsOf(files)
-    const count = slow.flatMap((group) => group.files).length
-    const areas = areaNames.join(', ') || 'none'
-    console.log(
-      `Files changed since ${base.slice(0, 9)}: ${files.length}. Areas: ${areas}. Slow test files: ${count}.`,
-    )
-    return slow
-  } catch (error) {
-    return stop(error instanceof StepError ? error.message : error)
-  }
-}
-
-function titleOf({ runner, part }) {
-  return part === 'rest' ? `${runner} (slow)` : runner
-}
-
-/** Runs the group, unless the time given with `--start-within` has passed. */
-function runInTime(group) {
-  const minutes = Number(flags['start-within'] ?? Number.POSITIVE_INFINITY)
-  if (performance.now() - startedAt < minutes * 60_000) return runGroup(group)
-  const { files = [group.runner] } = group
-  console.log(`Not run, because ${minutes} minutes have passed:\n${files.join('\n')}`)
-  return { passed: 0, failed: 0, skipped: files.length }
+    stop('These tests create network namespaces and mounts: run them as root. `npm test` needs no root.')
+  return flags.ci ? ci() : full()
 }
 
 async function prepareAll() {
   const needs = (...names) => groups.some(({ runner }) => names.includes(runner))
-  const programSets = groups.map(({ runner, part }) => (part === 'quick' ? 'quick' : runner))
-  await installPrograms([...programSets, ...(needs('vm') ? ['image'] : [])])
+  const programSets = groups.map(({ runner, tier }) => (tier === 'quick' ? 'quick' : runner))
+  await installPrograms([...programSets, ...(needs('vm', 'release') ? ['image', 'vm'] : [])])
   // The admin's types come with its build, its tests run against it, and the node's tests serve it.
   await prepare({
     admin: needs('typecheck', 'e2e', 'integration', 'packages', 'vm'),
     etcd: needs('integration', 'e2e', 'vm'),
   })
+  const selects = (pattern) => groups.some(({ files = [] }) => files.some((path) => pattern.test(path)))
   if (programSets.includes('integration')) await installOlderNodes(root)
-  if (groups.some(({ files = [] }) => files.some((path) => path.includes('/tls-clients/'))))
-    await installCondaPrograms(root)
+  if (selects(/(tls-clients|ntfy-\w+)\.integration/)) await installCondaPrograms(root)
   return null
 }
 
@@ -139,11 +94,14 @@ async function outcome(name, work) {
 function report() {
   const total = { passed: 0, failed: 0, skipped: 0 }
   console.log('')
-  const slowest = outcomes
-    .flatMap(({ files = [] }) => files)
-    .sort((a, b) => b.tookMs - a.tookMs)
-    .slice(0, slowestCount)
-  for (const { name, tookMs } of slowest) console.log(`${seconds(tookMs).padEnd(20)}${name}`)
+  const slowest = outcomes.flatMap(({ files = [] }) => files).sort((a, b) => b.tookMs - a.tookMs)
+  mkdirSync(join(root, 'test-results'), { recursive: true })
+  writeFileSync(
+    join(root, 'test-results/durations.tsv'),
+    slowest.map(({ name, tookMs }) => `${(tookMs / 1000).toFixed(1)}\t${name}\n`).join(''),
+  )
+  for (const { name, tookMs } of slowest.slice(0, slowestCount))
+    console.log(`${seconds(tookMs).padEnd(20)}${name}`)
   for (const { failures = [] } of outcomes) for (const each of failures) console.log(`\nFAILED ${each}`)
   console.log('')
   for (const { name, tookMs, ...sum } of outcomes) {
@@ -159,7 +117,7 @@ function report() {
     total.failed = 1
   }
   console.log(line(total))
-  process.exitCode = total.failed > 0 ? 1 : 0
+  process.exitCode = total.failed + total.skipped > 0 ? 1 : 0
 }
 
 /**

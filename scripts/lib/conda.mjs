@@ -2,18 +2,18 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { must, step } from './run.mjs'
+import { must, StepError, step } from './run.mjs'
 
 const packages = ['go-nocgo=1.26', 'mbedtls=4.1.0', 'ntfy=2.21.0']
 
-/** Installs them from conda-forge into .tools/conda. Without micromamba, the tests that need them are skipped. */
+/** Installs them from conda-forge into .tools/conda. */
 export async function installCondaPrograms(root) {
   const folder = join(root, '.tools/conda')
   if (['go', 'ntfy'].every((name) => existsSync(join(folder, 'bin', name)))) return
-  if (spawnSync('micromamba', ['--version']).status !== 0) {
-    console.log('micromamba is not installed: the tests with Go, Mbed TLS and ntfy are skipped.')
-    return
-  }
+  if (spawnSync('micromamba', ['--version']).status !== 0)
+    throw new StepError(
+      `These tests need ${packages.join(', ')} from conda-forge. Install micromamba and run this again, or run: conda create -p ${folder} --override-channels -c conda-forge ${packages.join(' ')}`,
+    )
   await step(`Installing ${packages.join(', ')}`, () =>
     must(
       'micromamba',

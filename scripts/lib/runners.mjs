@@ -20,8 +20,8 @@ const quickEffort = '0.1'
  * Runs a group of scripts/lib/selection.mjs.
  * @param {import('./selection.mjs').Group} group
  */
-export function runGroup({ runner, files, part }) {
-  const env = { ...(part === 'quick' && { TEST_EFFORT: quickEffort }), ...toolEnv() }
+export function runGroup({ runner, files, tier }) {
+  const env = { ...(tier === 'quick' && { TEST_EFFORT: quickEffort }), ...toolEnv() }
   switch (runner) {
     case 'lint':
       return check('biome', ['check', '--error-on-warnings', '.'])
@@ -31,27 +31,34 @@ export function runGroup({ runner, files, part }) {
     case 'drift':
       return check(pinnedNode, ['scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') })
     case 'e2e':
-      return playwright(files, part)
+      return playwright(files, tier)
     case 'vm':
+    case 'release':
       return vitest(
-        'vm',
-        [process.execPath, join(root, 'scripts/test-appliance.mjs'), 'vm'],
+        runner,
+        [process.execPath, join(root, 'scripts/test-appliance.mjs'), runner],
         files,
         process.env,
       )
     default:
-      return vitest(runner, ['vitest', 'run', '--allowOnly=false', '--project', runner], files, env)
+      return vitest(runner, ['vitest', 'run', '--allowOnly=false', '--project', runner], files, env, tier)
   }
 }
 
-const vitestSums = (report) => ({
+export const vitestSums = (report, tier) => ({
   passed: report.numPassedTests,
   // A file that cannot be loaded has no tests to fail, and must not vanish from the sum.
   failed:
     report.numFailedTests +
     report.testResults.filter((each) => each.status === 'failed' && each.assertionResults.length === 0)
       .length,
-  skipped: report.numPendingTests + report.numTodoTests,
+  notRun: report.testResults.flatMap(({ name, assertionResults }) =>
+    assertionResults
+      .filter(({ status }) => status !== 'passed' && status !== 'failed')
+      // Vitest reports the tests of a later tier as skipped.
+      .filter(({ tags }) => tier === undefined || !tags.includes('full'))
+      .map(({ fullName }) => `${relative(root, name)}: ${fullName}`),
+  ),
   files: report.testResults.map(({ name, startTime, endTime }) => ({
     name: relative(root, name),
     tookMs: endTime - startTime,
@@ -76,28 +83,35 @@ const failure = (file, title, why) => {
 }
 
 /** Runs a command that starts vitest, with these files. */
-async function vitest(name, [command, ...args], files, env) {
+async function vitest(name, [command, ...args], files, env, tier) {
   const file = freshReport(`${name}.json`)
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`]
-  const { status } = await run(command, [...args, ...reporters, ...files], { cwd: root, env, show: true })
-  return settle(status, readReport(file), vitestSums)
+  const tags = tier === undefined ? [] : ['--tagsFilter=!full']
+  const { status } = await run(command, [...args, ...tags, ...reporters, ...files], {
+    cwd: root,
+    env,
+    show: true,
+  })
+  return settle(status, readReport(file), files, (report) => vitestSums(report, tier))
 }
 
-/** Stories with the tag @quick belong to the quick run. */
-async function playwright(files, part) {
+/** Stories with the tag @quick or @full belong to that tier. */
+async function playwright(files, tier) {
   const file = freshReport('playwright.json')
-  const tags =
-    { quick: ['--grep=@quick'], rest: ['--grep-invert=@quick', '--pass-with-no-tests'] }[part] ?? []
+  const tags = { quick: ['--grep=@quick'], ci: ['--grep-invert=@quick|@full'] }[tier] ?? []
   const { status } = await run('playwright', ['test', ...tags, ...files], {
     cwd: root,
     env: { ...toolEnv(), PLAYWRIGHT_JSON_OUTPUT_FILE: file },
     show: true,
   })
-  return settle(status, readReport(file), ({ config, stats, errors, suites }) => ({
+  return settle(status, readReport(file), files, ({ config, stats, errors, suites }) => ({
     // A flaky test passed only when it was tried again, which is not good enough.
     passed: stats.expected,
     failed: stats.unexpected + stats.flaky + errors.length,
-    skipped: stats.skipped,
+    notRun: suites
+      .flatMap(specsOf)
+      .filter(({ tests }) => tests.some(({ status }) => status === 'skipped'))
+      .map(({ file: name, title }) => `${name}: ${title}`),
     files: suites.map((suite) => ({
       name: relative(root, join(config.rootDir, suite.file)),
       tookMs: durationOf(suite),
@@ -152,9 +166,19 @@ function readReport(file) {
   }
 }
 
-/** A runner that failed without naming a failed test, or without a report, counts as one failure. */
-function settle(status, report, count) {
-  const sum = report ? count(report) : { passed: 0, failed: 0, skipped: 0 }
+const notRunAdvice =
+  'Did not run. Repair the failure before it, or remove its skip condition and list the program that it needs in scripts/lib/debian.mjs or conda.mjs.'
+
+/**
+ * A runner that failed without naming a failed test, or without a report, counts as one failure. A selected file that the
+ * report lacks counts as one skipped test.
+ */
+export function settle(status, report, selected, count) {
+  const { notRun, ...sum } = report
+    ? count(report)
+    : { passed: 0, failed: 0, notRun: [], files: [], failures: [] }
   if ((status !== 0 || !report) && sum.failed === 0) sum.failed = 1
-  return sum
+  const missing = [...notRun, ...selected.filter((path) => !sum.files.some(({ name }) => name === path))]
+  if (missing.length > 0) sum.failures.push(`${missing.join('\nFAILED ')}\n    ${notRunAdvice}`)
+  return { ...sum, skipped: missing.length }
 }

@@ -1,21 +1,19 @@
-// Selects the groups of tests for a run: the quick run, the full run, the slow tests of a change, or tests by name.
-import { spawnSync } from 'node:child_process'
+// Selects the groups of tests for a run: a tier, or tests by name. The 3 tiers are fixed, and each includes the previous one:
+// quick (`npm test`), ci (`.ci/run`) and full (`npm run test:full`).
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { affected } from './areas.mjs'
 import { root } from './prepare.mjs'
-import { StepError } from './run.mjs'
 
 /**
  * Tests that run together. Groups run one after another.
  * @typedef {object} Group
  * @property {string} runner one of `runnerNames`
  * @property {string[]} [files] paths from the root; checks such as `lint` have none
- * @property {'quick' | 'rest'} [part] the part that the quick run covers, or the part that it leaves; by default both
+ * @property {'quick' | 'ci'} [tier] runs only the tests of these files that the tier adds; by default all
  */
 
 const checks = ['lint', 'typecheck', 'drift']
-/** The first suffix that matches decides. Release tests have a command of their own. */
+/** The first suffix that matches decides. */
 const suffixes = {
   integration: '.integration.test.ts',
   vm: '.vm.test.ts',
@@ -25,13 +23,13 @@ const suffixes = {
   unit: '.test.ts',
 }
 const fullRunners = ['unit', 'integration', 'e2e', 'vm']
-export const runnerNames = [...checks, ...fullRunners, 'packages']
+export const runnerNames = [...checks, ...fullRunners, 'packages', 'release']
 
 /**
- * The integration tests of the quick run. Every other one belongs to the full run. A file in this list needs neither root
+ * The integration tests of the quick tier. Every other one is in the CI tier by default. A file in this list needs neither root
  * nor a large program, and `npm test` must stay within 8 minutes on two cores.
  */
-export const quickIntegration = [
+const quickIntegration = [
   // One node.
   'apps/node/src/http/server/cross-site.integration.test.ts',
   'apps/node/src/http/server/endpoints.integration.test.ts',
@@ -51,6 +49,17 @@ export const quickIntegration = [
   'apps/node/test/integration/edge-basics.integration.test.ts',
 ]
 
+/** Files that only the full tier runs, besides the VM tests. A single test is moved there by its tag `full`. */
+export const fullOnly = [
+  // They build the product or an earlier release.
+  'apps/node/test/compat/edge-update.integration.test.ts',
+  'apps/node/test/compat/old-command.integration.test.ts',
+  'apps/node/test/compat/old-edge-alarms.integration.test.ts',
+  'apps/node/test/compat/old-sdk.integration.test.ts',
+  'apps/node/test/compat/rolling-update.integration.test.ts',
+  'apps/node/test/integration/npm-install.integration.test.ts',
+]
+
 const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/
 const filesBelow = (folder) =>
   readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -62,33 +71,26 @@ const allFiles = ['packages', 'apps', 'bench', 'appliance'].flatMap(filesBelow)
 const filesOf = (runner) => allFiles.filter((path) => runnerOf(path) === runner)
 const contains = (path, text) => readFileSync(join(root, path), 'utf8').includes(text)
 const isBenchmark = (path) => path.startsWith('bench/')
-/** The quick run gives such a file fewer generated cases. */
-const scalesWithEffort = (path) => contains(path, "/effort.ts'")
 const withTests = (groups) => groups.filter(({ files }) => files === undefined || files.length > 0)
 
 /** @returns {Group[]} */
 export function quick() {
   return [
     ...checks.map((runner) => ({ runner })),
-    { runner: 'unit', part: 'quick', files: filesOf('unit').filter((path) => !isBenchmark(path)) },
-    { runner: 'integration', part: 'quick', files: quickIntegration },
-    { runner: 'e2e', part: 'quick', files: filesOf('e2e').filter((path) => contains(path, '@quick')) },
+    { runner: 'unit', tier: 'quick', files: filesOf('unit').filter((path) => !isBenchmark(path)) },
+    { runner: 'integration', tier: 'quick', files: quickIntegration },
+    { runner: 'e2e', tier: 'quick', files: filesOf('e2e').filter((path) => contains(path, '@quick')) },
   ]
 }
 
-/** @returns {Group[]} the full run without the tests that the quick run has covered in full */
-export function rest() {
-  const isLeft = {
-    unit: (path) => isBenchmark(path) || scalesWithEffort(path),
-    integration: (path) => !quickIntegration.includes(path) || scalesWithEffort(path),
-    e2e: () => true,
-    vm: () => true,
-  }
-  return fullRunners.map((runner) => ({
-    runner,
-    part: 'rest',
-    files: filesOf(runner).filter(isLeft[runner]),
-  }))
+/** @returns {Group[]} the tests that the CI tier adds to the quick one */
+export function ci() {
+  const isAdded = (path) => !quickIntegration.includes(path) && !fullOnly.includes(path)
+  return [
+    { runner: 'unit', tier: 'ci', files: filesOf('unit').filter(isBenchmark).filter(isAdded) },
+    { runner: 'integration', tier: 'ci', files: filesOf('integration').filter(isAdded) },
+    { runner: 'e2e', tier: 'ci', files: filesOf('e2e').filter(isAdded) },
+  ]
 }
 
 /** @returns {Group[]} */
@@ -107,41 +109,4 @@ export function named(words) {
       checks.includes(runner) ? { runner } : { runner, files: filesOf(runner).filter(isWanted) },
     ),
   )
-}
-
-/**
- * The part of `rest` that covers the areas of these files.
- * @returns {{ groups: Group[], areaNames: string[] }}
- */
-export function slowTestsOf(changedFiles) {
-  const slow = rest()
-  const { areaNames, tests } = affected(
-    changedFiles,
-    slow.flatMap(({ files }) => files),
-  )
-  const groups = slow.map((group) => ({
-    ...group,
-    files: group.files.filter((path) => tests.includes(path)),
-  }))
-  return { groups: withTests(groups), areaNames }
-}
-
-/**
- * Files that differ from a commit, including uncommitted, new and deleted ones.
- * @param {string} [since] by default the upstream of this branch, or else main
- */
-export function changedFiles(since) {
-  const candidates = since === undefined ? ['@{upstream}', 'main', 'origin/main'] : [since]
-  const known = candidates.find((name) => git('rev-parse', '--verify', '-q', `${name}^{commit}`))
-  const [base] = (known && git('merge-base', 'HEAD', known)) ?? []
-  if (!base) throw new StepError(`git cannot compare with ${candidates.join(' or ')}: run npm run test:full`)
-  const differ = git('diff', '--name-only', '--no-renames', base) ?? []
-  const untracked = git('ls-files', '--others', '--exclude-standard') ?? []
-  return { base, files: [...differ, ...untracked] }
-}
-
-/** The lines of its output; null when it fails. */
-function git(...args) {
-  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
-  return status === 0 ? stdout.split('\n').filter(Boolean) : null
 }

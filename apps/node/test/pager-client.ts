@@ -1,6 +1,6 @@
 /** A subscriber of ntfy's protocol, and the ntfy program. */
 import { execFile, spawn } from 'node:child_process'
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { join } from 'node:path'
@@ -131,7 +131,6 @@ export class Phone {
 }
 
 const program = join(import.meta.dirname, '../../../.tools/conda/bin/ntfy')
-export const hasNtfy = existsSync(program)
 
 /** The ntfy program, with a configuration of its own so that it never falls back to its public default host. */
 export function ntfyProgram(

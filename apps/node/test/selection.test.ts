@@ -1,27 +1,22 @@
 import { execFileSync } from 'node:child_process'
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
 import { repoRoot, sourceFiles } from './source-files.ts'
 
 const selection = await import(join(repoRoot, 'scripts/lib/selection.mjs'))
-const { areas } = await import(join(repoRoot, 'scripts/lib/areas.mjs'))
+const { settle, vitestSums } = await import(join(repoRoot, 'scripts/lib/runners.mjs'))
 
 const filesOf = (groups): string[] => groups.flatMap(({ files = [] }) => files)
-const slowTestsOf = (...changed: string[]) => filesOf(selection.slowTestsOf(changed).groups)
 const paths = sourceFiles().map(({ path }) => path)
 
-test('the full run has every test file but those of packages and releases, and so have the quick run and the rest together', () => {
+test('the full tier has every test file but those of packages and releases, and CI omits only VMs and the listed files', () => {
   const all = paths.filter((path) => /(?<!\.packages|\.release)\.(test|spec)\.tsx?$/.test(path)).toSorted()
   expect(filesOf(selection.full()).toSorted()).toEqual(all)
-  expect([...new Set(filesOf([...selection.quick(), ...selection.rest()]))].toSorted()).toEqual(all)
-})
-
-test('a file of the quick run that tries fewer cases there runs again with the rest', () => {
-  const rest = filesOf(selection.rest())
-  expect(rest).toContain('apps/node/test/chaos/kill.integration.test.ts')
-  expect(rest).toContain('apps/node/src/state/simulation.test.ts')
-  expect(rest).not.toContain('apps/node/test/integration/api.integration.test.ts')
+  const inCi = filesOf([...selection.quick(), ...selection.ci()])
+  const omitted = all.filter((path) => !inCi.includes(path) && !path.endsWith('.vm.test.ts'))
+  expect(omitted).toEqual(selection.fullOnly.toSorted())
 })
 
 test('no file of the quick run uses a helper that needs root', () => {
@@ -33,33 +28,29 @@ test('no file of the quick run uses a helper that needs root', () => {
   expect(found.map(({ path }) => path)).toEqual([])
 })
 
-test('a change selects the slow tests of its area and no others', () => {
-  const edge = slowTestsOf('apps/node/src/edge/edge-log.ts')
-  expect(edge).toContain('apps/node/test/integration/edge-faults.integration.test.ts')
-  expect(edge).toContain('apps/admin/e2e/edges.spec.ts')
-  expect(edge.filter((path) => /backup|audit|\.vm\./.test(path))).toEqual([])
-  expect(slowTestsOf('apps/admin/e2e/people.spec.ts')).toEqual(['apps/admin/e2e/people.spec.ts'])
-  expect(slowTestsOf('README.md', 'docs/operating/edge.md')).toEqual([])
-})
-
-test('regression: a deleted file, and a program that no test imports, select the tests of their area', () => {
-  expect(slowTestsOf('packages/db/cluster/migrations/deleted/migration.sql')).toContain(
-    'apps/node/test/chaos/start-faults.integration.test.ts',
+test('a test or file that did not run is reported, unless it belongs to a later tier', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-tiers-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const config = { test: { globals: true, tags: [{ name: 'full' }] } }
+  writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`)
+  writeFileSync(
+    join(folder, 'a.test.js'),
+    `test('runs', () => {})
+    test.runIf(false)('needs a program', () => {})
+    describe('slow', { tags: 'full' }, () => { test('variation', () => {}) })`,
   )
-  expect(slowTestsOf('apps/node/test/deleted.integration.test.ts')).toEqual([])
-  expect(slowTestsOf('apps/node/test/lab/site-client.ts')).toContain(
-    'apps/node/test/lab/narrow-site.integration.test.ts',
-  )
-  expect(slowTestsOf('apps/node/test/clamd.ts')).toContain('apps/admin/e2e/stored-files.spec.ts')
-})
-
-test('every service and every feature of the UI belongs to an area, and every area has tests', () => {
-  const folders = ['apps/node/src/services', 'apps/admin/features'].flatMap((parent) =>
-    readdirSync(join(repoRoot, parent)).map((name) => `${parent}/${name}/any.ts`),
-  )
-  expect(folders.filter((path) => !areas.some(({ sources }) => sources.test(path)))).toEqual([])
-  const slow = filesOf(selection.rest())
-  expect(areas.filter(({ tests }) => !slow.some((path) => tests.test(path)))).toEqual([])
+  const vitest = join(repoRoot, 'node_modules/vitest/vitest.mjs')
+  const args = ['run', '--tagsFilter=!full', '--reporter=json', '--outputFile=report.json']
+  execFileSync(process.execPath, [vitest, ...args], { cwd: folder })
+  const report = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'))
+  const files = [relative(repoRoot, join(folder, 'a.test.js')), 'absent.test.ts']
+  const sumOf = (tier?: string) => settle(0, report, files, () => vitestSums(report, tier))
+  expect(sumOf('ci')).toMatchObject({
+    passed: 1,
+    skipped: 2,
+    failures: [expect.stringMatching(/needs a program\nFAILED absent.test.ts\n +Did not run/)],
+  })
+  expect(sumOf().skipped).toBe(3)
 })
 
 test('the command lists the files that a name selects, and refuses an unknown flag', () => {

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freePort } from '../free-ports.ts'
 import { eventually, sharedNode } from '../harness.ts'
-import { basic, hasNtfy, type NtfyEvent, ntfyProgram, Phone, parseEvents } from '../pager-client.ts'
+import { basic, type NtfyEvent, ntfyProgram, Phone, parseEvents } from '../pager-client.ts'
 import { caFile, tempFolder } from '../terminal.ts'
 
-describe.skipIf(!hasNtfy)('the ntfy program', () => {
+describe('the ntfy program', () => {
   const shared = sharedNode()
 
   async function setUp() {

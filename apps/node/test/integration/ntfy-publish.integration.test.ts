@@ -1,7 +1,7 @@
 /** Publishing with the real ntfy client, and a comparison with the real ntfy server. Both come from conda-forge. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createNodeFetch } from '@holdfast/api/client/node'
@@ -32,7 +32,7 @@ async function topic(name: string) {
 const ask = (path: string, init: RequestInit) =>
   createNodeFetch({ ca: shared.node.ca })(`${shared.node.url}${path}`, init)
 
-test.runIf(existsSync(ntfy))('ntfy publish posts with a token or a password', async () => {
+test('ntfy publish posts with a token or a password', async () => {
   // The console has a page of this name.
   const { token, messages } = await topic('alerts')
   const config = join(tempFolder(), 'client.yml')
@@ -83,7 +83,7 @@ async function startNtfy(name: string, password: string): Promise<string> {
   return `http://${address}`
 }
 
-test.runIf(existsSync(ntfy))('the answers equal those of the ntfy server', async () => {
+test('the answers equal those of the ntfy server', async () => {
   const { token } = await topic('pumps')
   const reference = await startNtfy('pumps', token)
   const authorization = basic(token)

@@ -15,6 +15,8 @@ const shared = sharedNode()
 const python = '/usr/bin/python3'
 /** The one that runs the tests, and the older ones that `npm test` brings. */
 const nodes = [process.execPath, ...globSync(join(repoRoot, '.tools/node/*/node_modules/*/bin/node'))]
+if (nodes.length === 1)
+  throw new Error('The older Node versions are missing: `npm test -- sdk-package` installs them.')
 
 const sdk = '@holdfast/client'
 const typed = `

@@ -1,14 +1,11 @@
 /** Real TLS clients that verify a server on loopback. Go and Mbed TLS come from conda-forge (scripts/lib/conda.mjs). */
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 
 const run = promisify(execFile)
 const here = import.meta.dirname
 const conda = join(here, '../../../../.tools/conda')
-
-export const hasCondaPrograms = existsSync(join(conda, 'bin/go'))
 
 /** Resolves to `ok`, or to the client's error output. */
 export type Verify = (caFile: string, port: number, name: string) => Promise<string>

@@ -11,13 +11,11 @@ import { runBy, useRelease } from '../compat/built-releases.ts'
 import { releases } from '../compat/release-build.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
-import { buildClients, hasCondaPrograms } from './clients.ts'
+import { buildClients } from './clients.ts'
 
 const guardMs = 300_000
 
-// Without micromamba there is no Go 1.26; the test run says so when it prepares.
-describe.runIf(hasCondaPrograms)('standard TLS clients', { timeout: guardMs }, () => {
-  const release = useRelease(releases.find(({ version }) => version === '0.2.0')!)
+describe('standard TLS clients', { timeout: guardMs }, () => {
   let folder = ''
   let clients: Awaited<ReturnType<typeof buildClients>>
   beforeAll(async () => {
@@ -43,31 +41,35 @@ describe.runIf(hasCondaPrograms)('standard TLS clients', { timeout: guardMs }, (
     }
   })
 
-  test('regression: verify the nodes of a 0.2.0 facility after the update, with the same CA', async () => {
-    await using core = await startNode(runBy(release()))
-    await using site = await startEdge(core, runBy(release()))
-    const ca = saved('old.pem', core.ca)
-    expect(await clients.go(ca, core.port, '127.0.0.1')).toContain('URI with empty host')
-    expect(await clients.mbedtls(ca, core.port, '127.0.0.1')).toContain('mbedtls_x509_crt_parse_file')
+  describe('after an update', { tags: 'full' }, () => {
+    const release = useRelease(releases.find(({ version }) => version === '0.2.0')!)
 
-    for (const node of [core, site.node]) {
-      node.program = undefined
-      await node.restart()
-    }
-    const download = (path: string) =>
-      execFileSync('curl', ['-fsS', '--noproxy', '*', '--cacert', ca, core.url + path])
-    expect(String(download('/ca.pem'))).toBe(readFileSync(ca, 'utf8'))
-    const embedded = String(download('/ca-embedded.pem'))
-    expect(permittedNames(embedded)).toEqual(permittedNames(core.ca))
-    const embeddedCa = saved('embedded.pem', embedded)
-    for (const [client, verify] of Object.entries(clients))
-      for (const name of ['127.0.0.1', domainName(core)])
-        expect
-          .soft(await verify(client === 'mbedtls' ? embeddedCa : ca, core.port, name), `${client} ${name}`)
-          .toBe('ok')
-    await eventually(
-      'the edge node has a corrected certificate',
-      async () => (await clients.go(ca, site.node.port, '127.0.0.1')) === 'ok',
-    )
+    test('regression: verify the nodes of a 0.2.0 facility after the update, with the same CA', async () => {
+      await using core = await startNode(runBy(release()))
+      await using site = await startEdge(core, runBy(release()))
+      const ca = saved('old.pem', core.ca)
+      expect(await clients.go(ca, core.port, '127.0.0.1')).toContain('URI with empty host')
+      expect(await clients.mbedtls(ca, core.port, '127.0.0.1')).toContain('mbedtls_x509_crt_parse_file')
+
+      for (const node of [core, site.node]) {
+        node.program = undefined
+        await node.restart()
+      }
+      const download = (path: string) =>
+        execFileSync('curl', ['-fsS', '--noproxy', '*', '--cacert', ca, core.url + path])
+      expect(String(download('/ca.pem'))).toBe(readFileSync(ca, 'utf8'))
+      const embedded = String(download('/ca-embedded.pem'))
+      expect(permittedNames(embedded)).toEqual(permittedNames(core.ca))
+      const embeddedCa = saved('embedded.pem', embedded)
+      for (const [client, verify] of Object.entries(clients))
+        for (const name of ['127.0.0.1', domainName(core)])
+          expect
+            .soft(await verify(client === 'mbedtls' ? embeddedCa : ca, core.port, name), `${client} ${name}`)
+            .toBe('ok')
+      await eventually(
+        'the edge node has a corrected certificate',
+        async () => (await clients.go(ca, site.node.port, '127.0.0.1')) === 'ok',
+      )
+    })
   })
 })
