@@ -57,6 +57,20 @@ test('text and JSON are posted as they are, with their priority, and the answer 
   ])
 })
 
+test('a form is posted despite a repeated id or an option that the node refuses', async () => {
+  const { post, texts } = await hook()
+  for (const body of ['text=Smoke&id=7', 'text=Fire&id=7', 'text=Call&reply=4711&ack=10m'])
+    expect(await post(body)).toMatchObject({ status: 200 })
+  expect(await post('text=Fire&id=7')).toMatchObject({ duplicate: true })
+  await post('{"text":"Motion","files":["cam1"]}', { type: 'text/json' })
+  expect(await texts()).toMatchObject([
+    { body: 'Smoke' },
+    { body: 'Fire' },
+    { body: 'Call\nreply: 4711', priority: 'urgent' },
+    { body: 'Motion\nfiles: cam1' },
+  ])
+})
+
 test("a monitor's long text is cut, and a refused post is logged with its sender", async () => {
   const { post, texts, program } = await hook()
   const type = 'Application/JSON'
@@ -67,7 +81,7 @@ test("a monitor's long text is cut, and a refused post is logged with its sender
     truncated: true,
   })
   expect((await texts())[0]?.body).toMatch(/^x+\n\[truncated\]$/)
-  expect(await post('{', { type })).toMatchObject({ status: 400 })
+  expect(await post('{', { type: 'application/json' })).toMatchObject({ status: 400 })
   const line = await eventually('the log line', async () =>
     shared.node.log
       .split('\n')

@@ -8,7 +8,7 @@
 import type { IncomingMessage } from 'node:http'
 import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessagePost, PostedView } from '@holdfast/api/contract/messages'
 import { signatureHeader } from '../../services/tokens/webhook-client.ts'
@@ -42,13 +42,29 @@ export async function handleHook(
     ...bodyLimit(request),
     caller: () => postingProgram(dependencies, request, inPath ?? headerToken(request)),
     refused: (caller, error) => refusals.log(request, caller, error),
-    work: async (caller, bytes) => {
-      const { post, isTruncated } = await messageOf(request, channel, bytes)
-      const posted = await postAs(dependencies, post, caller)
-      // Slack clients treat a JSON answer without `ok` as a failure.
-      return { ...posted, ok: true, ...(isTruncated && { truncated: true }) }
-    },
+    work: async (caller, bytes) =>
+      postMessage(dependencies, await messageOf(request, channel, bytes), caller),
   })
+}
+
+async function postMessage(
+  dependencies: HttpDependencies,
+  { post, isTruncated, fallbacks: [next, ...fallbacks] = [] }: HookMessage,
+  caller: Caller,
+): Promise<object> {
+  try {
+    // Slack clients treat a JSON answer without `ok` as a failure.
+    return {
+      ...(await postAs(dependencies, post, caller)),
+      ok: true,
+      ...(isTruncated && { truncated: true }),
+    }
+  } catch (error) {
+    // After a temporary failure the sender retries with all options, and the message may already be stored.
+    const status = error instanceof HoldfastError ? errorStatus[error.code] : 500
+    if (next === undefined || status === 429 || status >= 500) throw error
+    return postMessage(dependencies, { ...next, fallbacks }, caller)
+  }
 }
 
 export async function postAs(

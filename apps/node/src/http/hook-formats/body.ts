@@ -3,35 +3,52 @@ import { isUtf8 } from 'node:buffer'
 import { MIMEType } from 'node:util'
 import { decodeText } from '@holdfast/api/client/text-file'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
 import { parseJson } from '../../platform/parse-json.ts'
 import { type Fields, isFields } from './notification.ts'
 
-export type Body =
-  | { kind: 'text'; text: string }
-  /** `isSlack`: the JSON came in the form field `payload`, which only Slack's format uses. */
-  | { kind: 'json'; value: unknown; isSlack?: boolean }
+export type Field = readonly [name: string, value: unknown]
+
+interface Parsed {
+  value: unknown
+  /** The JSON came in the form field `payload`, which only Slack's format uses. */
+  isSlack?: boolean
+  /** For display: the values of a URL-encoded form, with their plus signs. */
+  literal?: Fields
+  /** Form fields outside `value`: those beside a JSON field, and the earlier values of a repeated name. */
+  others?: Field[]
+  /** Of a multipart form. */
+  boundary?: string | null
+}
+
+/** A form, or JSON of another media type than `application/json`. `text` is the unparsed body. */
+export type LenientBody = Parsed & { kind: 'lenient'; text: string }
+
+export type Body = { kind: 'text'; text: string } | { kind: 'json'; value: unknown } | LenientBody
 
 /** @throws HoldfastError `bad-request` for invalid JSON */
 export async function decodeBody(bytes: Buffer, contentType = ''): Promise<Body> {
   const type = contentType.replace(/;.*/s, '').trim().toLowerCase()
   const charset = charsetOf(contentType)
   const text = decoded(bytes, charset)
-  const mustBeJson = type.startsWith('application/json')
-  if (mustBeJson || type === 'text/json' || type.endsWith('+json')) {
+  // Case-sensitive: senders written for 0.2.0 rely on any other spelling being accepted with any body.
+  if (contentType.startsWith('application/json') && text.trim() !== '') {
     const value = lenientJson(text)
     if (value !== undefined) return { kind: 'json', value }
-    if (mustBeJson && text.trim() !== '')
-      throw new HoldfastError(
-        'bad-request',
-        'The body is not valid JSON. Correct it, or send it as text/plain.',
-      )
+    throw new HoldfastError(
+      'bad-request',
+      'The body is not valid JSON. Correct it, or send it as text/plain.',
+    )
   }
   // Commands such as echo append a line break.
   const line = text.replace(/\r?\n$/, '')
-  let form: Body | null = null
-  if (type === 'application/x-www-form-urlencoded') form = urlEncodedForm(line, charset)
-  if (type === 'multipart/form-data') form = await multipartForm(bytes, text, contentType)
-  return form ?? { kind: 'text', text: line }
+  let parsed: Parsed | null = null
+  if (/^application\/json|^text\/json$|\+json$/.test(type)) parsed = { value: lenientJson(text, literalJson) }
+  if (type === 'application/x-www-form-urlencoded') parsed = urlEncodedForm(line, charset)
+  if (type === 'multipart/form-data') parsed = await multipartForm(bytes, text, contentType)
+  return parsed?.value === undefined
+    ? { kind: 'text', text: line }
+    : { kind: 'lenient', text: line, ...parsed }
 }
 
 /** The standard name of the declared charset; undefined if it is absent or unknown. */
@@ -55,8 +72,8 @@ function decoded(bytes: Buffer, charset: string | undefined): string {
 }
 
 /** Also accepts raw line breaks and tabs in strings (shell scripts), trailing commas (templates), NaN and Infinity (Python). */
-function lenientJson(text: string): unknown {
-  const value = exactJson(text)
+function lenientJson(text: string, parse = exactJson): unknown {
+  const value = parse(text)
   if (value !== undefined) return value
   let isInString = false
   const escaped = text.replace(/\\.|["\n\r\t]|NaN|-?Infinity|,(?=\s*[\]}])/g, (token) => {
@@ -65,7 +82,7 @@ function lenientJson(text: string): unknown {
     if (token === ',') return ''
     return /NaN|Infinity/.test(token) ? `"${token}"` : token
   })
-  return exactJson(escaped)
+  return parse(escaped)
 }
 
 /** Integers above 2^53 become strings, because rounding would merge different ids. */
@@ -80,29 +97,61 @@ function exactJson(text: string): unknown {
   }
 }
 
-/** `curl -d` declares every body as a form, so only one with the field `payload` or `text` counts as such. */
-function urlEncodedForm(text: string, charset: string | undefined): Body | null {
-  const unencoded = text.startsWith('payload=') ? jsonField({ payload: text.slice('payload='.length) }) : null
-  if (unencoded !== null) return unencoded
-  const pairs = text.split(/&(?=[\w.%-]+=)/).map((pair) => /^([\w.%-]+)=(.*)$/s.exec(pair))
-  const isForm = /^(text|payload)=/.test(text) || !/\s/.test(text)
-  if (!isForm || pairs.includes(null)) return null
-  const fields: Fields = Object.fromEntries(
-    pairs.map((pair) => [pair?.[1], formValue(pair?.[2] ?? '', charset)]),
-  )
-  return jsonField({ payload: fields.payload }) ?? ('text' in fields ? { kind: 'json', value: fields } : null)
+/** Numbers that would be shown with other digits, such as `1.10`, become strings. Numeric options stay numbers. */
+function literalJson(text: string): unknown {
+  // A reviver is slow, and a larger body does not fit into a message in any case.
+  if (text.length > limits.bodyBytes) return exactJson(text)
+  try {
+    return JSON.parse(text, (name, value: unknown, context?: { source?: string }) =>
+      typeof value === 'number' &&
+      String(value) !== context?.source &&
+      name !== 'withinMs' &&
+      name !== 'reply'
+        ? context?.source
+        : value,
+    )
+  } catch {
+    return undefined
+  }
 }
 
-/** A value with white space was not encoded, so its `+` and `%` are literal. */
+const fieldName = String.raw`[\p{L}\d_.%+[\]-]+`
+const fieldSeparator = new RegExp(`&(?=${fieldName}=)`, 'u')
+const fieldPattern = new RegExp(`^(${fieldName})=(.*)$`, 'su')
+
+/** `curl -d` declares every body as a form, so only one with the field `payload` or `text` counts as such. */
+function urlEncodedForm(text: string, charset: string | undefined): Parsed | null {
+  const unencoded = text.startsWith('payload=') ? jsonIn(text.slice('payload='.length)) : undefined
+  if (unencoded !== undefined) return { value: unencoded, isSlack: true }
+  const matches = text.split(fieldSeparator).map((pair) => fieldPattern.exec(pair))
+  const isForm = /^(text|payload)=/.test(text) || !/\s/.test(text)
+  if (!isForm || matches.includes(null)) return null
+  const pairs = matches.map((match) => [literalValue(match?.[1] ?? ''), match?.[2] ?? ''] as const)
+  const fields = pairs.map(([name, value]): Field => [name, formValue(value, charset)])
+  const literal = pairs.map(([name, value]): Field => [name, literalValue(value)])
+  const hasText = fields.some(([name]) => name === 'text')
+  return jsonField('payload', fields, literal) ?? (hasText ? plainFields(fields, literal) : null)
+}
+
+/** A value with white space was not encoded, so its `+` and `%` are literal. So is the sign of a leading number. */
 function formValue(value: string, charset: string | undefined): string {
   if (/\s/.test(value)) return value
-  const latin1 = Buffer.from(value.replaceAll('+', ' '))
+  const latin1 = Buffer.from(value.replace(/(?!^\+\.?\d)\+/g, ' '))
     .toString('latin1')
     .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
   return decoded(Buffer.from(latin1, 'latin1'), charset)
 }
 
-async function multipartForm(bytes: Buffer, text: string, contentType: string): Promise<Body | null> {
+/** Devices often send values unencoded, as in `L1+L2` or `5%AC`, so only escapes of printable UTF-8 are decoded. */
+function literalValue(value: string): string {
+  if (/\s/.test(value)) return value
+  return value.replace(/(?:%(?:[2-9a-f][\da-f]|0[9ad]))+/gi, (escapes) => {
+    const bytes = Buffer.from(escapes.replaceAll('%', ''), 'hex')
+    return isUtf8(bytes) ? bytes.toString() : escapes
+  })
+}
+
+async function multipartForm(bytes: Buffer, text: string, contentType: string): Promise<Parsed | null> {
   const parse = async (body: Uint8Array<ArrayBuffer> | string) => [
     ...(await new Response(body, { headers: { 'content-type': contentType } }).formData()),
   ]
@@ -111,24 +160,49 @@ async function multipartForm(bytes: Buffer, text: string, contentType: string): 
     // The parser reads every field as UTF-8.
     if (parts.some(([, value]) => typeof value === 'string' && value.includes('\ufffd')))
       parts = await parse(text)
-    const fields: Fields = Object.fromEntries(parts.filter(([, value]) => typeof value === 'string'))
-    const files = parts.flatMap(([, value]) => (typeof value === 'string' ? [] : [value.name]))
-    if (files.length > 0) {
-      const name = 'text' in fields ? 'text' : 'message'
-      fields[name] = `${fields[name] ?? ''}\n[Files not stored: ${files.join(', ')}]`.trim()
-    }
-    return jsonField(fields) ?? { kind: 'json', value: fields }
+    const fields: Field[] = parts.filter(([, value]) => typeof value === 'string')
+    const files = parts.flatMap(([, value]) => (typeof value === 'string' ? [] : [value]))
+    const form = jsonField('payload', fields) ?? jsonField('data', fields) ?? plainFields(fields)
+    const shown = await fileFields(files, bytes.length <= limits.bodyBytes)
+    const boundary = new MIMEType(contentType).params.get('boundary')
+    return { ...form, boundary, others: [...(form.others ?? []), ...shown] }
   } catch {
     return null
   }
 }
 
-/** Slack's senders put their JSON in the field `payload`, and Uptime Kuma puts it in `data`. */
-function jsonField(fields: Fields): Body | null {
-  for (const name of ['payload', 'data']) {
-    const text = fields[name]
-    const value = typeof text === 'string' ? lenientJson(text) : undefined
-    if (isFields(value) || Array.isArray(value)) return { kind: 'json', value, isSlack: name === 'payload' }
+/** The contents of text files, if they fit into the message, and the names of the other files. */
+async function fileFields(files: readonly File[], doFit: boolean): Promise<Field[]> {
+  const fields: Field[] = []
+  const omitted: string[] = []
+  for (const file of files) {
+    const content = doFit ? Buffer.from(await file.arrayBuffer()) : Buffer.alloc(0)
+    if (content.length === 0 || content.includes(0)) omitted.push(file.name)
+    else fields.push([file.name, decoded(content, charsetOf(file.type))])
   }
-  return null
+  return omitted.length === 0 ? fields : [...fields, ['', `[Files not stored: ${omitted.join(', ')}]`]]
+}
+
+/** Of a repeated name, the last value counts. */
+function plainFields(fields: Field[], literal = fields): Parsed {
+  const lastIndex = new Map(fields.map(([name], index) => [name, index]))
+  return {
+    value: Object.fromEntries(fields),
+    literal: Object.fromEntries(literal),
+    others: literal.filter(([name], index) => lastIndex.get(name) !== index),
+  }
+}
+
+/** Slack's senders put their JSON in the field `payload`, and Uptime Kuma puts it in `data`. */
+function jsonField(name: 'payload' | 'data', fields: Field[], literal = fields): Parsed | null {
+  const index = fields.findLastIndex(([each]) => each === name)
+  const value = jsonIn(fields[index]?.[1])
+  return value === undefined
+    ? null
+    : { value, isSlack: name === 'payload', others: literal.toSpliced(index, 1) }
+}
+
+function jsonIn(text: unknown): object | undefined {
+  const value = typeof text === 'string' ? lenientJson(text, literalJson) : undefined
+  return isFields(value) || Array.isArray(value) ? value : undefined
 }

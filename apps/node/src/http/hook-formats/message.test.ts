@@ -260,7 +260,7 @@ test('unknown JSON is posted as text, and its id is no idempotency key', async (
 test.each<[string, string | Buffer, string]>([
   [form, 'payload=%7B%22text%22%3A%22T%C3%BCr+%26amp%3B+1%2B1%22%7D', 'Tür & 1+1'],
   [form, 'payload={"text": "a+b &c=d"}', 'a+b &c=d'],
-  [form, 'host=a&text=T%FCr+offen', 'Tür offen'],
+  [form, 'host=a&text=T%FCr+offen', 'Tür offen\nhost: a'],
   [form, 'text=+5 °C & rising', '+5 °C & rising'],
   ['Application/JSON', '\ufeff{"text":"a"}', 'a'],
   ['application/vnd.alarm+json', '{"text":"a"}', 'a'],
@@ -275,7 +275,7 @@ test.each<[string, string | Buffer, string]>([
   [
     'multipart/form-data; boundary=b',
     Buffer.from(
-      '--b\r\nContent-Disposition: form-data; name="text"\r\n\r\nTür\r\n--b\r\nContent-Disposition: form-data; name="f"; filename="a.jpg"\r\n\r\nx\r\n--b--\r\n',
+      '--b\r\nContent-Disposition: form-data; name="text"\r\n\r\nTür\r\n--b\r\nContent-Disposition: form-data; name="f"; filename="a.jpg"\r\n\r\n\0\r\n--b--\r\n',
       'latin1',
     ),
     'Tür\n[Files not stored: a.jpg]',

@@ -15,7 +15,7 @@ import {
 } from './notification.ts'
 
 /** `text` and `channel` are not among them: Holdfast's own format has both, and its text is never unescaped. */
-const slackFields = [
+export const slackFields = [
   ...['attachments', 'blocks', 'username', 'icon_url', 'icon_emoji'],
   ...['mrkdwn', 'link_names', 'unfurl_links', 'unfurl_media'],
 ]

@@ -18,13 +18,25 @@ const recovered = ['resolved', 'recovered', 'recovery', 'ok', 'up', 'cleared', '
 
 export function unknownJson(value: unknown): Notification {
   const items: unknown[] = Array.isArray(value) ? value : [value]
+  return { text: limitedText(itemLines(items)), level: highest(items.map(levelOf)) }
+}
+
+/** One `name: value` line per value. Names may repeat. */
+export function fieldsText(fields: readonly (readonly [string, unknown])[]): string {
+  function* all(): Generator<string> {
+    for (const [name, value] of fields) yield* lines('', { [name]: value }, 0)
+  }
+  return limitedText(all())
+}
+
+function limitedText(all: Iterable<string>): string {
   let text = ''
   // Paths repeat on every line, so the text can be far larger than the body.
-  for (const line of itemLines(items)) {
+  for (const line of all) {
     text += `${line}\n`
     if (text.length > 2 * limits.bodyBytes) break
   }
-  return { text: text.trim(), level: highest(items.map(levelOf)) }
+  return text.trim()
 }
 
 function* itemLines(items: readonly unknown[]): Generator<string> {

@@ -1,0 +1,94 @@
+/**
+ * Forms, and JSON of another media type than `application/json`. Their senders are often devices with their own meaning of
+ * `id`, `priority` or `ack`, so no field may refuse or suppress the message: a field that is not applied is shown.
+ */
+import { createHash } from 'node:crypto'
+import { limits } from '@holdfast/api/contract/limits'
+import { alarmFieldsOf, alarmOptionsIn, areValidAlarmOptions } from './alarm-options.ts'
+import type { Field, LenientBody } from './body.ts'
+import {
+  type Fields,
+  fieldsIn,
+  highest,
+  joined,
+  type Notification,
+  priorityOf,
+  textIn,
+} from './notification.ts'
+import { optionsOf, validOptionsIn } from './post-options.ts'
+import { render } from './render.ts'
+import { fieldsText } from './unknown-json.ts'
+
+export type Draft = Fields & { text: string }
+
+/** Each is validated together with those before it, and overrides its alias. */
+const alarmNames = ['alarmKey', 'key', 'ack', 'ackFrom', 'allClear', 'clear']
+
+/** Options that can be well-formed and still be refused by the node, in the order in which they are given up. */
+const refusable = [['reply', 'files'], alarmNames]
+
+/** The message, then its fallbacks with fewer options. @throws HoldfastError `bad-request` for an invalid option in the URL */
+export function lenientDrafts(body: LenientBody, query: Fields, channel: string): [Draft, ...Draft[]] {
+  const fields = fieldsIn(body.value)
+  const rendered = render(body.value, body.isSlack)
+  const inQuery = optionsOf(query)
+
+  function draft(ignored: readonly string[]): Draft {
+    const offered = Object.fromEntries(Object.entries(fields).filter(([name]) => !ignored.includes(name)))
+    const inBody = validOptionsIn(offered)
+    const { alarm, applied } = alarmOf(query, 'text' in offered ? offered : {}, rendered)
+    const isResolved = rendered.level === 'resolved'
+    // `state=closed` may well be a device's alarm, so only a certain recovery is exempt from the URL's priority.
+    const floor = alarm.allClear || (isResolved && rendered.isKnownFormat) ? undefined : inQuery.priority
+    const implied = isResolved || alarm.allClear ? undefined : alarm.ack ? 'urgent' : rendered.level
+    const priority = highest([priorityOf(floor), priorityOf(inBody.priority)]) ?? floor ?? implied
+    applied.push(...Object.keys(inBody).filter((name) => name !== 'priority' || inBody.priority === priority))
+    const unused = (rendered.omitted ?? [])
+      .map((name): Field => [name, (body.literal ?? fields)[name]])
+      // In `id=7&FIRE`, the word is part of the option's value.
+      .filter(([name, value]) => !applied.includes(name) || textIn(value).includes('&'))
+    const text = joined([rendered.text, fieldsText([...unused, ...(body.others ?? [])])])
+    const id = 'id' in inBody && { id: digestOf([channel, inQuery, alarmOptionsIn(query), contentOf(body)]) }
+    return { ...inQuery, ...inBody, ...id, ...alarm, priority, channel, text: wholeText(text, body.text) }
+  }
+
+  const first = draft([])
+  const fallbacks = refusable.flatMap((names, index) => {
+    const ignored = refusable.slice(0, index + 1).flat()
+    // An all-clear in the URL may need the body's key.
+    const isPossible = names !== alarmNames || areValidAlarmOptions(alarmOptionsIn(query))
+    return isPossible && names.some((name) => name in fields)
+      ? [{ ...draft(ignored), priority: first.priority }]
+      : []
+  })
+  return [first, ...fallbacks]
+}
+
+/** The URL's alarm options, overridden by each valid one of the body. `applied` names the body's fields that count. */
+function alarmOf(query: Fields, body: Fields, source: Notification) {
+  let options = alarmOptionsIn(query)
+  const all = { ...options, ...alarmOptionsIn(body) }
+  if (areValidAlarmOptions(all)) options = all
+  const valid: string[] = []
+  for (const name of alarmNames) {
+    const next = { ...options, ...alarmOptionsIn({ [name]: body[name] }) }
+    if (!areValidAlarmOptions(next)) continue
+    options = next
+    valid.push(name)
+  }
+  const alarm = alarmFieldsOf(options, source)
+  return { alarm, applied: alarm.ack || alarm.allClear ? valid : [] }
+}
+
+/** Without the boundary of a multipart form, which changes with each retry. */
+const contentOf = ({ text, boundary }: LenientBody): string =>
+  boundary ? text.replaceAll(`--${boundary}`, '--') : text
+
+const digestOf = (value: unknown): string =>
+  createHash('sha256').update(JSON.stringify(value)).digest('base64url')
+
+/** The unparsed body replaces a rendering that is empty, or that is too long where the body is not. */
+function wholeText(text: string, unparsed: string): string {
+  const fits = (each: string) => Buffer.byteLength(each) <= limits.bodyBytes
+  return text.replaceAll('\0', '') === '' || (!fits(text) && fits(unparsed)) ? unparsed : text
+}
