@@ -1,5 +1,5 @@
 // Answers "ping …" with "pong …", each once, whatever happens to it or to the node.
-//   npm install --cafile ca.pem https://NODE:7443/sdk/holdfast-client-VERSION.tgz
+//   curl --cacert ca.pem -O https://NODE:7443/sdk/holdfast-client.tgz && npm install ./holdfast-client.tgz
 //   holdfast token create ponger --channels ops --can read,post
 //   node bot.js https://NODE:7443          with the token in the file `token`, and the node's /ca.pem
 import { readFileSync } from 'node:fs'

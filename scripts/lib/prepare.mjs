@@ -106,6 +106,7 @@ async function bundleDaemon() {
       'packages/db',
       'package-lock.json',
       'scripts/lib/bundle.mjs',
+      'scripts/lib/released-sdks.ts',
       'scripts/lib/result-schemas.mjs',
       'scripts/lib/sdk.mjs',
       'docs/reference/sdk.md',

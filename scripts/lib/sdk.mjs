@@ -7,6 +7,7 @@ import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { pack } from 'tar-stream'
+import { releasedSdkFiles } from './released-sdks.ts'
 import { resultSchemas } from './result-schemas.mjs'
 import { must } from './run.mjs'
 
@@ -49,14 +50,19 @@ export async function buildSdk(root, dist) {
   const folder = join(dist, 'sdk')
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
+  const packed = await archive(files)
+  const released = await releasedSdkFiles(root)
   const served = {
-    [`${name}-${version}.tgz`]: await archive(files),
+    [`${name}.tgz`]: packed,
+    [`${name}.js`]: browser,
+    [`${name}-${version}.tgz`]: packed,
     [`${name}-${version}.js`]: browser,
+    ...released,
     'holdfast.py': readFileSync(join(root, 'packages/api/src/sdk/holdfast.py')),
     'README.md': readme,
     'client-protocol.md': protocol,
     'openapi.json': await describeApi(root, version),
-    'index.html': page(version),
+    'index.html': page(version, Object.keys(released)),
   }
   for (const [file, content] of Object.entries(served)) writeFileSync(join(folder, file), content)
 }
@@ -145,7 +151,11 @@ async function archive(files) {
   return gzipSync(await buffer(tar), { level: 9 })
 }
 
-const page = (version) => `<!doctype html>
+const links = (files) =>
+  [...new Set(files)].map((file) => `<li><a href="${file}">${file}</a></li>`).join('\n')
+
+/** Programs take the first versioned name on this page for the current version. */
+const page = (version, released) => `<!doctype html>
 <html lang="en">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>Holdfast for programs</title></head>
 <body>
@@ -153,12 +163,18 @@ const page = (version) => `<!doctype html>
 <p>Version ${version}. None of these files needs internet access.</p>
 <ul>
 <li><a href="README.md">Documentation</a>, and the <a href="client-protocol.md">protocol</a> for other languages</li>
-<li><a href="${name}-${version}.tgz">${name}-${version}.tgz</a>: the package for Node and for browser apps with a bundler:
-<code>npm install --cafile ca.pem https://NODE:7443/sdk/${name}-${version}.tgz</code>, or install the downloaded file</li>
-<li><a href="${name}-${version}.js">${name}-${version}.js</a>: the browser client as a single file, for pages without a bundler</li>
+<li><a href="${name}.tgz">${name}.tgz</a>: the package for Node and for browser apps with a bundler.
+Download it, then run <code>npm install ./${name}.tgz</code></li>
+<li><a href="${name}.js">${name}.js</a>: the browser client as a single file, for pages without a bundler</li>
 <li><a href="holdfast.py">holdfast.py</a>: the Python client, a single file without dependencies</li>
 <li><a href="openapi.json">openapi.json</a>: every procedure of the API (OpenAPI 3.1), to generate a client in any language</li>
 <li><a href="/ca.pem">ca.pem</a>: the CA certificate that clients must trust</li>
+</ul>
+<h2>Fixed versions</h2>
+<p>These addresses keep their content after an update, as a lock file requires:
+<code>npm install --cafile ca.pem https://NODE:7443/sdk/${name}-${version}.tgz</code></p>
+<ul>
+${links([`${name}-${version}.tgz`, `${name}-${version}.js`, ...released])}
 </ul>
 </body>
 </html>

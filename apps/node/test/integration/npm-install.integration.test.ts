@@ -160,6 +160,7 @@ test.each(['git', 'tarball'])(
       }
       expect(await get('/sdk/')).toContain(`holdfast-client-${version}.js`)
       await get(`/sdk/holdfast-client-${version}.js`, `/sdk/holdfast-client-${version}.tgz`)
+      await get('/sdk/holdfast-client.js', '/sdk/holdfast-client-0.2.0.js', '/sdk/holdfast-client-0.2.0.tgz')
 
       const fingerprint = /CA fingerprint\s+(\S+)/.exec(daemon.log)?.[1] ?? ''
       const who = ['--url', url, '--user', 'ingrid', '--password-file', passwordFile]

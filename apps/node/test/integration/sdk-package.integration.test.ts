@@ -44,7 +44,7 @@ const examples = join(repoRoot, 'examples')
 const programs: string[] = []
 
 /** An empty project with the package of the node, which npm installs on `nodePath`. */
-async function project(nodePath = process.execPath): Promise<string> {
+async function project(nodePath = process.execPath, file?: string): Promise<string> {
   const { node } = shared
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-project-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -52,7 +52,7 @@ async function project(nodePath = process.execPath): Promise<string> {
   const [archive = ''] = /holdfast-client-[\d.]+\.tgz/.exec(page.body) ?? []
   writeFileSync(join(folder, 'ca.pem'), node.ca)
   writeFileSync(join(folder, 'package.json'), '{"type":"module","private":true}')
-  execFileSync('npm', ['install', '--no-audit', '--cafile', 'ca.pem', `${node.url}/sdk/${archive}`], {
+  execFileSync('npm', ['install', '--no-audit', '--cafile', 'ca.pem', `${node.url}/sdk/${file ?? archive}`], {
     cwd: folder,
     env: { ...process.env, PATH: [dirname(nodePath), process.env.PATH].join(delimiter) },
   })
@@ -295,4 +295,28 @@ test('a session of a program with a password is renewed when it ends', async () 
   expect(heard).toEqual(['before', 'after'])
   const wrong = connect({ url: node.url, ca: node.ca, user: { ...user, password: 'not it' } })
   await expect(wrong).rejects.toMatchObject({ code: 'wrong-credentials' })
+})
+
+test.for(['', '-0.2.0', '-0.3.0'])('holdfast-client%s installs from the node and posts', async (suffix) => {
+  const { node } = shared
+  const folder = await project(process.execPath, `holdfast-client${suffix}.tgz`)
+  const channel = await node.newChannel([])
+  const { token } = await bot(channel, `address${suffix.replaceAll('.', '')}`)
+  const program = `import { connect } from '@holdfast/client'
+    const { channel, ...options } = JSON.parse(process.env.OPTIONS)
+    const holdfast = await connect(options)
+    await holdfast.send(channel, 'hello')
+    await holdfast.close()`
+  const env = { OPTIONS: JSON.stringify({ url: node.url, ca: node.ca, token, channel }) }
+  execFileSync(process.execPath, ['--input-type=module', '--eval', program], { cwd: folder, env })
+  expect((await node.owner.api.messages.page.query({ channel })).entries.at(-1)?.body).toBe('hello')
+
+  const path = `/sdk/holdfast-client${suffix}.js`
+  const { body, headers } = await node.http().call(path)
+  expect(body).toBe(readFileSync(join(folder, 'node_modules/@holdfast/client/browser.js'), 'utf8'))
+  expect(headers['cache-control']).toBe('no-cache')
+  expect(await node.http().call(path, { headers: { 'if-none-match': String(headers.etag) } })).toMatchObject({
+    status: 304,
+    headers: { 'access-control-allow-origin': '*' },
+  })
 })

@@ -1,8 +1,10 @@
+import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { ServerResponse } from 'node:http'
 import { extname, join } from 'node:path'
 import { answer } from '../server/answers.ts'
+import { matchesEtag } from './static-ui.ts'
 
 export const sdkPrefix = '/sdk/'
 
@@ -29,5 +31,10 @@ export async function serveSdk(response: ServerResponse, path: string): Promise<
   }
   response.setHeader('Access-Control-Allow-Origin', '*')
   response.setHeader('Cross-Origin-Resource-Policy', 'cross-origin')
+  // An update changes the files without a version in their names, so caches must revalidate.
+  const etag = `"${createHash('sha256').update(body).digest('base64url')}"`
+  response.setHeader('Cache-Control', 'no-cache')
+  response.setHeader('ETag', etag)
+  if (matchesEtag(response.req.headers['if-none-match'], etag)) return void response.writeHead(304).end()
   answer(response, { type: types[extname(name)] ?? 'text/plain; charset=utf-8', body })
 }

@@ -49,7 +49,7 @@ async function sendFile(
   if (file.policy) response.setHeader('Content-Security-Policy', file.policy)
   else if (subresourceTypes.test(file.contentType)) setSubresourceHeaders(response)
   if (Object.keys(file.compressed).length > 0) response.setHeader('Vary', 'Accept-Encoding')
-  if (status === 200 && matches(request.headers['if-none-match'], etag)) {
+  if (status === 200 && matchesEtag(request.headers['if-none-match'], etag)) {
     response.statusCode = 304
     response.end()
     return
@@ -113,7 +113,7 @@ function chooseEncoding(file: UiFile, header: string): Encoding | null {
   return encodings.find(([name]) => file.compressed[name] && accepted.includes(name))?.[0] ?? null
 }
 
-function matches(header: string | undefined, etag: string): boolean {
+export function matchesEtag(header: string | undefined, etag: string): boolean {
   if (header === undefined) return false
   return header.split(',').some((part) => {
     const candidate = part.trim()
