@@ -4,6 +4,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { InvalidArgumentError } from 'commander'
 import type { ZodType } from 'zod'
 import { UsageError } from './errors.ts'
+import { dateTime, note } from './output.ts'
 
 /** A whole number within bounds. */
 export function integer(minimum: number, maximum: number): (text: string) => number {
@@ -31,11 +32,17 @@ export function moment(typed: string): number {
   const ago = /^(\d{1,6})([mhd])$/.exec(text)
   if (ago) return Date.now() - Number(ago[1]) * unitMs[ago[2] as 'm' | 'h' | 'd']
   const fault = impossibleDate(text)
-  if (fault !== null) throw new InvalidArgumentError(fault)
   const at = Date.parse(dayPattern.test(text) ? `${text}T00:00` : text)
-  if (/^\d{4}-\d{2}-\d{2}/.test(text) && !Number.isNaN(at)) return at
+  if (/^\d{4}-\d{2}-\d{2}/.test(text) && !Number.isNaN(at)) {
+    // Only a warning, because scripts end every month on the 31st.
+    if (fault !== null)
+      note(
+        `holdfast: ${fault} It is read as ${dayPattern.test(text) ? dateTime(at).slice(0, 10) : dateTime(at)}.`,
+      )
+    return at
+  }
   throw new InvalidArgumentError(
-    'Enter a date such as 2026-03-01 or 2026-03-01T14:00, or an age such as 30m, 12h or 7d.',
+    fault ?? 'Enter a date such as 2026-03-01 or 2026-03-01T14:00, or an age such as 30m, 12h or 7d.',
   )
 }
 

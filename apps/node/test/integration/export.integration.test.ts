@@ -109,7 +109,10 @@ test('the command names former members, marks saved CSV files, and refuses a rev
     'Erased person',
   ])
   await exported('--out', out)
-  expect(readFileSync(out, 'utf8')).toBe(`\ufeff${stdout}`)
+  expect(readFileSync(out, 'utf8')).toBe(stdout)
+  await exported('--out', `${out}.bom`, '--bom')
+  expect(readFileSync(`${out}.bom`, 'utf8')).toBe(`\ufeff${stdout}`)
+  expect(await exported('--to', '2099-02-31')).toMatchObject({ code: 0, stdout })
   expect((await exported('--bom')).stdout).toBe(`\ufeff${stdout}`)
   expect(await exported('--from', '2026-03-02', '--to', '2026-03-01')).toMatchObject({ code: 2, stdout: '' })
   await expect(api.messages.export.mutate({ channel, from: 2, to: 1 })).rejects.toMatchObject({

@@ -30,13 +30,13 @@ export function exportCommand(): Command {
     .option('--to <moment>', 'end of the range; a date includes the whole day', lastMoment)
     .option('--format <format>', `${exportFormats.join(', ')}; default: csv`, oneOf(exportFormats))
     .option('--out <file>', 'write to a new file instead of standard output')
-    .option('--bom', 'start CSV with a byte order mark, for spreadsheets; default with --out')
-    .option('--no-bom', 'omit the byte order mark; default on standard output')
+    .option('--bom', 'start CSV with a byte order mark, for spreadsheets')
+    .option('--no-bom', 'omit the byte order mark (the default)')
     .action(run)
 }
 
 async function run({ channel, from, to, out, json, ...flags }: ExportFlags): Promise<void> {
-  const { format = json && out === undefined ? 'jsonl' : 'csv', bom = out !== undefined } = flags
+  const { format = json && out === undefined ? 'jsonl' : 'csv', bom = false } = flags
   demandRange({ from, to })
   await using remote = await openRemote(flags)
   const wanted = {
