@@ -96,6 +96,17 @@ test('the command line and both SDKs take filters', async () => {
     '--no-device',
   )
   expect(JSON.parse((await run('search', 'has:file after:2020-01-01', '--json')).out).body).toBe('pump plan')
+  const mail = await node.newChannel([anna])
+  await node.owner.api.messages.post.mutate({ channel: mail, text: 'mail from:anna bounced' })
+  await eventually('the message is indexed', async () => (await find('bounced')).length === 1)
+  const bodies = async (...flags: string[]) =>
+    (await run('search', 'from:anna', '--json', ...flags)).out
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line).body)
+  expect(await bodies()).toEqual(['mail from:anna bounced', 'pump is in:ops'])
+  expect(await bodies('--literal')).toEqual(['mail from:anna bounced'])
+  expect(await bodies('--no-literal')).toEqual(['pump is in:ops'])
   expect(await run('search', 'in:nowhere', '--json')).toMatchObject({
     out: '',
     err: expect.stringContaining('as typed'),

@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { messagesSearch } from '@holdfast/api/contract/messages'
+import { messagesSearch, type SearchHit } from '@holdfast/api/contract/messages'
+import { queryTokens } from '@holdfast/api/contract/search-query'
 import type { Command } from 'commander'
 import { integer, matching } from '../arguments.ts'
 import { bold, dateTime, dim, note, print, printJson } from '../output.ts'
@@ -10,6 +11,13 @@ interface SearchFlags extends RemoteFlags {
   channel?: string
   from?: string
   limit: number
+  literal?: boolean
+}
+
+interface SearchPage {
+  hits: SearchHit[]
+  more: boolean
+  lag: number
 }
 
 const limitMax = 100
@@ -25,6 +33,8 @@ export function searchCommand(): Command {
     .option('--channel <channel>', 'only in this channel')
     .option('--from <person>', 'only from this person')
     .option('--limit <n>', 'maximum number of results', integer(1, limitMax), limitDefault)
+    .option('--literal', 'read filters only as text; by default, both readings are searched')
+    .option('--no-literal', 'do not search for the text of filters')
     .action(search)
 }
 
@@ -38,12 +48,19 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
     ...(flags.channel === undefined ? {} : { channel: (await findChannel(api, flags.channel)).id }),
     ...(flags.from === undefined ? {} : { from: (await findPerson(api, flags.from)).id }),
   }
-  const { hits, more, lag } = await api.messages.search.query({ ...query, filters: true }).catch((error) => {
-    // Scripts written before 0.3.0 may search for text that now looks like a filter.
-    if (!(error instanceof HoldfastError) || !['not-found', 'bad-request'].includes(error.code)) throw error
+  const find = (filters: boolean) => api.messages.search.query({ ...query, filters })
+  const hasFilters = queryTokens(text).some(({ filter, value }) => filter !== null && value !== '')
+  const pages: SearchPage[] = []
+  // Scripts may search for text that looks like a filter.
+  if (!hasFilters || flags.literal !== false) pages.push(await find(false))
+  try {
+    if (hasFilters && flags.literal !== true) pages.push(await find(true))
+  } catch (error) {
+    const isInvalid = error instanceof HoldfastError && ['not-found', 'bad-request'].includes(error.code)
+    if (!isInvalid || flags.literal === false) throw error
     note(`${error.message} Searching for the text as typed.`)
-    return api.messages.search.query(query)
-  })
+  }
+  const { hits, more, lag } = mergedPages(pages, flags.limit)
   for (const hit of hits) {
     if (flags.json) printJson(hit)
     else
@@ -54,6 +71,22 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
   if (hits.length === 0 && !flags.json) print('No messages found.')
   if (more) note('There are more results. Narrow the search or raise --limit.')
   if (lag > 0) note(lagText(lag))
+}
+
+/** Newest first. The pages take turns in filling the limit, so that one cannot displace all hits of another. */
+export function mergedPages(pages: readonly SearchPage[], limit: number): SearchPage {
+  const withHits = pages.filter(({ hits }) => hits.length > 0)
+  if (withHits.length === 1) return withHits[0]!
+  const ranked = pages.flatMap(({ hits }) => [...hits.entries()]).sort(([a], [b]) => a - b)
+  // A queued message has no sequence number yet.
+  const unique = new Map(
+    ranked.map(([, hit]) => [`${hit.channel} ${hit.seq || `${hit.from} ${hit.id}`}`, hit]),
+  )
+  return {
+    hits: [...unique.values()].slice(0, limit).sort((a, b) => b.at - a.at || b.seq - a.seq),
+    more: unique.size > limit || pages.some(({ more }) => more),
+    lag: Math.max(...pages.map(({ lag }) => lag)),
+  }
 }
 
 export const lagText = (lag: number): string =>
