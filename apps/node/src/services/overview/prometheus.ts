@@ -16,6 +16,9 @@ export interface PrometheusInput {
   exceeded: Readonly<Record<string, number>>
 }
 
+/** These quotas do not exist, but dashboards and alert rules written for 0.2.0 expect their series. */
+const retiredBudgets = { lineHour: 0, lineMessages: 0, lineUrgent: 0, linePast: 0 }
+
 /** The node's numbers in Prometheus' text exposition format 0.0.4. */
 export function prometheusText(input: PrometheusInput): string {
   const { metrics, parts, sample, log, alerts, pace, exceeded } = input
@@ -51,7 +54,7 @@ export function prometheusText(input: PrometheusInput): string {
       'counter',
       'Requests rejected or delayed by a rate limit or quota.',
     ),
-    ...Object.entries(exceeded).map(
+    ...Object.entries({ ...exceeded, ...retiredBudgets }).map(
       ([budget, count]) => `holdfast_budget_exceeded_total{budget="${budget}"} ${count}\n`,
     ),
     head('holdfast_alarms_dropped_total', 'counter', 'Input on device ports that was dropped or refused.'),
