@@ -46,6 +46,52 @@ test('the JSONL file may have any name, and attachments may lie beside it', asyn
   expect((await read(await archiveOf(files))).messages[0]?.attachments).toHaveLength(1)
 })
 
+test('AppleDouble files are not taken for the export, but can be attachments', async () => {
+  const files = { 'bulk.jsonl': attaching('._a').jsonl(), '._bulk.jsonl': 'x', 'data/._a': 'a' }
+  expect((await read(await archiveOf(files))).messages[0]?.attachments).toHaveLength(1)
+})
+
+/** An archive without the UTF-8 flag. Each character of a name stands for 1 byte. */
+async function legacyArchiveOf(files: Record<string, string>): Promise<Buffer> {
+  const names = Object.keys(files)
+  const placeholder = (name: string) => String(names.indexOf(name)).padEnd(name.length, '~')
+  let zip = await archiveOf(Object.fromEntries(names.map((name) => [placeholder(name), files[name] ?? ''])))
+  for (const name of names) {
+    // In the central directory, the flags are 38 bytes before the name.
+    zip.writeUInt16LE(0, zip.lastIndexOf(placeholder(name)) - 38)
+    zip = replacing(zip, placeholder(name), name)
+  }
+  return zip
+}
+
+test.each<[number, Record<string, string>]>([
+  [850, { Løft: '4c9b6674', Låft: '4c866674' }],
+  [852, { Łódź: '9da264ab', Żółć: 'bda28886' }],
+  [857, { Çığ: '808da7', Şiş: '9e699f' }],
+  [737, { Πλάνο: '8fa2e1a4a6', Χάρτη: '95e1a8ab9e' }],
+  [866, { План: '8faba0ad', Цеха: '96a5e5a0' }],
+  [1252, { Œil: '8c696c', Tür: '54fc72' }],
+  [932, { 予定表: '975c92e8955c', 髙橋: 'fbfc8bb4' }],
+  [936, { 图: 'cdbc', 计划: 'bcc6bbae' }],
+  [949, { 계획: 'b0e8c8b9', 도면: 'b5b5b8e9' }],
+  [950, { 計畫: 'ad70b565', 功能: 'a55cafe0' }],
+])('names in code page %i find their own files', async (_, encoded) => {
+  const names = Object.keys(encoded)
+  for (const folder of ['', 'S\x9bk/']) {
+    const files = {
+      [`${folder}import.jsonl`]: attaching(...[...names, 'Læft'].map((name) => `${name}.txt`)).jsonl(),
+    }
+    for (const [name, hex] of Object.entries(encoded))
+      files[`${folder}data/${Buffer.from(hex, 'hex').toString('latin1')}.txt`] = name
+    const { staged, messages, notes } = await read(await legacyArchiveOf(files))
+    const contents = (messages[0]?.attachments ?? []).map(async ({ id }) =>
+      text(await staged.openAttachment(id)),
+    )
+    expect(await Promise.all(contents)).toEqual(names)
+    expect(notes).toEqual([['missing-attachment', 6, 'attachment Læft.txt']])
+  }
+})
+
 test('a message is kept when its attachments are missing or empty', async () => {
   const builder = attaching('gone.txt', 'empty.txt').file('empty.txt', '')
   const { messages, notes } = await read(await zipOf(builder))

@@ -1,10 +1,11 @@
 /** Opens an export: a JSONL file, or a ZIP archive with one. Nothing is extracted, so no name in an archive becomes a path on disk. */
-import { isUtf8 } from 'node:buffer'
+import { isAscii, isUtf8 } from 'node:buffer'
 import { createReadStream } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import yauzl, { type Entry } from 'yauzl'
+import { inCodePages } from './code-pages.ts'
 import { badExport } from './export-limits.ts'
 import type { NoteCode } from './note-reasons.ts'
 import { oneLine } from './source-names.ts'
@@ -20,6 +21,7 @@ export interface ExportSource {
 }
 
 const maxDeflateRatio = 1032
+const utf8Flag = 0x800
 
 /** By the first bytes in hexadecimal. */
 const otherFormats: [RegExp, string][] = [
@@ -53,7 +55,7 @@ function innerPath(path: string): string | null {
 }
 
 async function openArchive(file: string, staging: StagingWriter, signal: AbortSignal): Promise<ExportSource> {
-  const main = await indexArchive(file, staging, signal).catch((error: unknown) => {
+  const { main, hasUndeclaredNames } = await indexArchive(file, staging, signal).catch((error: unknown) => {
     throw signal.aborted ? error : asDamage(error)
   })
   if (main.method === null)
@@ -61,6 +63,13 @@ async function openArchive(file: string, staging: StagingWriter, signal: AbortSi
       'The ZIP archive is encrypted or has an unsupported compression method. Create it again with Deflate and without a password.',
     )
   const folder = posix.dirname(main.path)
+  const find = (path: string) =>
+    staging.findFile(posix.join(folder, 'data', path)) ?? staging.findFile(posix.join(folder, path))
+  const findInCodePages = (path: string) => {
+    const files = hasUndeclaredNames ? misreadingsOf(path).flatMap((each) => find(each) ?? []) : []
+    // A guess between 2 files could attach one from another conversation.
+    return files.length === 1 ? files[0] : undefined
+  }
   return {
     bytes: main.bytes,
     async *chunks() {
@@ -73,8 +82,7 @@ async function openArchive(file: string, staging: StagingWriter, signal: AbortSi
     attachment(path) {
       const inner = innerPath(path)
       if (inner === null) return 'unsafe-path'
-      const found =
-        staging.findFile(posix.join(folder, 'data', inner)) ?? staging.findFile(posix.join(folder, inner))
+      const found = find(inner) ?? findInCodePages(inner)
       // As an attachment, the JSONL file would disclose every conversation.
       if (found === undefined || found.path === main.path) return 'missing-attachment'
       if (found.method === null) return 'unreadable-attachment'
@@ -113,14 +121,15 @@ class DirectoryReader extends yauzl.RandomAccessReader {
   }
 }
 
-/** Stores the archive's directory in the staging database. @returns the JSONL file */
+/** Stores the archive's directory in the staging database. `main` is the JSONL file. */
 async function indexArchive(
   file: string,
   staging: StagingWriter,
   signal: AbortSignal,
-): Promise<ZipEntry & { path: string }> {
+): Promise<{ main: ZipEntry & { path: string }; hasUndeclaredNames: boolean }> {
   let best: { rank: number; count: number; entry: ZipEntry & { path: string } } | undefined
   let isSlack = false
+  let hasUndeclaredNames = false
   await using handle = await open(file)
   const { size } = await handle.stat()
   // With `decodeStrings`, yauzl would reject the whole archive for one unsafe name.
@@ -136,6 +145,7 @@ async function indexArchive(
     const entry = { path, ...zipEntryOf(raw) }
     staging.addFile(entry)
     isSlack ||= /^([^/]+\/)?channels\.json$/.test(path)
+    hasUndeclaredNames ||= (raw.generalPurposeBitFlag & utf8Flag) === 0 && !isAscii(raw.fileNameRaw)
     const rank = rankOf(path)
     if (rank === best?.rank) best.count += 1
     else if (rank < (best?.rank ?? Infinity)) best = { rank, count: 1, entry }
@@ -147,19 +157,31 @@ async function indexArchive(
   if (best.count > 1)
     throw badExport('The ZIP archive contains several JSONL files. Name the one to import "import.jsonl".')
   if (best.entry.bytes > zip.fileSize * maxDeflateRatio) throw new Error('an entry has an impossible size')
-  return best.entry
+  return { main: best.entry, hasUndeclaredNames }
 }
 
 /** The lowest rank is the export. Attachments may be JSONL files too, but they lie deeper. */
 function rankOf(path: string): number {
+  // macOS stores a file's metadata beside it, as `._NAME` (AppleDouble).
+  if (posix.basename(path).startsWith('._')) return Infinity
   const kind = [/(^|\/)import\.jsonl$/i, /\.jsonl$/i, /\.json$/i].findIndex((pattern) => pattern.test(path))
   return kind < 0 || /.\/data\/|^data\/.*\//.test(path) ? Infinity : path.split('/').length * 3 + kind
 }
 
 /** `zip` on Linux and macOS writes UTF-8 without setting the flag for it. */
 function nameOf({ generalPurposeBitFlag, fileNameRaw, extraFields }: Entry): string {
-  const flags = isUtf8(fileNameRaw) ? generalPurposeBitFlag | 0x800 : generalPurposeBitFlag
+  const flags = isUtf8(fileNameRaw) ? generalPurposeBitFlag | utf8Flag : generalPurposeBitFlag
   return yauzl.getFileNameLowLevel(flags, fileNameRaw, extraFields, false)
+}
+
+/** The paths that `nameOf` gives for this path in a code page: it reads such bytes as code page 437 or as UTF-8. */
+function misreadingsOf(path: string): string[] {
+  if (isAscii(Buffer.from(path))) return []
+  const names = inCodePages(path).flatMap((bytes) => [
+    yauzl.getFileNameLowLevel(0, bytes, [], false),
+    ...(isUtf8(bytes) ? [bytes.toString()] : []),
+  ])
+  return [...new Set(names.flatMap((name) => innerPath(name) ?? []))]
 }
 
 function isRegularFile({ externalFileAttributes }: Entry, path: string): boolean {
