@@ -139,6 +139,23 @@ test.runIf(existsSync(ntfy))('the answers equal those of the ntfy server', async
       .toEqual(await summary(await fetch(reference + path, init)))
 })
 
+test('an invalid topic is refused with the rule for topics', async () => {
+  const headers = { authorization: `Bearer ${(await topic('cranes')).token}` }
+  for (const name of ['a'.repeat(65), 'pump.3', 'T%C3%BCr'])
+    for (const [method, path] of [
+      ['POST', `/${name}`],
+      ['PUT', `/${name}`],
+      ['GET', `/${name}/publish`],
+    ] as const) {
+      const { body } = await shared.node.http().call(path, { method, headers })
+      expect(JSON.parse(body)).toEqual({
+        code: 40009,
+        http: 400,
+        error: expect.stringContaining('1 to 64 letters'),
+      })
+    }
+})
+
 test("sessions, cookies and other sites cannot publish, and the node's own paths keep their answers", async () => {
   const { token, messages } = await topic('gates')
   const { token: session } = shared.node.owner

@@ -30,9 +30,13 @@ export function publishRouteOf(request: IncomingMessage, path: string, isPage: b
   const { method } = request
   if (method !== 'GET' && method !== 'PUT' && method !== 'POST') return null
   if (isPage && (method === 'GET' || authorizationOf(request) === '')) return null
-  const pattern = method === 'GET' ? /^\/([-\w]{1,64})\/(?:publish|send|trigger)$/ : /^\/([-\w]{1,64})?$/
+  const pattern = method === 'GET' ? /^\/([^/]+)\/(?:publish|send|trigger)$/ : /^\/([^/]+)?$/
   const match = pattern.exec(path)
-  return match === null || path.startsWith('/pager-') ? null : { topic: match[1] ?? null }
+  if (match === null || path.startsWith('/pager-')) return null
+  const topic = match[1] ?? null
+  // A publisher is told why its topic is invalid. Without a credential, such a path is more likely a file name.
+  const isFileName = /[^-\w]/.test(topic ?? '') && (isPage || authorizationOf(request) === '')
+  return isFileName ? null : { topic }
 }
 
 export async function handlePublish(
