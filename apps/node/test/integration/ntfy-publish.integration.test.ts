@@ -1,7 +1,7 @@
 /** Publishing with the real ntfy client, and a comparison with the real ntfy server. Both come from conda-forge. */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createNodeFetch } from '@holdfast/api/client/node'
@@ -32,7 +32,7 @@ async function topic(name: string) {
 const ask = (path: string, init: RequestInit) =>
   createNodeFetch({ ca: shared.node.ca })(`${shared.node.url}${path}`, init)
 
-test.runIf(existsSync(ntfy))('ntfy publish posts with a token or a password', async () => {
+test('ntfy publish posts with a token or a password', async () => {
   // The console has a page of this name.
   const { token, messages } = await topic('alerts')
   const config = join(tempFolder(), 'client.yml')
@@ -83,7 +83,7 @@ async function startNtfy(name: string, password: string): Promise<string> {
   return `http://${address}`
 }
 
-test.runIf(existsSync(ntfy))('the answers equal those of the ntfy server', async () => {
+test('the answers equal those of the ntfy server', async () => {
   const { token } = await topic('pumps')
   const reference = await startNtfy('pumps', token)
   const authorization = basic(token)
@@ -137,6 +137,23 @@ test.runIf(existsSync(ntfy))('the answers equal those of the ntfy server', async
     expect
       .soft(await summary(await ask(path, init)), path)
       .toEqual(await summary(await fetch(reference + path, init)))
+})
+
+test('an invalid topic is refused with the rule for topics', async () => {
+  const headers = { authorization: `Bearer ${(await topic('cranes')).token}` }
+  for (const name of ['a'.repeat(65), 'pump.3', 'T%C3%BCr'])
+    for (const [method, path] of [
+      ['POST', `/${name}`],
+      ['PUT', `/${name}`],
+      ['GET', `/${name}/publish`],
+    ] as const) {
+      const { body } = await shared.node.http().call(path, { method, headers })
+      expect(JSON.parse(body)).toEqual({
+        code: 40009,
+        http: 400,
+        error: expect.stringContaining('1 to 64 letters'),
+      })
+    }
 })
 
 test("sessions, cookies and other sites cannot publish, and the node's own paths keep their answers", async () => {
