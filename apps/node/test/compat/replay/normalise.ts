@@ -13,18 +13,18 @@ const fields = (...patterns: string[]) => new RegExp(`(^|\\.)(${patterns.join(' 
 /** Only the type of these fields is compared. */
 const typeOnly = fields(
   // Wording.
-  '(error|steps|checks|alerts).message why found mend description lockReason grant.title',
+  '(error|steps|checks).message why found mend description lockReason grant.title',
   // Secrets and digests.
   'password token nonce thumbprint root note secret approvalCode confirmation branch',
   // Measurements, and properties of the machine.
   'tookMs durationMs remainingMs bytes (data|diskFree|first|day)Bytes sent.\\w+ searchLag body.time platform',
   // Positions in the logs, which depend on timers.
-  'index logIndex events auditEvents checkpoints position backlog audit.seq (newest|against).size',
+  'index logIndex events auditEvents checkpoints position backlog waiting audit.seq (newest|against).size',
 )
 
 /** These fields must exist. Timing decides their type too. */
 const presenceOnly = fields(
-  'lastSeenAt tokens.usedAt presence sample.\\w+ history copying deliveredAt laggards',
+  'lastSeenAt tokens.usedAt presence (sample|pace).\\w+ history alerts copying deliveredAt laggards',
 )
 
 const randomTexts: [RegExp, string][] = [

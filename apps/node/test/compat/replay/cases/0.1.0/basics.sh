@@ -1,4 +1,5 @@
 ## first start
+HOLDFAST_PUBLIC_NAMES+=,kaldvik-1
 holdfast init --data ./srv/holdfast --facility "Port of Kaldvik" --node kaldvik-1 --admin ingrid --admin-password-file pw --json
 start holdfast serve --data ./srv/holdfast --port 7443
 holdfast login --url https://kaldvik-1:7443 --user ingrid --password-file pw --ca ca.pem --json
@@ -83,6 +84,6 @@ head -c "$bytes" $FILE | tail -n +3 | age -d -i holdfast-recovery.key | zstd -d 
 ## restore
 stop $NODE_PID && rm -r srv/holdfast
 holdfast backup restore $FILE --data ./srv/holdfast --key-file holdfast-recovery.key --json
-start holdfast serve --data ./srv/holdfast --port 7443
+start holdfast serve --data ./srv/holdfast
 holdfast login --url https://localhost:7443 --user ingrid --password-file pw --ca ca.pem --json
 messages traffic 100

@@ -4,6 +4,9 @@ start holdfast serve --data ./var/lib/holdfast
 holdfast login --url https://localhost:7443 --user ingrid --password-file pw --ca ca.pem --json && session
 holdfast person add sigrid --display-name "Sigrid Nygård" --role member --password-file pw --json
 
+## the machine's host name
+curl https://kaldvik-1:7443/ca.pem
+
 ## own format
 holdfast person import people.csv --json
 accounts new-

@@ -12,11 +12,12 @@ holdfast grant list --json | jq -c '{grant: .}'
 ID=$(last '.grant | select(.uses == 1000).id') && holdfast grant revoke $ID --json
 
 ## confirm a password reset
-holdfast channel add harbour claire --json && fill harbour 1
+holdfast person add sven --role security --password-file pw
+XDG_CONFIG_HOME=$PWD/sven holdfast login --url https://localhost:7443 --user sven --password-file pw --ca ca.pem --no-device
 holdfast login --url https://localhost:7443 --user claire --password-file pw --ca ca.pem --no-device --profile claire
 holdfast person set-password claire --password-file pw --json
 echo 'seven ships at anchor' > new-pw && holdfast login --url https://localhost:7443 --user claire --password-file pw --new-password-file new-pw --ca ca.pem --profile claire --json
-holdfast person confirm claire --yes --json
+XDG_CONFIG_HOME=$PWD/sven holdfast person confirm claire --yes --json
 
 ## personnel sync
 cp pw hr.password && holdfast person add hr --service --role helpdesk --password-file hr.password --json

@@ -5,7 +5,7 @@ holdfast edge invite pier --json | jq -er .code > code.txt
 holdfast edge join --data ./var/lib/holdfast --node pier --code-file code.txt --json
 start holdfast serve --data ./var/lib/holdfast --port 8443
 eventually '.[0].state == "connected"' holdfast edge status pier --json > /dev/null
-holdfast edge users --json
+eventually '.[0].status == "current"' holdfast edge users --json
 holdfast edge users pier --json
 holdfast tail harbour --since 0 --no-follow --json > harbour.jsonl && cat harbour.jsonl
 holdfast undelivered --json

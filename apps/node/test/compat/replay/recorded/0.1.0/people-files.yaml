@@ -4,46 +4,27 @@ first start:
   - run: holdfast init --data ./var/lib/holdfast --facility "Port of Kaldvik" --node kaldvik-1 --admin ingrid --admin-password-file pw --json
     exit: 0
     output:
-      - {
-          nodeId: <n_id>,
-          caFingerprint: <fingerprint>,
-          recoveryCodes: [<code>, <code>, <code>, <code>, <code>, <code>, <code>, <code>, <code>, <code>],
-        }
+      - { nodeId: <n_id>, caFingerprint: <fingerprint>, recoveryCodes: [ <code>, <code>, <code>, <code>, <code>, <code>, <code>, <code>, <code>, <code> ] }
   - run: start holdfast serve --data ./var/lib/holdfast
     exit: 0
   - run: holdfast login --url https://localhost:7443 --user ingrid --password-file pw --ca ca.pem --json && session
     exit: 0
     output:
-      - {
-          url: https://localhost:7443,
-          profile: default,
-          person: { id: <p_id>, name: ingrid, displayName: ingrid, role: owner },
-          sessionId: <s_id>,
-          expiresAt: <now+30d>,
-          binding: pending,
-          deviceId: <d_id>,
-        }
+      - { url: https://localhost:7443, profile: default, person: { id: <p_id>, name: ingrid, displayName: ingrid, role: owner }, sessionId: <s_id>, expiresAt: <now+30d>, binding: pending, deviceId: <d_id> }
   - run: holdfast person add sigrid --display-name "Sigrid Nygård" --role member --password-file pw --json
     exit: 0
     output:
-      - {
-          id: <p_id>,
-          name: sigrid,
-          displayName: Sigrid Nygård,
-          role: member,
-          kind: person,
-          status: active,
-          mustChange: false,
-          createdAt: <now>,
-          lockedUntil: null,
-          lastSeenAt: <any>,
-          presence: <any>,
-        }
+      - { id: <p_id>, name: sigrid, displayName: Sigrid Nygård, role: member, kind: person, status: active, mustChange: false, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
+the machine's host name:
+  - run: curl https://kaldvik-1:7443/ca.pem
+    exit: 0
+    output:
+      - { status: 200 }
 own format:
   - run: holdfast person import people.csv --json
     exit: 0
     output:
-      - { added: [{ name: new-ola, password: <string> }, { name: new-tor, password: null }], refused: [] }
+      - { added: [ { name: new-ola, password: <string> }, { name: new-tor, password: null } ], refused: [] }
   - run: accounts new-
     exit: 0
     output:
@@ -53,7 +34,7 @@ column sAMAccountName:
   - run: holdfast person import account-column.csv --json
     exit: 0
     output:
-      - { added: [{ name: aberg, password: <string> }], refused: [] }
+      - { added: [ { name: aberg, password: <string> } ], refused: [] }
   - run: accounts 'Anna Berg'
     exit: 0
     output:
@@ -62,7 +43,7 @@ column username:
   - run: holdfast person import username-column.csv --json
     exit: 0
     output:
-      - { added: [{ name: jonas, password: <string> }], refused: [] }
+      - { added: [ { name: jonas, password: <string> } ], refused: [] }
   - run: accounts 'Jonas Lie'
     exit: 0
     output:
@@ -71,7 +52,7 @@ column Rolle:
   - run: holdfast person import rolle.csv --json
     exit: 0
     output:
-      - { added: [{ name: kroth, password: <string> }, { name: lwolf, password: <string> }], refused: [] }
+      - { added: [ { name: kroth, password: <string> }, { name: lwolf, password: <string> } ], refused: [] }
   - run: accounts kroth && accounts lwolf
     exit: 0
     output:
@@ -81,7 +62,7 @@ name of 3 words:
   - run: holdfast person import three-words.csv --json
     exit: 1
     output:
-      - { added: [{ name: meng, password: <string> }], refused: [{ line: 3, why: <string> }] }
+      - { added: [ { name: meng, password: <string> } ], refused: [ { line: 3, why: <string> } ] }
   - run: accounts meng && accounts gate
     exit: 0
     output:

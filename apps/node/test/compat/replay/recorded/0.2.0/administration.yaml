@@ -9,188 +9,42 @@ first start:
   - run: for name in harbour pumps; do mutate channels.create "{\"name\":\"$name\",\"kind\":\"group\"}"; done
     exit: 0
     output:
-      - {
-          id: <c_id>,
-          name: harbour,
-          kind: group,
-          topic: "",
-          head: 0,
-          floor: 1,
-          archived: false,
-          title: harbour,
-          lastAt: null,
-          retentionDays: null,
-          fileRetentionDays: null,
-          memberCount: 1,
-          joined: true,
-          createdAt: <now>,
-        }
-      - {
-          id: <c_id>,
-          name: pumps,
-          kind: group,
-          topic: "",
-          head: 0,
-          floor: 1,
-          archived: false,
-          title: pumps,
-          lastAt: null,
-          retentionDays: null,
-          fileRetentionDays: null,
-          memberCount: 1,
-          joined: true,
-          createdAt: <now>,
-        }
+      - { id: <c_id>, name: harbour, kind: group, topic: "", head: 0, floor: 1, archived: false, title: harbour, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: pumps, kind: group, topic: "", head: 0, floor: 1, archived: false, title: pumps, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
   - run: holdfast group create crew --members anna --json
     exit: 0
     output:
-      - {
-          id: <g_id>,
-          name: crew,
-          description: <string>,
-          createdAt: <now>,
-          members: [{ id: <p_id>, name: anna, displayName: Anna }],
-        }
+      - { id: <g_id>, name: crew, description: <string>, createdAt: <now>, members: [ { id: <p_id>, name: anna, displayName: Anna } ] }
 grants:
   - run: holdfast grant create set-role anna operator --days 30 --json
     exit: 0
     output:
-      - {
-          grant:
-            {
-              id: <gr_id>,
-              action: people.setRole,
-              title: <string>,
-              createdBy: ingrid,
-              createdAt: <now>,
-              expiresAt: <now+30d>,
-              uses: 1,
-              used: 0,
-              usedAt: null,
-              invitations: 0,
-            },
-          code: <code>,
-        }
+      - { grant: { id: <gr_id>, action: people.setRole, title: <string>, createdBy: ingrid, createdAt: <now>, expiresAt: <now+30d>, uses: 1, used: 0, usedAt: null, invitations: 0 }, code: <code> }
   - run: last .code > code.txt
     exit: 0
   - run: holdfast grant use --code-file code.txt --json && accounts anna
     exit: 0
     output:
-      - {
-          id: <p_id>,
-          name: anna,
-          displayName: Anna,
-          role: operator,
-          kind: person,
-          isProgram: false,
-          status: active,
-          mustChange: false,
-          factors: [],
-          factorResetBy: null,
-          createdAt: <now>,
-          lockedUntil: null,
-          lastSeenAt: <any>,
-          presence: <any>,
-        }
+      - { id: <p_id>, name: anna, displayName: Anna, role: operator, kind: person, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
       - { name: anna, displayName: Anna, role: operator, kind: person, status: active }
   - run: holdfast grant create gateway --uses 1000 --days 366 --json
     exit: 0
     output:
-      - {
-          grant:
-            {
-              id: <gr_id>,
-              action: edges.invite,
-              title: <string>,
-              createdBy: ingrid,
-              createdAt: <now>,
-              expiresAt: <now+366d>,
-              uses: 1000,
-              used: 0,
-              usedAt: null,
-              invitations: 0,
-            },
-          code: <code>,
-        }
+      - { grant: { id: <gr_id>, action: edges.invite, title: <string>, createdBy: ingrid, createdAt: <now>, expiresAt: <now+366d>, uses: 1000, used: 0, usedAt: null, invitations: 0 }, code: <code> }
   - run: "holdfast grant list --json | jq -c '{grant: .}'"
     exit: 0
     output:
-      - {
-          grant:
-            {
-              id: <gr_id>,
-              action: edges.invite,
-              title: <string>,
-              createdBy: ingrid,
-              createdAt: <now>,
-              expiresAt: <now+366d>,
-              uses: 1000,
-              used: 0,
-              usedAt: null,
-              invitations: 0,
-            },
-        }
-      - {
-          grant:
-            {
-              id: <gr_id>,
-              action: people.setRole,
-              title: <string>,
-              createdBy: ingrid,
-              createdAt: <now>,
-              expiresAt: <now+30d>,
-              uses: 1,
-              used: 1,
-              usedAt: <now>,
-              invitations: 0,
-            },
-        }
+      - { grant: { id: <gr_id>, action: edges.invite, title: <string>, createdBy: ingrid, createdAt: <now>, expiresAt: <now+366d>, uses: 1000, used: 0, usedAt: null, invitations: 0 } }
+      - { grant: { id: <gr_id>, action: people.setRole, title: <string>, createdBy: ingrid, createdAt: <now>, expiresAt: <now+30d>, uses: 1, used: 1, usedAt: <now>, invitations: 0 } }
   - run: ID=$(last '.grant | select(.uses == 1000).id') && holdfast grant revoke $ID --json
     exit: 0
     output:
       - { id: <gr_id>, revoked: true }
 confirm a password reset:
-  - run: holdfast channel add harbour claire --json && fill harbour 1
+  - run: holdfast person add sven --role security --password-file pw
     exit: 0
-    output:
-      - {
-          id: <c_id>,
-          name: harbour,
-          kind: group,
-          topic: "",
-          head: 0,
-          floor: 1,
-          archived: false,
-          title: harbour,
-          lastAt: null,
-          retentionDays: null,
-          fileRetentionDays: null,
-          memberCount: 2,
-          joined: true,
-          createdAt: <now>,
-          members:
-            [
-              {
-                id: <p_id>,
-                name: claire,
-                displayName: Claire,
-                role: member,
-                via: null,
-                delivered: 0,
-                read: 0,
-              },
-              {
-                id: <p_id>,
-                name: ingrid,
-                displayName: ingrid,
-                role: manager,
-                via: null,
-                delivered: 0,
-                read: 0,
-              },
-            ],
-          groups: [],
-        }
+  - run: XDG_CONFIG_HOME=$PWD/sven holdfast login --url https://localhost:7443 --user sven --password-file pw --ca ca.pem --no-device
+    exit: 0
   - run: holdfast login --url https://localhost:7443 --user claire --password-file pw --ca ca.pem --no-device --profile claire
     exit: 0
   - run: holdfast person set-password claire --password-file pw --json
@@ -200,38 +54,16 @@ confirm a password reset:
   - run: echo 'seven ships at anchor' > new-pw && holdfast login --url https://localhost:7443 --user claire --password-file pw --new-password-file new-pw --ca ca.pem --profile claire --json
     exit: 0
     output:
-      - {
-          url: https://localhost:7443,
-          profile: claire,
-          person: { id: <p_id>, name: claire, displayName: Claire, role: member },
-          sessionId: <s_id>,
-          expiresAt: <now+30d>,
-          binding: pending,
-          deviceId: <d_id>,
-        }
-  - run: holdfast person confirm claire --yes --json
-    exit: 1
-    output: []
+      - { url: https://localhost:7443, profile: claire, person: { id: <p_id>, name: claire, displayName: Claire, role: member }, sessionId: <s_id>, expiresAt: <now+30d>, binding: pending, deviceId: <d_id> }
+  - run: XDG_CONFIG_HOME=$PWD/sven holdfast person confirm claire --yes --json
+    exit: 0
+    output:
+      - { id: <p_id>, name: claire, displayName: Claire, role: member, kind: person, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any>, pastClosedAt: null, updatedAt: <now>, groups: [], channels: [], devices: [ { id: <d_id>, personId: <p_id>, personName: claire, personRole: member, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, certificate: null, presence: <any> } ], sessions: [ { id: <s_id>, personId: <p_id>, personName: claire, deviceId: <d_id>, deviceName: holdfast on kaldvik-1, userAgent: holdfast-cli/<version>, remote: 127.0.0.1, createdAt: <now>, expiresAt: <now+7d>, current: false } ] }
 personnel sync:
   - run: cp pw hr.password && holdfast person add hr --service --role helpdesk --password-file hr.password --json
     exit: 0
     output:
-      - {
-          id: <p_id>,
-          name: hr,
-          displayName: hr,
-          role: helpdesk,
-          kind: service,
-          isProgram: false,
-          status: active,
-          mustChange: false,
-          factors: [],
-          factorResetBy: null,
-          createdAt: <now>,
-          lockedUntil: null,
-          lastSeenAt: <any>,
-          presence: <any>,
-        }
+      - { id: <p_id>, name: hr, displayName: hr, role: helpdesk, kind: service, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
   - run: XDG_CONFIG_HOME=$PWD/hr python3 manual/hr-sync.py https://node1:7443 people.csv
     exit: 0
   - run: accounts
@@ -243,6 +75,7 @@ personnel sync:
       - { name: ingrid, displayName: ingrid, role: owner, kind: person, status: active }
       - { name: new-ola, displayName: Ola Ås, role: member, kind: person, status: active }
       - { name: new-tor, displayName: "Berg, Tor", role: member, kind: person, status: active }
+      - { name: sven, displayName: sven, role: security, kind: person, status: active }
 passwords in a log:
   - run: printf 'name,displayName\nlogged,Logged\n' > logged.csv && holdfast person import logged.csv > job.log
     exit: 0
@@ -274,30 +107,15 @@ invite edge nodes:
   - run: holdfast edge invite pier --channels harbour,pumps --days 30 --json
     exit: 0
     output:
-      - {
-          id: <e_id>,
-          code: <code>,
-          expiresAt: <now+1d>,
-          cost: { channels: 2, firstBytes: <number>, dayBytes: <number> },
-        }
+      - { id: <e_id>, code: <code>, expiresAt: <now+1d>, cost: { channels: 2, firstBytes: <number>, dayBytes: <number> } }
   - run: holdfast edge invite pier --groups crew --days 30 --json
     exit: 0
     output:
-      - {
-          id: <e_id>,
-          code: <code>,
-          expiresAt: <now+1d>,
-          cost: { channels: 0, firstBytes: <number>, dayBytes: <number> },
-        }
+      - { id: <e_id>, code: <code>, expiresAt: <now+1d>, cost: { channels: 0, firstBytes: <number>, dayBytes: <number> } }
   - run: holdfast edge invite pier --json
     exit: 0
     output:
-      - {
-          id: <e_id>,
-          code: <code>,
-          expiresAt: <now+1d>,
-          cost: { channels: 2, firstBytes: <number>, dayBytes: <number> },
-        }
+      - { id: <e_id>, code: <code>, expiresAt: <now+1d>, cost: { channels: 2, firstBytes: <number>, dayBytes: <number> } }
 join an edge node:
   - run: last .code > code.txt && CORE_PID=$NODE_PID && mkdir pier
     exit: 0
@@ -310,28 +128,7 @@ join an edge node:
   - run: eventually '.[0].state == "connected"' holdfast edge status pier --json
     exit: 0
     output:
-      - {
-          id: <e_id>,
-          name: pier,
-          days: null,
-          createdBy: ingrid,
-          createdAt: <now>,
-          expiresAt: <now+1d>,
-          joinedAt: <now>,
-          version: <version>,
-          remote: 127.0.0.1,
-          isRelay: false,
-          isGateway: false,
-          line: { kbits: null, hourlyKb: { text: null, marks: null, files: null } },
-          state: connected,
-          sent: { urgent: <number>, text: <number>, marks: <number>, files: <number> },
-          channels: null,
-          groups: null,
-          node: kaldvik-1,
-          since: <now>,
-          trustedAt: <now>,
-          cost: { channels: 2, firstBytes: <number>, dayBytes: <number> },
-        }
+      - { id: <e_id>, name: pier, days: null, createdBy: ingrid, createdAt: <now>, expiresAt: <now+1d>, joinedAt: <now>, version: <version>, remote: 127.0.0.1, isRelay: false, isGateway: false, line: { kbits: null, hourlyKb: { text: null, marks: null, files: null } }, state: connected, sent: { urgent: <number>, text: <number>, marks: <number>, files: <number> }, channels: null, groups: null, node: kaldvik-1, since: <now>, trustedAt: <now>, cost: { channels: 2, firstBytes: <number>, dayBytes: <number> } }
   - run: holdfast edge line pier --speed 64 --json
     exit: 0
     output:
@@ -391,56 +188,20 @@ replace the CA:
   - run: holdfast ca replace --domain harbour.internal --permit chat.example.org --days 90 --json
     exit: 0
     output:
-      - {
-          fingerprint: <fingerprint>,
-          domain: harbour.internal,
-          publicNames: [chat.example.org, node1, node2],
-          former: { endsAt: <now+90d>, laggards: <any>, others: 0 },
-        }
+      - { fingerprint: <fingerprint>, domain: harbour.internal, publicNames: [ chat.example.org, node1, node2 ], former: { endsAt: <now+90d>, laggards: <any>, others: 0 } }
   - run: holdfast ca status --json
     exit: 0
     output:
-      - {
-          fingerprint: <fingerprint>,
-          domain: harbour.internal,
-          publicNames: [chat.example.org, node1, node2],
-          former: { endsAt: <now+90d>, laggards: <any>, others: 0 },
-        }
+      - { fingerprint: <fingerprint>, domain: harbour.internal, publicNames: [ chat.example.org, node1, node2 ], former: { endsAt: <now+90d>, laggards: <any>, others: 0 } }
   - run: holdfast ca end 30 --json
     exit: 0
     output:
-      - {
-          fingerprint: <fingerprint>,
-          domain: harbour.internal,
-          publicNames: [chat.example.org, node1, node2],
-          former: { endsAt: <now+30d>, laggards: <any>, others: 0 },
-        }
+      - { fingerprint: <fingerprint>, domain: harbour.internal, publicNames: [ chat.example.org, node1, node2 ], former: { endsAt: <now+30d>, laggards: <any>, others: 0 } }
 require second factors:
   - run: holdfast settings set factorRules '{"owner":"passkey","security":"passkey","helpdesk":"factor"}' --json
     exit: 0
     output:
-      - {
-          deviceApproval: manual,
-          deviceRequired: false,
-          sessionDays: 30,
-          sessionIdleDays: 7,
-          lockoutAttempts: 5,
-          passwordMinLength: 10,
-          defaultRetentionDays: null,
-          factorRules: { owner: passkey, security: passkey, helpdesk: factor },
-          factorGraceDays: 14,
-          serviceBudget: 20,
-          allowedOrigins: "",
-          largestFileMb: 16384,
-          personFilesGb: 50,
-          channelFilesGb: 0,
-          facilityFilesGb: 0,
-          refusedFileTypes: "",
-          uncheckedFiles: send,
-          fileRetentionDays: null,
-          facility: Kaldvik,
-          version: 2,
-        }
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, factorRules: { owner: passkey, security: passkey, helpdesk: factor }, factorGraceDays: 14, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Kaldvik, version: 2 }
 recover the owner:
   - run: stop $CORE_PID && mv srv/holdfast var/lib/ && start holdfast serve --data ./var/lib/holdfast --port 443
     exit: 0

@@ -545,7 +545,7 @@
   text: curl --cacert ca.pem -d 'Pump 3 is hot' "URL?priority=urgent&id=pump3-1714" --retry 10 --retry-all-errors
 - page: docs/operating/integrations.md
   kind: sh
-  text: 'curl --cacert ca.pem -H ''Content-Type: application/json'' -d ''{"text": "Gate 4 is open", "priority": "high"}'' URL'
+  text: "curl --cacert ca.pem -H 'Content-Type: application/json' -d '{\"text\": \"Gate 4 is open\", \"priority\": \"high\"}' URL"
 - page: docs/operating/integrations.md
   kind: sh
   text: curl --cacert ca.pem -d 'Pump 3 is hot' "URL?ack=10m&key=pump-3"
