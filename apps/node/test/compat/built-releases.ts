@@ -8,10 +8,21 @@ import { type BuiltRelease, buildRelease, type Release, releases } from './relea
 /** A hang guard for one uncached build, which downloads its packages. */
 const buildGuardMs = 30 * 60_000
 
-/** The newest release before this version. */
-export const previousRelease = releases.findLast(({ version }) =>
-  semver.lt(version, currentVersion),
-) as Release
+/** How many minor releases the nodes of a facility may be apart: docs/operating/update.md, "Mixed versions". */
+const maxMinorSkew = 2
+
+const oldestSupported = `${semver.major(currentVersion)}.${Math.max(0, semver.minor(currentVersion) - maxMinorSkew)}.0`
+
+/** The earlier releases that may run in one facility with this version, oldest first. */
+export const releasesWithinSkew = releases.filter(
+  ({ version }) => semver.gte(version, oldestSupported) && semver.lt(version, currentVersion),
+)
+
+export function releaseOf(version: string): Release {
+  const release = releases.find((each) => each.version === version)
+  if (release === undefined) throw new Error(`releases.json has no release ${version}.`)
+  return release
+}
 
 /** Builds the release before the tests of the current file or suite, outside their timeouts. */
 export function useRelease(release: Release): () => BuiltRelease {

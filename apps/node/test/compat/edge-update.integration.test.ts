@@ -1,122 +1,146 @@
-/** The previous release's real core and edge node are updated to this version one at a time, each during an outage. */
+/** An earlier release's real core and edge node are updated to this version one at a time, each during an outage. */
 
-import { expect, test } from 'vitest'
+import { join } from 'node:path'
+import semver from 'semver'
+import { describe, expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
-import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { bodiesAt, courierWith, startEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
-import { previousRelease, runBy, useRelease } from './built-releases.ts'
+import { tempFolder } from '../terminal.ts'
+import { releaseOf, releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
 
-const previous = useRelease(previousRelease)
 const guardMs = 600_000
 
-test.each([
-  ['core', 'edge'],
-  ['edge', 'core'],
-] as const)(
-  `from ${previousRelease.version}, first the %s node and then the %s node: every message arrives once on both`,
-  { timeout: guardMs },
-  async (...order) => {
-    await using core = await startNode(runBy(previous()))
-    const [{ name }, atCore] = [await core.newPerson({ name: 'anna' }), core.owner]
-    const { id: channel } = await atCore.api.channels.create.mutate({
-      name: 'pier',
-      kind: 'group',
-      members: [name],
-    })
-    // The previous release knows neither groups at an edge node, nor a message's format and mentions.
-    await atCore.api.groups.create.mutate({ name: 'crew', members: [name] })
-    await using site = await startEdge(core, runBy(previous()))
-    const nodes = { core, edge: site.node }
-    const atEdge = await site.node.signIn(name)
-    const expected: string[] = []
-    const expectNext = (body: string) => expected.push(`${expected.length + 1} ${body}`)
-    const sendAtCore = async (body: string) => {
-      await (await core.connect(atCore)).say(channel, body)
-      expectNext(body)
-    }
-    /** An edge node answers `pending` during an outage, and also when the core is slow. */
-    const sendAtEdge = async (body: string) => {
-      const client = await site.node.connect(atEdge)
-      const id = nextId()
-      client.send({ t: 'send', channel, id, body, format: 'markdown' })
-      await eventually('the edge node stores the message', async () =>
-        [...client.all('pending'), ...client.all('ack')].some((frame) => frame.id === id),
-      )
-      expectNext(body)
-    }
-    const expectReplicated = async () => {
-      const client = await site.node.connect(atEdge)
-      await eventually(
-        'replication',
-        async () => (await client.history(channel)).entries.length >= expected.length,
-      )
-      expect(await bodiesAt(site.node, atEdge, channel)).toEqual(expected)
-      expect(await bodiesAt(core, atCore, channel)).toEqual(expected)
-    }
-    const exchangeMessages = async (when: string) => {
-      await sendAtCore(`@crew core, ${when}`)
-      await sendAtEdge(`edge, ${when}`)
-      await expectReplicated()
-    }
+describe.each(releasesWithinSkew)('from $version', (release) => {
+  const built = useRelease(release)
 
-    const edited = await core.newChannel([atEdge])
-    const queueEdit = async (seq: number, body: string) => {
-      const client = await site.node.connect(atEdge)
-      const id = nextId()
-      client.send({ t: 'edit', channel: edited, id, seq, body })
-      await client.next('pending', (frame) => frame.id === id)
-    }
-    for (const body of ['uncontested', 'contested']) await (await core.connect(atEdge)).say(edited, body)
+  test.each([
+    ['core', 'edge'],
+    ['edge', 'core'],
+  ] as const)(
+    'first the %s node and then the %s node: every message arrives once on both',
+    { timeout: guardMs },
+    async (...order) => {
+      await using core = await startNode(runBy(built()))
+      const [{ name }, atCore] = [await core.newPerson({ name: 'anna' }), core.owner]
+      const { id: channel } = await atCore.api.channels.create.mutate({
+        name: 'pier',
+        kind: 'group',
+        members: [name],
+      })
+      // 0.2.0 knows neither groups at an edge node, nor a message's format and mentions.
+      await atCore.api.groups.create.mutate({ name: 'crew', members: [name] })
+      await using site = await startEdge(core, runBy(built()))
+      const nodes = { core, edge: site.node }
+      const atEdge = await site.node.signIn(name)
+      const expected: string[] = []
+      const expectNext = (body: string) => expected.push(`${expected.length + 1} ${body}`)
+      const sendAtCore = async (body: string) => {
+        await (await core.connect(atCore)).say(channel, body)
+        expectNext(body)
+      }
+      /** An edge node answers `pending` during an outage, and also when the core is slow. */
+      const sendAtEdge = async (body: string) => {
+        const client = await site.node.connect(atEdge)
+        const id = nextId()
+        client.send({ t: 'send', channel, id, body, format: 'markdown' })
+        await eventually('the edge node stores the message', async () =>
+          [...client.all('pending'), ...client.all('ack')].some((frame) => frame.id === id),
+        )
+        expectNext(body)
+      }
+      const expectReplicated = async () => {
+        const client = await site.node.connect(atEdge)
+        await eventually(
+          'replication',
+          async () => (await client.history(channel)).entries.length >= expected.length,
+        )
+        expect(await bodiesAt(site.node, atEdge, channel)).toEqual(expected)
+        expect(await bodiesAt(core, atCore, channel)).toEqual(expected)
+      }
+      const exchangeMessages = async (when: string) => {
+        await sendAtCore(`@crew core, ${when}`)
+        await sendAtEdge(`edge, ${when}`)
+        await expectReplicated()
+      }
+      const exchangeByCourier = async () => {
+        const courier = courierWith(join(tempFolder(), 'pier'))
+        site.line.cut()
+        await sendAtCore('core, by courier')
+        await sendAtEdge('edge, by courier')
+        await courier('export', site.node)
+        await courier('import', core)
+        await courier('import', site.node)
+        await expectReplicated()
+        site.line.repair()
+        await exchangeMessages('after the courier')
+      }
 
-    await exchangeMessages('before the updates')
-    for (const updated of order) {
-      site.line.cut()
-      await sendAtCore(`core, outage before the ${updated} update`)
-      await sendAtEdge(`edge, outage before the ${updated} update`)
-      await queueEdit(1, `queued before the ${updated} update`)
-      await queueEdit(2, 'stale')
-      await (await core.connect(atEdge)).edit(edited, 2, 'newer')
-      nodes[updated].program = undefined
-      await nodes[updated].restart()
-      await sendAtEdge(`edge, outage after the ${updated} update`)
-      if (core.program !== undefined)
-        await expect(
-          site.node.api(atEdge.token).channels.direct.mutate({ person: ownerName }),
-        ).rejects.toThrow('needs version 0.3.0 on every core node')
-      site.line.repair()
-      await expectReplicated()
-      await exchangeMessages(`after the ${updated} update`)
-      // A core before 0.3.0 applies every queued edit.
-      const contested = core.program === undefined ? 'newer' : 'stale'
-      await expect
-        .poll(() => bodiesAt(core, atCore, edited))
-        .toEqual([`1 queued before the ${updated} update`, `2 ${contested}`])
-      // The edge node forwards sign-ins and API calls to the core.
-      const { api } = await eventually('a sign-in', () => site.node.signIn(ownerName).catch(() => null))
-      expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
-    }
-    await expect.poll(() => atCore.api.edges.list.query()).toMatchObject([{ version }])
-  },
-)
+      const edited = await core.newChannel([atEdge])
+      const queueEdit = async (seq: number, body: string) => {
+        const client = await site.node.connect(atEdge)
+        const id = nextId()
+        client.send({ t: 'edit', channel: edited, id, seq, body })
+        await client.next('pending', (frame) => frame.id === id)
+      }
+      for (const body of ['uncontested', 'contested']) await (await core.connect(atEdge)).say(edited, body)
 
-test('an edge node forwards files to a 0.2.0 core, and refuses to queue them', {
-  timeout: guardMs,
-}, async () => {
-  await using core = await startNode(runBy(previous()))
-  const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
-  await using site = await startEdge(core)
-  const anna = await site.node.signIn('anna')
-  const client = await site.node.connect(anna)
-  const id = await upload(site.node, anna, Buffer.from('plan'), { name: 'plan.txt' })
-  await client.say(channel, 'see', { files: [id] })
-  expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
-  expect((await core.owner.api.storedFiles.get.query({ id })).fetched).toHaveLength(1)
-  site.line.cut()
-  await client.next('notice', ({ code }) => code === 'home')
-  expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
-  await expect(upload(site.node, anna, Buffer.from('x'), { name: 'x.txt' })).rejects.toThrow(
-    'needs version 0.3.0',
+      await exchangeMessages('before the updates')
+      for (const updated of order) {
+        site.line.cut()
+        await sendAtCore(`core, outage before the ${updated} update`)
+        await sendAtEdge(`edge, outage before the ${updated} update`)
+        await queueEdit(1, `queued before the ${updated} update`)
+        await queueEdit(2, 'stale')
+        await (await core.connect(atEdge)).edit(edited, 2, 'newer')
+        nodes[updated].program = undefined
+        await nodes[updated].restart()
+        await sendAtEdge(`edge, outage after the ${updated} update`)
+        const isCoreBefore030 = core.program !== undefined && semver.lt(release.version, '0.3.0')
+        if (isCoreBefore030)
+          await expect(
+            site.node.api(atEdge.token).channels.direct.mutate({ person: ownerName }),
+          ).rejects.toThrow('needs version 0.3.0 on every core node')
+        site.line.repair()
+        await expectReplicated()
+        await exchangeMessages(`after the ${updated} update`)
+        // A core before 0.3.0 applies every queued edit.
+        const contested = isCoreBefore030 ? 'stale' : 'newer'
+        await expect
+          .poll(() => bodiesAt(core, atCore, edited))
+          .toEqual([`1 queued before the ${updated} update`, `2 ${contested}`])
+        // The edge node forwards sign-ins and API calls to the core.
+        const { api } = await eventually('a sign-in', () => site.node.signIn(ownerName).catch(() => null))
+        expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
+        if (updated === order[0]) await exchangeByCourier()
+      }
+      await expect.poll(() => atCore.api.edges.list.query()).toMatchObject([{ version }])
+    },
   )
+})
+
+describe('with a 0.2.0 core', () => {
+  const built = useRelease(releaseOf('0.2.0'))
+
+  test('an edge node forwards files, and refuses to queue them', {
+    timeout: guardMs,
+  }, async () => {
+    await using core = await startNode(runBy(built()))
+    const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
+    await using site = await startEdge(core)
+    const anna = await site.node.signIn('anna')
+    const client = await site.node.connect(anna)
+    const id = await upload(site.node, anna, Buffer.from('plan'), { name: 'plan.txt' })
+    await client.say(channel, 'see', { files: [id] })
+    expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
+    expect((await core.owner.api.storedFiles.get.query({ id })).fetched).toHaveLength(1)
+    site.line.cut()
+    await client.next('notice', ({ code }) => code === 'home')
+    expect(String((await ask(site.node, anna, `/files/${id}`))?.body)).toBe('plan')
+    await expect(upload(site.node, anna, Buffer.from('x'), { name: 'x.txt' })).rejects.toThrow(
+      'needs version 0.3.0',
+    )
+  })
 })

@@ -10,10 +10,9 @@ import {
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
-import { runBy, useRelease } from './built-releases.ts'
-import { type Release, releases } from './release-build.ts'
+import { releaseOf, runBy, useRelease } from './built-releases.ts'
 
-const beforeAlarms = useRelease(releases.find(({ version }) => version === '0.2.0') as Release)
+const beforeAlarms = useRelease(releaseOf('0.2.0'))
 
 test('a 0.2.0 edge node shows an alarm and its escalation as urgent messages, and keeps replicating', async () => {
   await using core = await startNode()

@@ -1,73 +1,76 @@
-/** A cluster of the previous release's real nodes is updated to this version, one node at a time, under writes. */
+/** A cluster of an earlier release's real nodes is updated to this version, one node at a time, under writes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { bodiesAt } from '../edge-harness.ts'
 import { eventually, ownerName } from '../harness.ts'
-import { previousRelease, runBy, useRelease } from './built-releases.ts'
+import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
 
-const previous = useRelease(previousRelease)
 const messagesPerStep = 10
 const pauseMs = 100
 const guardMs = 600_000
 
-test(`3 nodes of ${previousRelease.version} are updated one at a time, and no acknowledged write is lost`, {
-  timeout: guardMs,
-}, async () => {
-  await using cluster = await startCluster(3, () => runBy(previous()))
-  const { first, nodes } = cluster
-  const channel = await first.newChannel([])
-  const urls = nodes.map(({ url }) => url)
-  const client = first.sdk(first.owner, { urls, begin: 'oldest', follow: ({ id }) => id === channel })
-  const acknowledged: string[] = []
-  const received: string[] = []
-  client.on('entry', ({ seq, body }) => void received.push(`${seq} ${body}`))
-  let isWriting = true
-  const writing = (async () => {
-    for (; isWriting; await sleep(pauseMs)) {
-      const body = `message ${acknowledged.length + 1}`
-      acknowledged.push(`${(await client.send(channel, body)).seq} ${body}`)
-    }
-  })()
-  // If the test fails first, closing the client rejects the send in flight.
-  writing.catch(() => {})
-  const people: string[] = []
+describe.each(releasesWithinSkew)('from $version', (release) => {
+  const built = useRelease(release)
 
-  /** Messages continue, and every node accepts a sign-in and an administrative change. */
-  const expectWritable = async (updated: number) => {
-    const versions = nodes.map((_, i) => (i < updated ? version : previousRelease.version)).toSorted()
-    await cluster.whole()
-    await cluster.allSay('every node knows the versions of the others', ({ members }) => {
-      return String(members.map((member) => member.version).toSorted()) === String(versions)
-    })
-    const wanted = acknowledged.length + messagesPerStep
-    await Promise.race([
-      writing,
-      eventually('more acknowledgements', async () => acknowledged.length >= wanted),
-    ])
+  test('3 nodes are updated one at a time, and no acknowledged write is lost', {
+    timeout: guardMs,
+  }, async () => {
+    await using cluster = await startCluster(3, () => runBy(built()))
+    const { first, nodes } = cluster
+    const channel = await first.newChannel([])
+    const urls = nodes.map(({ url }) => url)
+    const client = first.sdk(first.owner, { urls, begin: 'oldest', follow: ({ id }) => id === channel })
+    const acknowledged: string[] = []
+    const received: string[] = []
+    client.on('entry', ({ seq, body }) => void received.push(`${seq} ${body}`))
+    let isWriting = true
+    const writing = (async () => {
+      for (; isWriting; await sleep(pauseMs)) {
+        const body = `message ${acknowledged.length + 1}`
+        acknowledged.push(`${(await client.send(channel, body)).seq} ${body}`)
+      }
+    })()
+    // If the test fails first, closing the client rejects the send in flight.
+    writing.catch(() => {})
+    const people: string[] = []
+
+    /** Messages continue, and every node accepts a sign-in and an administrative change. */
+    const expectWritable = async (updated: number) => {
+      const versions = nodes.map((_, i) => (i < updated ? version : release.version)).toSorted()
+      await cluster.whole()
+      await cluster.allSay('every node knows the versions of the others', ({ members }) => {
+        return String(members.map((member) => member.version).toSorted()) === String(versions)
+      })
+      const wanted = acknowledged.length + messagesPerStep
+      await Promise.race([
+        writing,
+        eventually('more acknowledgements', async () => acknowledged.length >= wanted),
+      ])
+      for (const [index, node] of nodes.entries()) {
+        const { api } = await node.signIn(ownerName)
+        people.push((await api.people.add.mutate({ name: `step-${updated}-node-${index}` })).name)
+      }
+    }
+
+    await expectWritable(0)
     for (const [index, node] of nodes.entries()) {
-      const { api } = await node.signIn(ownerName)
-      people.push((await api.people.add.mutate({ name: `step-${updated}-node-${index}` })).name)
+      node.program = undefined
+      await node.restart()
+      await expectWritable(index + 1)
     }
-  }
+    isWriting = false
+    await writing
+    await cluster.settled()
 
-  await expectWritable(0)
-  for (const [index, node] of nodes.entries()) {
-    node.program = undefined
-    await node.restart()
-    await expectWritable(index + 1)
-  }
-  isWriting = false
-  await writing
-  await cluster.settled()
-
-  expect(acknowledged).toEqual(acknowledged.map((_, i) => `${i + 1} message ${i + 1}`))
-  await expect.poll(() => received).toEqual(acknowledged)
-  for (const node of nodes) {
-    const api = cluster.api(node)
-    expect(await bodiesAt(node, first.owner, channel)).toEqual(acknowledged)
-    expect((await api.people.list.query({ text: 'step-' })).rows.map(({ name }) => name)).toEqual(people)
-    expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
-  }
+    expect(acknowledged).toEqual(acknowledged.map((_, i) => `${i + 1} message ${i + 1}`))
+    await expect.poll(() => received).toEqual(acknowledged)
+    for (const node of nodes) {
+      const api = cluster.api(node)
+      expect(await bodiesAt(node, first.owner, channel)).toEqual(acknowledged)
+      expect((await api.people.list.query({ text: 'step-' })).rows.map(({ name }) => name)).toEqual(people)
+      expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
+    }
+  })
 })

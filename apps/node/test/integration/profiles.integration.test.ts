@@ -1,4 +1,4 @@
-/** Default channels, profiles and group conversations, at the core and at edge nodes of this and the previous release. */
+/** Default channels, profiles and group conversations, at the core and at edge nodes of this version and of 0.2.0. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { limits } from '@holdfast/api/contract/limits'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
-import { previousRelease, runBy, useRelease } from '../compat/built-releases.ts'
+import { releaseOf, runBy, useRelease } from '../compat/built-releases.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 
-const previous = useRelease(previousRelease)
+const beforeProfiles = useRelease(releaseOf('0.2.0'))
 const jpeg = (bytes = 2000) =>
   Buffer.concat([Buffer.from([0xff, 0xd8, 0xff]), randomBytes(bytes - 3)]).toString('base64')
 const status = { emoji: '☕', text: 'On a break', until: null }
@@ -183,12 +183,15 @@ test('the command line names a group conversation in any order, and sets default
   expect(await run('channel', 'default', 'lobby', '--undo')).toBe('New people no longer join lobby.\n')
 })
 
-test('an edge node gets both after its update from the previous release, and keeps them during an outage', {
+test('an edge node gets both after its update from 0.2.0, and keeps them during an outage', {
   timeout: 120_000,
 }, async () => {
   const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
   const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
-  await using site = await startEdge(core, { channels: [await core.newChannel([])], ...runBy(previous()) })
+  await using site = await startEdge(core, {
+    channels: [await core.newChannel([])],
+    ...runBy(beforeProfiles()),
+  })
   const there = await site.node.signIn('ann')
   const shown = () =>
     eventually('the conversation is at the site', async () => {
