@@ -1,10 +1,12 @@
-/** A node of any version on a fixture's clock, driven only through its public interfaces: HTTPS and the command. */
+/** A node of any version on a fixture's clock, driven only through its public interfaces: HTTPS, WebSocket and the command. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Secret, TOTP } from 'otpauth'
+import { WebSocket } from 'ws'
 import { freePort } from '../free-ports.ts'
 import { type CallOptions, httpsCaller } from '../https-caller.ts'
 import { Daemon, holdfast, type RunOptions } from '../node-process.ts'
+import { RawClient } from '../raw-client.ts'
 import type { Account } from './fixture.ts'
 import type { FixtureClock } from './fixture-clock.ts'
 import { jsonLines } from './json-lines.ts'
@@ -18,6 +20,9 @@ export interface FixtureContext {
   /** More environment variables. */
   env?: Record<string, string>
 }
+
+/** The operation kinds of 0.3.0. A node sends a client only the kinds that it lists. */
+const kinds = ['reaction', 'pin', 'preference', 'acknowledgement', 'reminder', 'cancellation']
 
 function runOptions({ clock, config, program, env }: FixtureContext): RunOptions {
   return { env: { ...clock.env, ...env, XDG_CONFIG_HOME: config }, ...(program && { program: [program] }) }
@@ -82,6 +87,22 @@ export class FixtureNode implements AsyncDisposable {
     return this.mutate(null, 'auth.login', { name, password, ...(factor && { factor }) })
   }
 
+  /** @throws Error unless the status is 200 */
+  async get(path: string, authorization: string): Promise<string> {
+    const { status, body } = await this.#request(path, { headers: { authorization } })
+    if (status !== 200) throw new Error(`${path} answered ${status}: ${body}`)
+    return body
+  }
+
+  async connect(token: string): Promise<RawClient> {
+    const options = { rejectUnauthorized: false, localAddress: this.#nextAddress() }
+    const client = new RawClient(new WebSocket(`wss://127.0.0.1:${this.port}/client/v1`, options))
+    await client.next('hello')
+    client.send({ t: 'auth', token, kinds, previews: true })
+    await client.next('ready')
+    return client
+  }
+
   /** Points a stored CLI profile at this node's port. */
   adoptProfile(profile: string): void {
     const file = join(this.#context.config, 'holdfast', `${profile}.json`)
@@ -104,10 +125,14 @@ export class FixtureNode implements AsyncDisposable {
     return JSON.parse(body).result.data
   }
 
+  /** Rate limits count per address. */
+  #nextAddress(): string {
+    return `127.1.0.${(this.#requests++ % 250) + 1}`
+  }
+
   /** This process has the machine's clock, by which the certificate may have expired. The command verifies it instead. */
   async #request(path: string, options: CallOptions) {
-    // Rate limits count per address.
-    const localAddress = `127.1.0.${(this.#requests++ % 250) + 1}`
+    const localAddress = this.#nextAddress()
     const caller = httpsCaller({ port: () => this.port, ca: () => '', localAddress })
     try {
       return await caller.call(path, { ...options, trustNobody: true })

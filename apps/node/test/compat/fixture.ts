@@ -19,6 +19,8 @@ export interface RecordedQuery {
   procedure: string
   input?: unknown
   result: unknown
+  /** Only the data folder has the result: a backup omits it, or a restore deletes it. */
+  isLocal?: true
 }
 
 export interface Manifest {
@@ -48,6 +50,29 @@ export interface Manifest {
   /** Relative to the fixture's folder. */
   backup: { file: string; isSigned: boolean }
   edge?: EdgeManifest
+  /** Since 0.3.0, as are the following fields: `initialState` of operations.ts, by account name. */
+  initialStates?: Record<string, object>
+  /** Responses to the owner's GET requests, decoded as UTF-8, by path. */
+  downloads?: Record<string, string>
+  /** ben's approved pager. */
+  pager?: { topic: string; user: string; password: string }
+  metricsToken?: string
+  /** The loopback ports of the external servers in the core's settings. */
+  serverPorts?: Record<ServerName, number>
+}
+
+export type ServerName = 'ldap' | 'oidc' | 'sftp' | 'mail' | 'webhook' | 'logServer'
+
+/** The edge node's state during the outage. */
+export interface SiteManifest {
+  /** ben's session. */
+  token: string
+  /** The account and CLI profile that can sign in during the outage. */
+  offlineUser: string
+  /** The id of a file in the cache. */
+  cachedFile: string
+  queries: RecordedQuery[]
+  initialState: object
 }
 
 export interface EdgeManifest {
@@ -65,6 +90,8 @@ export interface EdgeManifest {
     inRequest: string[]
     onlyInOutbox: string[]
   }
+  /** Since 0.3.0. */
+  site?: SiteManifest
 }
 
 /** Paths within a fixture. */
@@ -76,6 +103,7 @@ export const fixturePaths = (folder: string) => ({
   config: join(folder, 'config'),
   backups: join(folder, 'backups'),
   recoveryKey: join(folder, 'recovery.key'),
+  chatExport: join(folder, 'export.zip'),
   courierRequest: join(folder, 'courier-request'),
   courierResponse: join(folder, 'courier-response'),
 })

@@ -7,6 +7,17 @@ import semver from 'semver'
 import { afterEach, beforeAll, describe, expect, onTestFailed, test } from 'vitest'
 import { CutLine } from '../cut-line.ts'
 import { eventually } from '../harness.ts'
+import {
+  checkAlarms,
+  checkClientState,
+  checkImport,
+  checkMemberships,
+  checkNodeState,
+  checkServers,
+  checkUndelivered,
+} from './checks/core.ts'
+import { expectRecorded } from './checks/recorded.ts'
+import { checkSiteDelivered, checkSiteInOutage } from './checks/site.ts'
 import type { Manifest } from './fixture.ts'
 import { FixtureNode, runJson } from './fixture-node.ts'
 import { OpenedFixture } from './opened-fixture.ts'
@@ -36,15 +47,18 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         const { lag } = await node.query<{ lag: number }>(owner.token, 'messages.search', { text: 'pilot' })
         return lag === 0
       })
-      for (const { as, procedure, input, result } of manifest.queries) {
-        const now = await node.query((await facility.session(as)).token, procedure, input)
-        expect
-          .soft({ now: storedFields(now) }, `${procedure} ${JSON.stringify(input)} as ${as}`)
-          .toMatchObject({
-            now: storedFields(result),
-          })
-      }
+      for (const query of manifest.queries)
+        if (source === 'data folder' || !query.isLocal)
+          await expectRecorded(node, (await facility.session(query.as)).token, query)
     })
+
+    if (semver.gte(version, '0.3.0')) {
+      test('clients get their preferences, mentions, pictures and pager notifications', () =>
+        checkClientState(facility))
+      if (source === 'data folder')
+        test('alarm ages, charts, node settings, the metrics token and muted alerts remain', () =>
+          checkNodeState(facility))
+    }
 
     test('the audit log verifies, also against a checkpoint that the release signed', async () => {
       const { token } = await facility.session()
@@ -97,6 +111,17 @@ describe.each(releases)('release $version', ({ version, commit }) => {
         expect(page).toMatchObject({ entries: [{ body: 'After the update' }] })
       })
 
+    if (semver.gte(version, '0.3.0')) {
+      test('open alarms can be acknowledged, cleared and escalated', () => checkAlarms(facility))
+      test('memberships keep their source, and new people join the default channel', () =>
+        checkMemberships(facility))
+      test('undelivered messages can be sent again, with their format and priority', () =>
+        checkUndelivered(facility))
+      test('a repeated import adds nothing', () => checkImport(facility))
+      test('the node decrypts the secrets of its external servers and connects to each', () =>
+        checkServers(facility))
+    }
+
     test("the owner's recovery code works", async () => {
       const { owner, recoveryCode: code } = manifest
       const input = { name: owner.name, code, newPassword: 'a-new-password-for-the-owner' }
@@ -123,7 +148,7 @@ test.each(releases.filter(({ version }) => semver.gte(version, '0.2.0')))(
     await using core = await OpenedFixture.open(version, 'data folder')
     const { context, fixture } = core
     if (core.manifest.edge === undefined) throw new Error('The fixture has no edge node.')
-    const { coreUrl, profile, channel, texts } = core.manifest.edge
+    const { coreUrl, profile, channel, texts, site } = core.manifest.edge
     await using link = await CutLine.open(() => core.node.port)
     link.cut()
     redirect(fixture.paths.edge, coreUrl, `https://127.0.0.1:${link.port}`)
@@ -146,6 +171,7 @@ test.each(releases.filter(({ version }) => semver.gte(version, '0.2.0')))(
     const carried = [...texts.replicated, ...texts.inResponse, ...texts.inRequest]
     const all = [...carried, ...texts.onlyInOutbox]
 
+    if (site) await checkSiteInOutage(core, edge, site)
     expect((await atEdge()).map(({ body }) => body)).toEqual(all)
     expect(await importAt(edge, fixture.paths.courierResponse)).toMatchObject([
       { isHome: false, entries: texts.inResponse.length, refused: 0 },
@@ -163,5 +189,6 @@ test.each(releases.filter(({ version }) => semver.gte(version, '0.2.0')))(
     })
     expect(stored).toMatchObject(all.map((body, index) => ({ seq: index + 1, body })))
     expect(await atCore()).toEqual(all)
+    if (site) await checkSiteDelivered(core, edge, site)
   },
 )

@@ -1,8 +1,10 @@
 import { join } from 'node:path'
+import type { Entry } from '@holdfast/api/contract/frames'
 import { keepQuiet } from '../node-process.ts'
-import { type Fixture, type Manifest, unpackFixture } from './fixture.ts'
+import { type Account, type Fixture, type Manifest, unpackFixture } from './fixture.ts'
 import { FixtureClock } from './fixture-clock.ts'
 import { type FixtureContext, FixtureNode, runJson } from './fixture-node.ts'
+import { StubServers } from './stub-servers.ts'
 
 /** Between the release's last stop and this version's first start. */
 const updateTakesMs = 3_600_000
@@ -18,33 +20,60 @@ export class OpenedFixture implements AsyncDisposable {
   readonly manifest: Manifest
   readonly context: FixtureContext
   readonly node: FixtureNode
+  readonly servers: StubServers
   readonly #sessions = new Map<string, Awaited<ReturnType<FixtureNode['signIn']>>>()
 
-  constructor(fixture: Fixture, context: FixtureContext, node: FixtureNode) {
+  constructor(fixture: Fixture, context: FixtureContext, node: FixtureNode, servers: StubServers) {
     this.fixture = fixture
     this.manifest = fixture.manifest
     this.context = context
     this.node = node
+    this.servers = servers
   }
 
   static async open(version: string, source: 'data folder' | 'backup'): Promise<OpenedFixture> {
     const fixture = await unpackFixture(version)
+    const servers = await StubServers.start(fixture.manifest.serverPorts)
     try {
       const context = contextOf(fixture)
       const dataDir = source === 'backup' ? await restore(fixture, context) : fixture.paths.core
-      return new OpenedFixture(fixture, context, await FixtureNode.start(context, dataDir))
+      const node = await FixtureNode.start({ ...context, env: servers.env }, dataDir)
+      return new OpenedFixture(fixture, context, node, servers)
     } catch (error) {
+      servers[Symbol.dispose]()
       fixture[Symbol.dispose]()
       throw error
     }
   }
 
-  async session(name = this.manifest.owner.name) {
+  account(name: string): Account {
     const account = this.manifest.accounts.find((each) => each.name === name)
     if (account === undefined) throw new Error(`The fixture has no account ${name}.`)
-    const session = this.#sessions.get(name) ?? (await this.node.signIn(account))
+    return account
+  }
+
+  async session(name = this.manifest.owner.name) {
+    const session = this.#sessions.get(name) ?? (await this.node.signIn(this.account(name)))
     this.#sessions.set(name, session)
     return session
+  }
+
+  async query<T = unknown>(procedure: string, input?: unknown, as?: string): Promise<T> {
+    return this.node.query((await this.session(as)).token, procedure, input)
+  }
+
+  async mutate<T = unknown>(procedure: string, input?: unknown, as?: string): Promise<T> {
+    return this.node.mutate((await this.session(as)).token, procedure, input)
+  }
+
+  async channelId(name: string): Promise<string | undefined> {
+    const { rows } = await this.query<{ rows: { id: string; name: string }[] }>('channels.listAll')
+    return rows.find((each) => each.name === name)?.id
+  }
+
+  async messages(channel: string, as?: string): Promise<Entry[]> {
+    const { entries } = await this.query<{ entries: Entry[] }>('messages.page', { channel }, as)
+    return entries.filter(({ kind }) => kind === 'text')
   }
 
   /** Runs this version's command with a profile that the release's command stored. */
@@ -55,6 +84,7 @@ export class OpenedFixture implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.node[Symbol.asyncDispose]()
+    this.servers[Symbol.dispose]()
     this.fixture[Symbol.dispose]()
   }
 }

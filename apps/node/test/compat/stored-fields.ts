@@ -1,20 +1,29 @@
 /** Fields that describe the running node or its current sessions, and so differ after a restart or a restore. */
 const volatile = new Set(['lastSeenAt', 'presence', 'sessions'])
+/** Fields of single procedures that depend on the node's port, its uptime or its background work. */
+const volatileOf: Record<string, string[]> = {
+  'alarms.list': ['remainingMs'],
+  'alarms.recipients': ['remainingMs', 'reachable'],
+  'auditForwarding.status': ['backlog', 'failure'],
+  'backupTarget.status': ['copying', 'failure'],
+  'oidc.get': ['redirectUris'],
+  'pagers.mine': ['url'],
+}
 /** Lists without a defined order: a node returns them in the order in which it loaded them. */
 const unordered = new Set(['channels'])
 
 const byId = (a: { id?: string }, b: { id?: string }) => String(a.id).localeCompare(String(b.id))
 
 /** A result without its volatile fields and with its unordered lists sorted, at any depth. */
-export function storedFields(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(storedFields)
+export function storedFields(value: unknown, procedure = ''): unknown {
+  if (Array.isArray(value)) return value.map((each) => storedFields(each, procedure))
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(
     Object.entries(value)
-      .filter(([name]) => !volatile.has(name))
+      .filter(([name]) => !volatile.has(name) && !volatileOf[procedure]?.includes(name))
       .map(([name, field]) => [
         name,
-        storedFields(unordered.has(name) && Array.isArray(field) ? field.toSorted(byId) : field),
+        storedFields(unordered.has(name) && Array.isArray(field) ? field.toSorted(byId) : field, procedure),
       ]),
   )
 }

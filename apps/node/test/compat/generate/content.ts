@@ -2,13 +2,20 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import type { Profile } from '@holdfast/api/contract/profiles'
 import type { Manifest, RecordedQuery } from '../fixture.ts'
+import { initialState } from '../operations.ts'
 import { unusualNames } from './facility.ts'
 import { ownerName, type Recording } from './recording.ts'
 
 interface Rows {
   rows: { id: string }[]
 }
+
+type RecordQuery = <T>(procedure: string, input?: unknown, as?: string) => Promise<T>
+
+const chatUsers = [ownerName, 'anna', 'ben', 'σοφία']
 
 const searches = [
   'pilot',
@@ -50,9 +57,77 @@ export async function recordQueries(recording: Recording): Promise<RecordedQuery
     await record('files.list', { channel: await channelId(recording, 'harbour') })
     await record('tokens.list')
   }
+  if (recording.isAtLeast('0.3.0')) {
+    await recordChatAndAlarms(record)
+    await recordAdministration(record)
+    queries.push(...(await recordLocalQueries(recording)))
+  }
   const { events } = await recording.mutate<{ events: number }>('audit.verify')
   await record('audit.export', { fromSeq: 1, limit: events })
   return queries
+}
+
+async function recordChatAndAlarms(record: RecordQuery): Promise<void> {
+  for (const name of chatUsers) {
+    await record('messages.mentions', {}, name)
+    await record('messages.setAside', undefined, name)
+    await record('alarmPolicy.templates', undefined, name)
+    const { alarms } = await record<{ alarms: AlarmView[] }>('alarms.list', { state: 'all' }, name)
+    for (const { channel, channelName, seq, canManage } of alarms)
+      if (canManage && channelName !== 'flood') await record('alarms.recipients', { channel, seq }, name)
+  }
+  await record('alarms.list', { channel: 'flood', seqs: [21] })
+  await record('alarmPolicy.get', { channel: 'gas' })
+  await record('pagers.mine', undefined, 'ben')
+  await record('profiles.list')
+  await record('messages.page', { channel: 'bridge', kinds: ['text', 'edit', 'reaction'] })
+  await record('messages.thread', { channel: 'bridge', seq: 1 })
+  await record('messages.search', { text: 'winch has:file', filters: true })
+}
+
+async function recordAdministration(record: RecordQuery): Promise<void> {
+  for (const procedure of [
+    'identities.list',
+    'ldap.get',
+    'ldapSync.status',
+    'oidc.get',
+    'alerts.config',
+    'auditForwarding.status',
+    'backupTarget.status',
+    'offlineSignIn.sites',
+  ])
+    await record(procedure)
+  for (const { id } of (await record<Rows>('devices.list', { status: 'approved' })).rows)
+    await record('devices.connections', { id })
+}
+
+async function recordLocalQueries(recording: Recording): Promise<RecordedQuery[]> {
+  const [{ id }] = await recording.query<[{ id: string }]>('imports.list')
+  const queries: RecordedQuery[] = []
+  for (const [procedure, input] of [
+    ['imports.status', { id }],
+    ['imports.report', { id }],
+    ['grants.list'],
+  ] as const) {
+    const result = await recording.query(procedure, input)
+    queries.push({ as: ownerName, procedure, input, result, isLocal: true })
+  }
+  return queries
+}
+
+export async function recordClientState(recording: Recording): Promise<Partial<Manifest>> {
+  const initialStates: Manifest['initialStates'] = {}
+  for (const name of chatUsers)
+    initialStates[name] = await initialState(recording.core, await recording.token(name))
+  const profiles = await recording.query<{ rows: Profile[] }>('profiles.list')
+  const imported = await recording.run<{ id: string }>(ownerName, 'files', 'list', 'workshop')
+  const downloads: Manifest['downloads'] = {}
+  for (const path of [
+    ...profiles.rows.flatMap(({ picture }) => (picture === null ? [] : `/pictures/${picture}`)),
+    ...imported.map(({ id }) => `/files/${id}`),
+  ])
+    downloads[path] = await recording.core.get(path, `Bearer ${await recording.token(ownerName)}`)
+  return { initialStates, downloads }
 }
 
 async function channelsOf(recording: Recording, name: string) {

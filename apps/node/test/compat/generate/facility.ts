@@ -43,7 +43,7 @@ export async function initialise(recording: Recording): Promise<Pick<Manifest, '
   return { recoveryCode: created?.recoveryCodes[0] ?? '' }
 }
 
-async function changeSettings(recording: Recording, settings: object): Promise<void> {
+export async function changeSettings(recording: Recording, settings: object): Promise<void> {
   const { version } = await recording.query<{ version: number }>('settings.get')
   await recording.mutate('settings.update', { version, ...settings })
 }

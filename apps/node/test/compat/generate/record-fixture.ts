@@ -9,7 +9,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { archiveOf, type Manifest } from '../fixture.ts'
-import { recordCommands, recordFiles, recordQueries } from './content.ts'
+import { addAlarms, addPagers } from './alarms.ts'
+import { addChat, addMemberships } from './chat.ts'
+import { recordClientState, recordCommands, recordFiles, recordQueries } from './content.ts'
 import { recordEdgeOutage } from './edge-outage.ts'
 import {
   addConversations,
@@ -20,11 +22,15 @@ import {
   initialise,
   lockOut,
 } from './facility.ts'
+import { addDirectory, addImport, addSingleSignOn } from './identities.ts'
+import { addIntegrations, serverPorts } from './integrations.ts'
 import { ownerName, Recording } from './recording.ts'
 
 const dayMs = 86_400_000
 /** Longer than the default idle timeout of sessions, 7 days. */
 const days = 12
+/** On the last day, a certificate that an identity provider has just created must be valid for the node. */
+const clockLeadMs = 5000
 const flushWaitMs = 1000
 const agedProfiles = ['pump-3', 'anna'].map((profile) => ({ profile, channel: 'harbour' }))
 
@@ -42,6 +48,21 @@ async function useDaily(recording: Recording): Promise<void> {
   }
 }
 
+/** The features of 0.3.0. They are used on the last day, because the identity providers run on the machine's clock. */
+async function useLastDay(recording: Recording): Promise<Partial<Manifest>> {
+  const { topic, user, password } = await addPagers(recording)
+  await addChat(recording)
+  await addMemberships(recording)
+  await addAlarms(recording)
+  await addImport(recording)
+  const [ldap, oidc] = [await addDirectory(recording), await addSingleSignOn(recording)]
+  await addIntegrations(recording)
+  // Stores a spent one-time code.
+  await recording.token('security-1')
+  const { token: metricsToken } = await recording.mutate<{ token: string }>('nodeConfig.createMetricsToken')
+  return { pager: { topic, user, password }, metricsToken, serverPorts: { ...serverPorts, ldap, oidc } }
+}
+
 async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 'commit'>> {
   const { paths, context } = recording
   const hasFilesAndEdges = recording.isAtLeast('0.2.0')
@@ -54,6 +75,7 @@ async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 
   const token = hasFilesAndEdges ? await addToken(recording) : undefined
   await useDaily(recording)
   recording.forgetSessions()
+  const lastDay = recording.isAtLeast('0.3.0') ? await useLastDay(recording) : undefined
   const edge = hasFilesAndEdges ? await recordEdgeOutage(recording) : undefined
 
   // Creating the recovery key needs recent authentication.
@@ -63,12 +85,15 @@ async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 
   const { newest } = await recording.query<{ newest: { note: string } }>('audit.checkpoint')
   const files = hasFilesAndEdges ? await recordFiles(recording) : []
   const commands = await recordCommands(recording)
+  const clientState = lastDay && (await recordClientState(recording))
   const queries = await recordQueries(recording)
   await recording.run(ownerName, 'backup', 'create')
   const ca = await recording.core.ca()
   await recording.stopCore()
   renameSync(join(paths.core, 'backups'), paths.backups)
-  const backupName = readdirSync(paths.backups).find((name) => name.endsWith('.hfbackup'))
+  const backupName = readdirSync(paths.backups)
+    .toSorted()
+    .findLast((name) => name.endsWith('.hfbackup'))
 
   return {
     stoppedAt: context.clock.now(),
@@ -78,6 +103,8 @@ async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 
     ...{ ca, lockedOut, recoveryCode, agedProfiles, checkpoint: newest.note, files, commands, queries },
     ...(token && { token }),
     ...(edge && { edge }),
+    ...lastDay,
+    ...clientState,
   }
 }
 
@@ -91,12 +118,20 @@ try {
     program,
     folder,
     scratch,
-    startMs: Date.now() - (days + 1) * dayMs,
+    startMs: Date.now() - days * dayMs + clockLeadMs,
   })
   const manifest: Manifest = { version, commit, ...(await record(recording)) }
   writeFileSync(recording.paths.manifest, JSON.stringify(manifest, null, 2))
-  // The ballast is only reserved disk space, which a node creates at its start.
-  const flags = ['--create', '--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--exclude=ballast']
+  // The ballast is only reserved disk space, which a node creates at its start. Logs contain this machine's paths.
+  const flags = [
+    '--create',
+    '--sort=name',
+    '--owner=0',
+    '--group=0',
+    '--numeric-owner',
+    '--exclude=ballast',
+    '--exclude=logs',
+  ]
   const tar = execFileSync('tar', [...flags, ...readdirSync(folder)], {
     cwd: folder,
     maxBuffer: 256 * 1024 ** 2,

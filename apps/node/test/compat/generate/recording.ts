@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import semver from 'semver'
+import type { RawClient } from '../../raw-client.ts'
 import { type Account, fixturePaths } from '../fixture.ts'
 import { FixtureClock } from '../fixture-clock.ts'
 import { type FixtureContext, FixtureNode, runJson } from '../fixture-node.ts'
@@ -83,6 +84,15 @@ export class Recording {
 
   async mutate<T = { id: string }>(procedure: string, input?: unknown, as = ownerName): Promise<T> {
     return this.core.mutate(await this.token(as), procedure, input)
+  }
+
+  async connect(name: string): Promise<RawClient> {
+    return this.core.connect(await this.token(name))
+  }
+
+  /** Creates a channel that the owner manages, and returns its id. */
+  async addChannel(name: string, members: string[], more: object = {}): Promise<string> {
+    return (await this.mutate('channels.create', { name, kind: 'group', members, ...more })).id
   }
 
   /** Runs the release's command; a profile has the name of its account. */
