@@ -56,6 +56,7 @@ export const fullOnly = [
   'apps/node/test/compat/old-command.integration.test.ts',
   'apps/node/test/compat/old-edge-alarms.integration.test.ts',
   'apps/node/test/compat/old-sdk.integration.test.ts',
+  'apps/node/test/compat/relay-gateway-update.integration.test.ts',
   'apps/node/test/compat/rolling-update.integration.test.ts',
   'apps/node/test/integration/npm-install.integration.test.ts',
 ]
