@@ -5,7 +5,7 @@ export interface Exclusion {
   reason: string
   /** Matched against `PAGE KIND: TEXT`. */
   pattern: RegExp
-  /** The test of this version that covers the feature; null if the example does not run Holdfast. */
+  /** The test of this version that covers the feature; null if there is no result of Holdfast to compare. */
   test: string | null
 }
 

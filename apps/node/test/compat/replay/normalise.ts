@@ -13,7 +13,7 @@ const fields = (...patterns: string[]) => new RegExp(`(^|\\.)(${patterns.join(' 
 /** Only the type of these fields is compared. */
 const typeOnly = fields(
   // Wording.
-  '(error|steps|checks).message why found mend description lockReason grant.title',
+  '(error|body|steps|checks).message why found mend description lockReason grant.title',
   // Secrets and digests.
   'password token nonce thumbprint root note secret approvalCode confirmation branch',
   // Measurements, and properties of the machine.

@@ -27,10 +27,14 @@ export interface Example {
 const pathOf = (version: string, name: string) =>
   join(import.meta.dirname, 'recorded', version, `${name}.yaml`)
 
+const parsed = new Map<string, unknown>()
+
 function read<T>(version: string, name: string): T {
-  if (!existsSync(pathOf(version, name)))
+  const path = pathOf(version, name)
+  if (!existsSync(path))
     throw new Error(`"${name}" is not recorded for ${version}. Run: npm run release:replay -- ${version}`)
-  return parse(readFileSync(pathOf(version, name), 'utf8'))
+  if (!parsed.has(path)) parsed.set(path, parse(readFileSync(path, 'utf8')))
+  return parsed.get(path) as T
 }
 
 export const readResults = (version: string, scenario: string) => read<Results>(version, scenario)

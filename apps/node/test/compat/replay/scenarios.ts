@@ -87,7 +87,11 @@ export async function runScenario(scenario: Scenario, root: string): Promise<Run
       const [exit, stdout = '', stderr] = fields.splice(0, 3)
       transcripts[name] += `Step ${index} exited with ${exit}: ${run}\n${stderr}`
       // Silence is a result only where JSON was requested.
-      return { run, exit: Number(exit), ...((stdout !== '' || run.includes('--json')) && outputOf(stdout)) }
+      return {
+        run,
+        exit: Number(exit),
+        ...((stdout !== '' || /--json|^(messages|accounts)\b/.test(run)) && outputOf(stdout)),
+      }
     })
   }
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))

@@ -111,6 +111,9 @@ curl() {
   jq -Rsc "{status: $status} + (try {body: fromjson} catch {})" body
 }
 
+# integrity URL: the hash that an npm lock file stores.
+integrity() { curl "$1" > /dev/null && openssl dgst -sha512 -binary body | base64 -w0 | text; }
+
 # query|mutate PROCEDURE [INPUT]: calls the API with the owner's session.
 query() { call "$1" -G --data-urlencode "input=${2:-"{}"}"; }
 mutate() { call "$1" --json "${2:-"{}"}"; }
@@ -132,8 +135,8 @@ people() {
 # accounts [TEXT]: the stored accounts.
 accounts() { query people.list "{\"text\":\"$1\"}" | jq -c '.rows[] | {name, displayName, role, kind, status}'; }
 
-# messages CHANNEL [AFTER]: the stored entries.
-messages() { holdfast tail "$1" --since "${2:-0}" --no-follow --json; }
+# messages CHANNEL [AFTER]: the stored entries. The priority is explicit, so that a raised one is not just an added field.
+messages() { holdfast tail "$1" --since "${2:-0}" --no-follow --json | jq -c '.priority //= "normal"'; }
 
 # hook CHANNEL: creates a channel, and sets $URL to a webhook for it.
 hook() {

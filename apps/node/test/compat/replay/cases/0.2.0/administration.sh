@@ -28,6 +28,9 @@ accounts
 printf 'name,displayName\nlogged,Logged\n' > logged.csv && holdfast person import logged.csv > job.log
 password=$(cat logged?*.csv | sed '1s/^\xef\xbb\xbf//' | csv_rows | jq -er .password) && jq -Rsc --arg it "$password" '{hasPassword: contains($it)}' job.log
 
+## encoding of the password file
+first_bytes logged-passwords.csv
+
 ## DNS records
 holdfast discovery dns | grep -v '^;' | text
 holdfast discovery dns --format dnsmasq | grep -v '^#' | text

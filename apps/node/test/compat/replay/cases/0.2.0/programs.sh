@@ -60,7 +60,7 @@ holdfast export --channel alarms --to 2099-02-31 | csv_rows | jq -sc 'map(.text)
 ## SDK addresses
 curl https://node1:7443/sdk/holdfast-client-$VERSION.js
 curl https://node1:7443/sdk/holdfast-client-$VERSION.tgz
-npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && jq -c '.packages["node_modules/@holdfast/client"] | {integrity}' package-lock.json
+npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
 
 ## SDK examples
 # A release that lacks the address above runs the examples with its own package.

@@ -70,7 +70,7 @@ holdfast token revoke wall-2 --json
 
 ## SDK examples
 curl https://node1:7443/sdk/holdfast-client-$VERSION.js
-npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && jq -c '.packages["node_modules/@holdfast/client"] | {integrity}' package-lock.json
+npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
 holdfast token create bot --channels alarms --can read,post --json | jq -er .token > token
 { cat manual/sdk-2.ts manual/sdk-3.ts manual/sdk-4.ts; echo 'console.log(JSON.stringify(waiting)); process.exit()'; } > sdk.mts && node sdk.mts | jq -c 'map(del(.site))'
 curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py && background python3 manual/sdk-6.python

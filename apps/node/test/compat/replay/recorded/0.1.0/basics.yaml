@@ -48,7 +48,7 @@ first messages:
   - run: messages @sigrid
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Do you have a moment?, fromName: ingrid }
+      - { channel: <c_id>, seq: 1, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Do you have a moment?, fromName: ingrid, priority: normal }
   - run: eventually 'length == 0' holdfast who --json
     exit: 0
     output:
@@ -102,11 +102,11 @@ client protocol:
   - run: messages ops 15
     exit: 0
     output:
-      - { channel: <c_id>, seq: 16, id: ops-16, from: <p_id>, at: <now>, kind: text, body: "", revision: 20, deleted: true, fromName: ingrid }
-      - { channel: <c_id>, seq: 17, id: ops-17, from: <p_id>, at: <now>, kind: text, body: Message 17, fromName: ingrid }
-      - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gate 5 is open, revision: 19, fromName: ingrid }
-      - { channel: <c_id>, seq: 19, id: e-1, from: <p_id>, at: <now>, kind: edit, body: Gate 5 is open, target: 18, fromName: ingrid }
-      - { channel: <c_id>, seq: 20, id: d-1, from: <p_id>, at: <now>, kind: delete, body: "", target: 16, fromName: ingrid }
+      - { channel: <c_id>, seq: 16, id: ops-16, from: <p_id>, at: <now>, kind: text, body: "", revision: 20, deleted: true, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 17, id: ops-17, from: <p_id>, at: <now>, kind: text, body: Message 17, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gate 5 is open, revision: 19, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 19, id: e-1, from: <p_id>, at: <now>, kind: edit, body: Gate 5 is open, target: 18, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 20, id: d-1, from: <p_id>, at: <now>, kind: delete, body: "", target: 16, fromName: ingrid, priority: normal }
 people:
   - run: holdfast person suspend viktor --json
     exit: 0
@@ -272,5 +272,5 @@ restore:
   - run: messages traffic 100
     exit: 0
     output:
-      - { channel: <c_id>, seq: 101, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Aurelia Star abeam the fairway buoy, fromName: ingrid }
-      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", fromName: ingrid }
+      - { channel: <c_id>, seq: 101, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Aurelia Star abeam the fairway buoy, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", fromName: ingrid, priority: normal }

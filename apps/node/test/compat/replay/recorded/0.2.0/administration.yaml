@@ -83,6 +83,11 @@ passwords in a log:
     exit: 0
     output:
       - { hasPassword: false }
+encoding of the password file:
+  - run: first_bytes logged-passwords.csv
+    exit: 0
+    output:
+      - " 6e 61 6d"
 DNS records:
   - run: holdfast discovery dns | grep -v '^;' | text
     exit: 0

@@ -76,7 +76,7 @@ webhook:
   - run: messages alarms
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, fromName: alarms-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, fromName: alarms-webhook, priority: normal }
       - { channel: <c_id>, seq: 2, id: pump3-1714, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 3, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Gate 4 is open, priority: high, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 4, id: <generated>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
@@ -94,8 +94,8 @@ form with a repeated id:
   - run: messages repeated
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Smoke&id=7, fromName: repeated-webhook }
-      - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Fire&id=7, fromName: repeated-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Smoke&id=7, fromName: repeated-webhook, priority: normal }
+      - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Fire&id=7, fromName: repeated-webhook, priority: normal }
 form with invalid options:
   - run: hook invalid
     exit: 0
@@ -110,8 +110,8 @@ form with invalid options:
   - run: messages invalid
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Door open&priority=2, fromName: invalid-webhook }
-      - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Tank full&ack=0, fromName: invalid-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Door open&priority=2, fromName: invalid-webhook, priority: normal }
+      - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: text=Tank full&ack=0, fromName: invalid-webhook, priority: normal }
 form with other fields:
   - run: hook fields
     exit: 0
@@ -122,7 +122,7 @@ form with other fields:
   - run: messages fields
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: station=7&level=+3.2&text=HIGH, fromName: fields-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: station=7&level=+3.2&text=HIGH, fromName: fields-webhook, priority: normal }
 priority in form and query:
   - run: hook priority
     exit: 0
@@ -144,7 +144,7 @@ text/json with an invalid option:
   - run: messages json
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: '{"text":"tj","priority":1}', fromName: json-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: '{"text":"tj","priority":1}', fromName: json-webhook, priority: normal }
 export to a file:
   - run: holdfast export --channel alarms --out ex.csv > /dev/null && first_bytes ex.csv
     exit: 0
@@ -171,10 +171,10 @@ SDK addresses:
     exit: 0
     output:
       - { status: 200 }
-  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && jq -c '.packages["node_modules/@holdfast/client"] | {integrity}' package-lock.json
+  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
     exit: 0
     output:
-      - { integrity: null }
+      - KNaLEx/8fPzLk/cN8Rf6GeZi+2fg22tpnPfWZWhR8zq76DRuMbXlW947egcn6v6wZU9peecznogw3GCsmmr4DA==
 SDK examples:
   - run: test -d node_modules/@holdfast/client || npm install "$(ls "$CHECKOUT"/apps/node/dist/sdk/*.tgz | tail -n 1)"
     exit: 0

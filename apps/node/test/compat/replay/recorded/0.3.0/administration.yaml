@@ -83,6 +83,11 @@ passwords in a log:
     exit: 0
     output:
       - { hasPassword: true }
+encoding of the password file:
+  - run: first_bytes logged-passwords.csv
+    exit: 0
+    output:
+      - " ef bb bf"
 DNS records:
   - run: holdfast discovery dns | grep -v '^;' | text
     exit: 0

@@ -130,11 +130,11 @@ client protocol:
     exit: 0
     output:
       - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "@ingrid the pump leaks", priority: urgent, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], data: { ack: { withinMs: 600000, from: all }, mentions: { people: [ <p_id> ], names: { ingrid: <p_id> } } }, reactions: [ { emoji: 👍, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 20, lastAt: <now> }, fromName: anna }
-      - { channel: <c_id>, seq: 19, id: <ulid>, from: <p_id>, at: <now>, kind: reaction, body: reacted with 👍 to message 18, target: 18, data: { emoji: 👍 }, fromName: ingrid }
-      - { channel: <c_id>, seq: 20, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: On my way, target: 18, fromName: ingrid }
-      - { channel: <c_id>, seq: 21, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "**Pump 3** is hot", data: { format: markdown }, fromName: ingrid }
+      - { channel: <c_id>, seq: 19, id: <ulid>, from: <p_id>, at: <now>, kind: reaction, body: reacted with 👍 to message 18, target: 18, data: { emoji: 👍 }, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 20, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: On my way, target: 18, fromName: ingrid, priority: normal }
+      - { channel: <c_id>, seq: 21, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "**Pump 3** is hot", data: { format: markdown }, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 22, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gas leak at berth 4, priority: urgent, data: { ack: { withinMs: 600000, from: any } }, fromName: ingrid }
-      - { channel: <c_id>, seq: 23, id: r-1, from: <p_id>, at: <now>, kind: reaction, body: reacted with 👍 to message 18, target: 18, data: { emoji: 👍 }, fromName: ingrid }
+      - { channel: <c_id>, seq: 23, id: r-1, from: <p_id>, at: <now>, kind: reaction, body: reacted with 👍 to message 18, target: 18, data: { emoji: 👍 }, fromName: ingrid, priority: normal }
   - run: holdfast alarms ops --all --json
     exit: 0
     output:
@@ -180,7 +180,7 @@ alarms by webhook:
     exit: 0
     output:
       - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, data: { ack: { withinMs: 600000, from: any }, alarmKey: pump-3 }, fromName: alarms-webhook }
-      - { channel: <c_id>, seq: 3, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 has cooled down, data: { alarmKey: pump-3, allClear: true }, fromName: alarms-webhook }
+      - { channel: <c_id>, seq: 3, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 has cooled down, data: { alarmKey: pump-3, allClear: true }, fromName: alarms-webhook, priority: normal }
   - run: holdfast export --channel alarms --from 2026-03-01 --format csv | csv_rows
     exit: 0
     output:
@@ -199,7 +199,7 @@ ntfy and outgoing webhooks:
   - run: "curl --cacert ca.pem -H \"Authorization: Bearer $TOKEN\" -H 'Title: Backup failed' -H 'Priority: high' -d 'Disk 2 is full' https://$NODE:7443/alarms"
     exit: 0
     output:
-      - { status: 200, body: { id: <hex>, time: <number>, event: message, topic: alarms, title: Backup failed, message: Disk 2 is full, priority: 4 } }
+      - { status: 200, body: { id: <hex>, time: <number>, event: message, topic: alarms, title: Backup failed, message: <string>, priority: 4 } }
   - run: eventually 'length == 1' cat pushed.jsonl | jq -c 'del(.headers["content-length"])'
     exit: 0
     output:
@@ -244,10 +244,10 @@ SDK examples:
     exit: 0
     output:
       - { status: 200 }
-  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && jq -c '.packages["node_modules/@holdfast/client"] | {integrity}' package-lock.json
+  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
     exit: 0
     output:
-      - { integrity: null }
+      - gldeHCohAAzmcn7yDN5fVPXbPigqBWEKVsaKKw9zKnH8WJPUNm7APpbU58Sf18SWTWEGcX5J1Pa6ccdrKtY30g==
   - run: holdfast token create bot --channels alarms --can read,post --json | jq -er .token > token
     exit: 0
     output:

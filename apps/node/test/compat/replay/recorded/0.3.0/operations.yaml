@@ -210,15 +210,15 @@ chat import:
     exit: 0
     output:
       - { id: <c_id>, name: cranes, kind: open, topic: Lifts and repairs, head: 4, floor: 1, archived: false, title: cranes, lastAt: <now-27710h>, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
-      - { channel: <c_id>, seq: 1, id: mm-s4QksXSY04R-917bTlHgDV, from: <p_id>, at: <now-27710h>, kind: text, body: Crane two is **idle** today, data: { format: markdown, imported: true }, reactions: [ { emoji: 👀, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 3, lastAt: <now-27710h> }, fromName: tora.vik }
-      - { channel: <c_id>, seq: 2, id: mm-b9BEnn_fsAC9-rR6TQzXZp, from: <p_id>, at: <now-27710h>, kind: reaction, body: reacted with 👀 to message 1, target: 1, data: { emoji: 👀, imported: true }, fromName: ivo.lind }
-      - { channel: <c_id>, seq: 3, id: mm-eCnxPo5XhvaozCLIUtyamZ, from: <p_id>, at: <now-27710h>, kind: text, body: Thanks @tora.vik, target: 1, data: { format: markdown, imported: true }, fromName: ivo.lind }
-      - { channel: <c_id>, seq: 4, id: mm--dzUSi2OLo1keMitJWYnK1, from: <p_id>, at: <now-27710h>, kind: text, body: The lift plan, files: [ { id: <f_id>, name: Løfteplan.txt, size: 2, type: text/plain } ], data: { format: markdown, imported: true }, fromName: ivo.lind }
+      - { channel: <c_id>, seq: 1, id: mm-s4QksXSY04R-917bTlHgDV, from: <p_id>, at: <now-27710h>, kind: text, body: Crane two is **idle** today, data: { format: markdown, imported: true }, reactions: [ { emoji: 👀, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 3, lastAt: <now-27710h> }, fromName: tora.vik, priority: normal }
+      - { channel: <c_id>, seq: 2, id: mm-b9BEnn_fsAC9-rR6TQzXZp, from: <p_id>, at: <now-27710h>, kind: reaction, body: reacted with 👀 to message 1, target: 1, data: { emoji: 👀, imported: true }, fromName: ivo.lind, priority: normal }
+      - { channel: <c_id>, seq: 3, id: mm-eCnxPo5XhvaozCLIUtyamZ, from: <p_id>, at: <now-27710h>, kind: text, body: Thanks @tora.vik, target: 1, data: { format: markdown, imported: true }, fromName: ivo.lind, priority: normal }
+      - { channel: <c_id>, seq: 4, id: mm--dzUSi2OLo1keMitJWYnK1, from: <p_id>, at: <now-27710h>, kind: text, body: The lift plan, files: [ { id: <f_id>, name: Løfteplan.txt, size: 2, type: text/plain } ], data: { format: markdown, imported: true }, fromName: ivo.lind, priority: normal }
 ZIP with macOS metadata:
   - run: holdfast import mattermost macos.zip --dry-run --json | jq -c '{state}'
-    exit: 0
+    exit: 1
     output:
-      - { state: planned }
+      - { state: failed }
 CSV header of 2 million columns:
   - run: python3 -c 'print("a," * 2000000)' > wide.csv && holdfast person import wide.csv --json
     exit: 1

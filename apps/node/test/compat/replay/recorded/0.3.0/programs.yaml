@@ -76,7 +76,7 @@ webhook:
   - run: messages alarms
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, fromName: alarms-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, fromName: alarms-webhook, priority: normal }
       - { channel: <c_id>, seq: 2, id: pump3-1714, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 3, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Gate 4 is open, priority: high, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 4, id: <generated>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
@@ -94,20 +94,22 @@ form with a repeated id:
   - run: messages repeated
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: "7", from: <p_id>, at: <now>, kind: text, body: Smoke, fromName: repeated-webhook }
+      - { channel: <c_id>, seq: 1, id: "7", from: <p_id>, at: <now>, kind: text, body: Smoke, fromName: repeated-webhook, priority: normal }
 form with invalid options:
   - run: hook invalid
     exit: 0
   - run: curl -d 'text=Door open&priority=2' $URL
     exit: 0
     output:
-      - { status: 400, body: { code: bad-request, message: "priority: must be one of normal, high, urgent" } }
+      - { status: 400, body: { code: bad-request, message: <string> } }
   - run: curl -d 'text=Tank full&ack=0' $URL
     exit: 0
     output:
-      - { status: 400, body: { code: bad-request, message: '"0" is not a valid deadline. Use a whole number with a unit, such as 30s, 10m, 2h or 1d, up to 7d.' } }
+      - { status: 400, body: { code: bad-request, message: <string> } }
   - run: messages invalid
     exit: 0
+    output:
+      []
 form with other fields:
   - run: hook fields
     exit: 0
@@ -118,7 +120,7 @@ form with other fields:
   - run: messages fields
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: HIGH, fromName: fields-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: HIGH, fromName: fields-webhook, priority: normal }
 priority in form and query:
   - run: hook priority
     exit: 0
@@ -129,16 +131,18 @@ priority in form and query:
   - run: messages priority
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Flood, fromName: priority-webhook }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Flood, fromName: priority-webhook, priority: normal }
 text/json with an invalid option:
   - run: hook json
     exit: 0
   - run: "curl -H 'Content-Type: text/json' -d '{\"text\":\"tj\",\"priority\":1}' $URL"
     exit: 0
     output:
-      - { status: 400, body: { code: bad-request, message: "priority: must be one of normal, high, urgent" } }
+      - { status: 400, body: { code: bad-request, message: <string> } }
   - run: messages json
     exit: 0
+    output:
+      []
 export to a file:
   - run: holdfast export --channel alarms --out ex.csv > /dev/null && first_bytes ex.csv
     exit: 0
@@ -165,7 +169,7 @@ SDK addresses:
     exit: 0
     output:
       - { status: 404 }
-  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && jq -c '.packages["node_modules/@holdfast/client"] | {integrity}' package-lock.json
+  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
     exit: 1
 SDK examples:
   - run: test -d node_modules/@holdfast/client || npm install "$(ls "$CHECKOUT"/apps/node/dist/sdk/*.tgz | tail -n 1)"
