@@ -8,8 +8,8 @@ export const repoRoot = join(import.meta.dirname, '../..')
 export const cacheFolder = join(repoRoot, '.appliance/cache')
 export const pinnedNode = join(repoRoot, `node_modules/node-linux-${process.arch}/bin/node`)
 
-/** What is kept of a program's output; the cause of a failure stands at its end. */
-const keptChars = 200_000
+/** Output quoted in an error; the cause of a failure is at its end. */
+const maxQuotedChars = 200_000
 
 export interface Finished {
   code: number | null
@@ -31,11 +31,11 @@ export function run(
     })
     let stdout = ''
     let stderr = ''
-    child.stdout.on('data', (chunk: Buffer) => {
-      stdout = (stdout + chunk.toString()).slice(-keptChars)
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      stdout += text
     })
-    child.stderr.on('data', (chunk: Buffer) => {
-      stderr = (stderr + chunk.toString()).slice(-keptChars)
+    child.stderr.setEncoding('utf8').on('data', (text: string) => {
+      stderr += text
     })
     child.once('error', (error) => reject(new Error(`cannot run ${command}: ${error.message}`)))
     child.once('close', (code) => resolve({ code, stdout, stderr }))
@@ -47,8 +47,9 @@ export function run(
 /** Runs a program that must succeed; its standard output. */
 export async function must(command: readonly string[], options: Parameters<typeof run>[1] = {}) {
   const { code, stdout, stderr } = await run(command, options)
-  if (code !== 0) throw new Error(`${command.join(' ')} ended with ${code}:\n${stdout}\n${stderr}`)
-  return stdout
+  if (code === 0) return stdout
+  const output = `${stdout}\n${stderr}`.slice(-maxQuotedChars)
+  throw new Error(`${command.join(' ')} ended with ${code}:\n${output}`)
 }
 
 /** A missing tool fails with the line that installs it. */
