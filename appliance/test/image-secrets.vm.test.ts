@@ -9,8 +9,6 @@ import { findSecrets } from './secrets.ts'
 
 /** In front of the first slot lies the boot loader, unpacked. */
 const loaderBytes = 50 * 1024 * 1024
-/** Keys that the whole world has, with which GnuTLS tests itself. */
-const wellKnown = /^usr\/lib\/\S+\/libgnutls\.so\.[\d.]+ holds a private key$/
 
 let folder: string
 let tree: string
@@ -24,7 +22,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 test('the system holds no key, password, token or path of the builder', () => {
   expect(readdirSync(join(tree, 'usr/lib/holdfast')).length).toBeGreaterThan(3)
-  expect(findSecrets(tree).filter((line) => !wellKnown.test(line))).toEqual([])
+  expect(findSecrets(tree)).toEqual([])
 })
 
 test('the boot loader in front of it holds none either', async () => {

@@ -51,3 +51,14 @@ it('what only looks like it is left alone', () => {
   symlinkSync('/etc/shadow', join(folder, 'link'))
   expect(findSecrets(folder)).toEqual([])
 })
+
+it('exempts private keys in GnuTLS, but no other secret or library', () => {
+  const libraries = 'usr/lib/x86_64-linux-gnu'
+  const key = `-----BEGIN ${label}-----\n${base64}\n`
+  file(`${libraries}/libgnutls.so.30.40.3`, `${key}_authToken=${base64}`)
+  file(`${libraries}/libssl.so.3`, key)
+  expect(findSecrets(folder).sort()).toEqual([
+    `${libraries}/libgnutls.so.30.40.3 holds a token of a registry`,
+    `${libraries}/libssl.so.3 holds a private key`,
+  ])
+})

@@ -16,6 +16,8 @@ const ownNames =
 /** Variables of the builder whose values must not be found. */
 const secretVariable = /(TOKEN|SECRET|PASSWORD|PASSWD|CREDENTIALS?|_KEY)$/
 const minSecretChars = 8
+/** GnuTLS, which smbclient links to, embeds published keys for gnutls_pk_self_test(). */
+const selfTestKeys = /^usr\/lib\/[^/]+\/libgnutls\.so\.[\d.]+ holds a private key$/
 
 /** @returns one line for each find, empty when there is nothing */
 export function findSecrets(folder: string): string[] {
@@ -32,7 +34,7 @@ export function findSecrets(folder: string): string[] {
     for (const [name, value] of values)
       if (value && text.includes(value)) found.push(`${path} holds the value of ${name}`)
   }
-  return found
+  return found.filter((line) => !selfTestKeys.test(line))
 }
 
 function filesBelow(folder: string): string[] {
