@@ -21,8 +21,23 @@ export async function releaseKeys() {
   const missing = names.filter((name) => !existsSync(join(folder, name)))
   if (missing.length === 0) return folder
   if (given) throw new StepError(`HOLDFAST_KEYS is ${given}, where ${missing.join(', ')} is missing`)
-  await step('Creating keys that only this checkout trusts', () => makeKeys(folder, 'Holdfast development'))
+  await step('Creating keys that only this checkout trusts', () => createDevelopmentKeys(folder))
   return folder
+}
+
+/** Concurrent first builds must not mix their keys and certificates, so the first complete set wins. */
+async function createDevelopmentKeys(folder) {
+  const name = 'Holdfast development'
+  if (existsSync(folder)) return await makeKeys(folder, name)
+  const staged = `${folder}.${process.pid}`
+  try {
+    await makeKeys(staged, name)
+    renameSync(staged, folder)
+  } catch (error) {
+    if (error.code !== 'ENOTEMPTY') throw error
+  } finally {
+    rmSync(staged, { recursive: true, force: true })
+  }
 }
 
 /**
