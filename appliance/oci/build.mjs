@@ -1,6 +1,7 @@
 // `npm run appliance:oci [-- --out DIR]`: the container image as one archive that podman, docker and containerd load
 // from a USB stick. Three layers: Debian's libraries, Node and etcd, the product; the last is what an update changes.
 // No engine, no shell in it. The same commit, tools and mirror give the same bytes.
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
   cpSync,
@@ -8,13 +9,14 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installPrograms } from '../../scripts/lib/debian.mjs'
 import { prepare, root } from '../../scripts/lib/prepare.mjs'
@@ -30,18 +32,9 @@ import { settle, stage } from '../lib/stage.mjs'
 const suite = 'trixie'
 /** What Node is linked with; etcd needs nothing. */
 const libraries = ['libc6', 'libgcc-s1', 'libstdc++6']
-/** setpriv starts etcd so that it ends with the daemon; of its packages only what it needs comes along. */
-const starter = {
-  packages: ['util-linux', 'libcap-ng0'],
-  files:
-    /^(usr\/bin\/setpriv|usr\/lib\/[^/]+\/libcap-ng\.so\.0[^/]*|usr\/share\/doc\/(util-linux|libcap-ng0)\/copyright)$/,
-}
-/** smbclient copies backups to SMB shares. Its libraries come along, but no other program of its dependencies. */
-const smbClient = {
-  packages: ['smbclient'],
-  files:
-    /^(usr\/bin\/smbclient|usr\/lib\/[^/]+-linux-gnu\/(samba\/)?lib[^/]+\.so[^/]*|usr\/share\/doc\/(lib|samba|smb|zlib)[^/]*\/copyright)$/,
-}
+/** Programs and their packages. setpriv makes etcd end with the daemon; smbclient copies backups to SMB shares. */
+const programs = { 'usr/bin/setpriv': 'util-linux', 'usr/bin/smbclient': 'smbclient' }
+const programLicences = /^usr\/share\/doc\/(lib|samba|smb|util-linux|zlib)[^/]*\/copyright$/
 /** Owner of /data and of the process. Above what systems give to their own people and services. */
 const user = 10_443
 /** Carried on a stick and kept on every machine. */
@@ -120,13 +113,17 @@ async function debianTree(place) {
     if (existsSync(join(base, path)))
       cpSync(join(base, path), join(tree, path), { recursive: true, verbatimSymlinks: true })
   }
-  for (const [name, { packages, files }] of Object.entries({ starter, smbClient })) {
-    const whole = await extract(place, name, packages)
-    for (const path of readdirSync(whole, { recursive: true, encoding: 'utf8' })) {
-      if (!files.test(path) || existsSync(join(tree, path))) continue
-      mkdirSync(dirname(join(tree, path)), { recursive: true })
-      cpSync(join(whole, path), join(tree, path), { verbatimSymlinks: true })
-    }
+  const whole = realpathSync(await extract(place, 'programs', Object.values(programs)))
+  const available = readdirSync(whole, { recursive: true, encoding: 'utf8' })
+  const loader = available.find((path) => /^usr\/lib\/[^/]+\/ld-linux-[^/]+$/.test(path))
+  const needed = [
+    ...Object.keys(programs).flatMap((program) => [program, ...linkedLibraries(whole, loader, program)]),
+    ...available.filter((path) => programLicences.test(path)),
+  ]
+  for (const path of needed) {
+    if (existsSync(join(tree, path))) continue
+    mkdirSync(dirname(join(tree, path)), { recursive: true })
+    cpSync(join(whole, path), join(tree, path), { verbatimSymlinks: true })
   }
   for (const name of ['lib', 'lib64'])
     if (existsSync(join(tree, 'usr', name))) symlinkSync(`usr/${name}`, join(tree, name))
@@ -138,6 +135,27 @@ async function debianTree(place) {
   etc('nsswitch.conf', 'passwd: files\ngroup: files\nhosts: files dns\n')
   etc('os-release', 'ID=holdfast\nID_LIKE=debian\nNAME=Holdfast\nVERSION_CODENAME=trixie\n')
   return tree
+}
+
+/**
+ * Asks the tree's own dynamic loader which libraries a program needs. Its packages contain many more, such as Samba's server.
+ * @returns each library and its soname link, relative to `tree` like `loader` and `program`
+ */
+function linkedLibraries(tree, loader, program) {
+  const folder = join(tree, dirname(loader))
+  const flags = ['--inhibit-cache', '--library-path', `${folder}:${folder}/samba`, '--list']
+  const listing = execFileSync(join(tree, loader), [...flags, join(tree, program)], {
+    encoding: 'utf8',
+    env: {},
+  })
+  return [...listing.matchAll(/ => (.+) \(0x/g)]
+    .flatMap(([, link]) => [realpathSync(link), link])
+    .map((path) => {
+      // The loader falls back to the build machine's libraries.
+      if (!path.startsWith(`${tree}/`))
+        throw new StepError(`${program} needs ${path}, which its Debian packages do not contain`)
+      return relative(tree, path)
+    })
 }
 
 /** Unpacks packages of Debian, and what they depend on, without installing anything. */
