@@ -3,13 +3,14 @@
  * client on another one. Only the limits of open files are left out, which not every machine may raise.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { until } from '../test/debian-machine.ts'
 import { Lan, type LanHost } from '../test/lan.ts'
+import { buildContainerImage } from '../test/package-builds.ts'
 import { Podman } from '../test/podman.ts'
-import { cacheFolder, must, pinnedNode, repoRoot, run } from '../test/programs.ts'
+import { cacheFolder, must, repoRoot, run } from '../test/programs.ts'
 
 const password = 'correct horse battery staple 7'
 const source = (name: string) => readFileSync(join(import.meta.dirname, name), 'utf8')
@@ -45,16 +46,12 @@ beforeAll(async () => {
   mkdirSync(cacheFolder, { recursive: true })
   folder = mkdtempSync(join(cacheFolder, 'services-'))
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text, { mode: 0o400 })
-  await must([pinnedNode, 'scripts/appliance.mjs', 'oci', '--out', folder, '--work', join(folder, 'work')])
+  const archive = await buildContainerImage(folder)
   lan = await Lan.make(['machine', 'desk'])
   ;[machine, desk] = lan.hosts as [LanHost, LanHost]
   podman = new Podman(folder)
   engine = await podman.serve(machine.within)
-  await podman.must([
-    'load',
-    '--input',
-    join(folder, readdirSync(folder).find((name) => name.endsWith('.tar')) ?? ''),
-  ])
+  await podman.must(['load', '--input', archive])
   write('services.yaml', source('services.yaml').replace(/ +ulimits:\n.*\n/, ''))
   write('haproxy.cfg', source('haproxy.cfg').replaceAll(/^ +(maxconn|stats socket) .*\n/gm, ''))
   write('.env', `HOLDFAST_PUBLIC_NAMES=chat.example.lan,${machine.address}\n`)

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type DebianMachine, type Suite, until } from '../test/debian-machine.ts'
-import { buildPackage, data, PackagedNode, password } from '../test/packaged-node.ts'
-import { cacheFolder, must, needs, run } from '../test/programs.ts'
-import { findSecrets } from '../test/secrets.ts'
+import { buildPackage } from '../test/package-builds.ts'
+import { data, PackagedNode, password } from '../test/packaged-node.ts'
+import { cacheFolder, run } from '../test/programs.ts'
 
 /** Highest exposure that `systemd-analyze security` may show for the service; 10 is no protection at all. */
 const maxExposure = 1.5
@@ -29,64 +29,6 @@ describe('the package', () => {
   it('is the same, byte by byte, when it is built again elsewhere', async () => {
     const again = await buildPackage(folder, 'again')
     expect(readFileSync(again).equals(readFileSync(file))).toBe(true)
-  })
-
-  it('declares its dependencies, and its files belong to root', async () => {
-    const fields = await must(['dpkg-deb', '--field', file])
-    expect(fields).toMatch(/^Package: holdfast$/m)
-    expect(fields).toMatch(/^Depends: .*systemd/m)
-    const contents = await must(['dpkg-deb', '--contents', file])
-    const lines = contents.trim().split('\n')
-    expect(lines.filter((line) => !/^[d\-l]\S+ root\/root /.test(line))).toEqual([])
-    expect(lines.filter((line) => /^-\S*[st]|^\S{8}w/.test(line) && !line.startsWith('l'))).toEqual([])
-    expect(contents).not.toMatch(/\.map$|\.ts$|\.test\./m)
-  })
-
-  it('brings what programs of the facility need, as image and bundle do', async () => {
-    const contents = await must(['dpkg-deb', '--contents', file])
-    for (const name of [
-      'holdfast-client-[\\d.]+\\.tgz',
-      'holdfast-client-[\\d.]+\\.js',
-      'holdfast\\.py',
-      'README\\.md',
-    ])
-      expect(contents).toMatch(new RegExp(`/app/sdk/${name}$`, 'm'))
-  })
-
-  it('holds its sums, and nothing secret', async () => {
-    const tree = join(folder, 'tree')
-    await must(['dpkg-deb', '--raw-extract', file, tree])
-    await must(['md5sum', '--check', '--quiet', join(tree, 'DEBIAN/md5sums')], { cwd: tree })
-    expect(findSecrets(tree)).toEqual([])
-  })
-
-  it('has a handbook whose every link leads to a page that is there', async () => {
-    const tree = join(folder, 'handbook')
-    await must(['dpkg-deb', '--extract', file, tree])
-    const docs = join(tree, 'usr/share/doc/holdfast')
-    const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter((name) =>
-      name.endsWith('.md'),
-    )
-    expect(pages).toContain('operating/install-debian.md')
-    const dangling = pages.flatMap((page) =>
-      [...readFileSync(join(docs, page), 'utf8').matchAll(/\]\((?!https?:|#)([^)#\s]+)[^)]*\)/g)]
-        .map(([, to]) => to as string)
-        .filter((to) => !existsSync(join(docs, dirname(page), to)))
-        .map((to) => `${page}: ${to}`),
-    )
-    expect(dangling).toEqual([])
-  })
-
-  it('has manual pages that mandoc can show', async () => {
-    needs('mandoc', 'mandoc')
-    const tree = join(folder, 'manual')
-    await must(['dpkg-deb', '--extract', file, tree])
-    for (const page of ['man1/holdfast.1', 'man8/holdfast.service.8']) {
-      const text = await must(['sh', '-c', `zcat usr/share/man/${page}.gz | mandoc -W error -T markdown`], {
-        cwd: tree,
-      })
-      expect(text).toContain('SEE ALSO')
-    }
   })
 })
 

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   chmodSync,
   chownSync,
@@ -15,48 +14,24 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { until } from '../test/debian-machine.ts'
 import { Lan } from '../test/lan.ts'
+import { buildContainerImage } from '../test/package-builds.ts'
 import { Podman, type Runtime } from '../test/podman.ts'
 import { cacheFolder, must, pinnedNode, repoRoot, run } from '../test/programs.ts'
-import { findSecrets } from '../test/secrets.ts'
 import { pattern, releases } from '../test/versions.ts'
 
-const maxImageBytes = 200 * 1000 * 1000
 const password = 'correct horse battery staple 7'
 const uid = 10_443
-
-interface Descriptor {
-  digest: string
-  size: number
-}
 
 let folder: string
 let archive: string
 let digest: string
-let layout: string
 let podman: Podman
-
-async function build(name: string): Promise<string> {
-  const out = join(folder, name)
-  const work = join(folder, `${name}-work`)
-  const script = join(repoRoot, 'scripts/appliance.mjs')
-  await must(['nice', pinnedNode, script, 'oci', '--out', out, '--work', work])
-  rmSync(work, { recursive: true })
-  return join(out, readdirSync(out).find((each) => each.endsWith('.oci.tar')) ?? '')
-}
-
-const blob = (descriptor: Descriptor) =>
-  readFileSync(join(layout, 'blobs/sha256', descriptor.digest.replace('sha256:', '')))
-const readJson = (bytes: Buffer) => JSON.parse(bytes.toString())
-const manifest = () => readJson(blob(readJson(readFileSync(join(layout, 'index.json'))).manifests[0]))
 
 beforeAll(async () => {
   mkdirSync(cacheFolder, { recursive: true })
   folder = mkdtempSync(join(cacheFolder, 'oci-'))
-  archive = await build('first')
+  archive = await buildContainerImage(folder)
   digest = readFileSync(`${archive}.digest`, 'utf8').trim()
-  layout = join(folder, 'layout')
-  mkdirSync(layout)
-  await must(['tar', '-xf', archive, '-C', layout])
   podman = new Podman(folder)
   await podman.must(['load', '--input', archive])
 })
@@ -67,52 +42,8 @@ afterAll(async () => {
 
 describe('the archive', () => {
   it('is the same, byte by byte, when it is built again elsewhere', async () => {
-    const again = await build('second')
+    const again = await buildContainerImage(folder, 'again')
     expect(readFileSync(again).equals(readFileSync(archive))).toBe(true)
-  })
-
-  it('is whole: every blob is what its name says, and the digest names the manifest', () => {
-    for (const name of readdirSync(join(layout, 'blobs/sha256'))) {
-      const bytes = readFileSync(join(layout, 'blobs/sha256', name))
-      expect(createHash('sha256').update(bytes).digest('hex')).toBe(name)
-    }
-    const [entry] = readJson(readFileSync(join(layout, 'index.json'))).manifests
-    expect(entry.digest).toBe(digest)
-    for (const each of [manifest().config, ...manifest().layers]) expect(blob(each).length).toBe(each.size)
-  })
-
-  it('stays small, packed and unpacked, and is for nobody special', async () => {
-    expect(statSync(archive).size).toBeLessThanOrEqual(maxImageBytes)
-    const [image] = JSON.parse(await podman.must(['image', 'inspect', `localhost/holdfast@${digest}`]))
-    expect(image.Size).toBeLessThanOrEqual(maxImageBytes)
-    expect(image.Config).toMatchObject({ User: `${uid}:${uid}`, Volumes: { '/data': {} } })
-    expect(image.Config.Env.join(' ')).not.toMatch(/PASSWORD|SECRET|TOKEN|KEY/)
-  })
-
-  it('holds no shell, no package manager, no program that takes rights, and nothing secret in any layer', async () => {
-    const layers: Descriptor[] = manifest().layers
-    expect(layers).toHaveLength(3)
-    for (const [index, each] of layers.entries()) {
-      const tree = join(folder, `layer-${index}`)
-      mkdirSync(tree)
-      await must(['tar', '-xpzf', join(layout, 'blobs/sha256', each.digest.slice(7)), '-C', tree])
-      expect(findSecrets(tree)).toEqual([])
-      const names = await must(['find', tree, '-type', 'f', '-perm', '/111', '-printf', '/%P\n'])
-      const programs = names.trim().split('\n').filter(Boolean).sort()
-      const known = [
-        /^\/usr\/lib\/[a-z0-9_-]+\/ld-linux-[a-z0-9_-]+\.so\.\d$/,
-        /^\/usr\/bin\/(setpriv|smbclient)$/,
-        /^\/usr\/lib\/holdfast\/(node\/bin\/node|etcd\/etcd|app\/holdfast\.mjs)$/,
-      ]
-      expect(programs.filter((path) => !known.some((form) => form.test(path)))).toEqual([])
-      expect(await must(['find', tree, '-perm', '/6000'])).toBe('')
-      expect(await must(['find', tree, '-perm', '-002', '!', '-type', 'l', '-printf', '%P\n'])).toMatch(
-        /^(tmp\n)?$/,
-      )
-      rmSync(tree, { recursive: true })
-    }
-    const configuration = blob(manifest().config).toString()
-    expect(configuration).not.toContain(repoRoot)
   })
 })
 

@@ -1,5 +1,5 @@
 /** A node on a Debian machine with the package, handled as its installer does. */
-import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { DebianMachine, type Suite, until } from './debian-machine.ts'
 import { must, pinnedNode, repoRoot } from './programs.ts'
@@ -9,14 +9,6 @@ export const password = 'correct horse battery staple 7'
 const ownerOnly = 0o600
 const packageFile = '/root/holdfast.deb'
 const passwordFile = '/root/pw'
-
-/** Builds the package below `folder`. @returns its path */
-export async function buildPackage(folder: string, name = 'package'): Promise<string> {
-  const [out, work] = [join(folder, name), join(folder, `${name}-work`)]
-  const builder = join(repoRoot, 'scripts/appliance.mjs')
-  await must(['nice', pinnedNode, builder, 'deb', '--out', out, '--work', work])
-  return join(out, readdirSync(out)[0] ?? '')
-}
 
 export class PackagedNode implements AsyncDisposable {
   readonly machine: DebianMachine
