@@ -1,6 +1,7 @@
 // `npm run test:vm` and `npm run test:release`: builds what is missing, then starts virtual machines.
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { productVersion } from '../appliance/image/lib.mjs'
 import { installPrograms } from './lib/debian.mjs'
 import { pinnedNode, prepare, root, toolEnv } from './lib/prepare.mjs'
 import { run, StepError } from './lib/run.mjs'
@@ -26,9 +27,9 @@ try {
 
 /** The tests start what `npm run appliance:image` made; HOLDFAST_IMAGE=keep takes one that is there already. */
 async function image() {
-  const out = join(root, '.appliance/out')
-  const there = existsSync(out) && readdirSync(out).some((name) => /^holdfast-\d.*\.raw$/.test(name))
-  if (there && process.env.HOLDFAST_IMAGE === 'keep') return
+  const suffixes = project === 'vm' ? ['.raw'] : ['.raw', '.qcow2', '-installer.img']
+  const isBuilt = (suffix) => existsSync(join(root, `.appliance/out/holdfast-${productVersion()}${suffix}`))
+  if (process.env.HOLDFAST_IMAGE === 'keep' && suffixes.every(isBuilt)) return
   const { main } = await import('../appliance/image/build.mjs')
   await main(project === 'vm' ? ['--formats', 'raw', '--fast'] : [])
 }

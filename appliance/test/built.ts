@@ -1,21 +1,17 @@
 /** What the tests of virtual machines start from: images that the build made, in folders that git ignores. */
-import { existsSync, mkdtempSync, readdirSync } from 'node:fs'
+import { existsSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { releases } from './versions.ts'
 
 export const root = join(import.meta.dirname, '../..')
 export const out = join(root, '.appliance/out')
 
-/** The built file with this ending, such as `.raw`. */
+/** This version's built file with a suffix such as `.raw`. The folder may also contain other versions. */
 export function built(suffix: string): string {
-  const found = existsSync(out)
-    ? readdirSync(out).filter((name) => /^holdfast-\d/.test(name) && name.endsWith(suffix))
-    : []
-  if (found.length !== 1)
-    throw new Error(
-      `${found.length} files in ${out} end in ${suffix}: run npm run appliance:image, which makes one`,
-    )
-  return join(out, found[0]!)
+  const file = join(out, `holdfast-${releases.current}${suffix}`)
+  if (!existsSync(file)) throw new Error(`${file} is missing: run npm run appliance:image`)
+  return file
 }
 
 /** A folder for disks and logs of one test; it stays when the test fails. */
