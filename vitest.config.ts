@@ -10,8 +10,9 @@ const integrationTimeoutMs = 180_000
 const packagesTimeoutMs = 900_000
 /** Of `expect.poll`, which by itself gives up after a second. */
 const expect = { poll: { timeout: 30_000 } }
-/** One file per core: more would starve the nodes that the tests start. */
 const maxWorkers = availableParallelism()
+/** Integration tests spend much of their time waiting for elections, leases and timeouts. */
+const integrationWorkers = Math.ceil(1.5 * maxWorkers)
 
 /**
  * Threads strip the types of what they load by WebAssembly, and V8 may free a wrapper of it that another thread is about to
@@ -71,7 +72,7 @@ export default defineConfig({
           exclude: ignored,
           pool: 'forks',
           execArgv,
-          maxWorkers,
+          maxWorkers: integrationWorkers,
           testTimeout: integrationTimeoutMs,
           hookTimeout: integrationTimeoutMs,
           expect,

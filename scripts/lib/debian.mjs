@@ -75,8 +75,8 @@ const programs = [
   { program: 'iptables', package: 'iptables', runners: ['packages'] },
   { program: 'runc', package: 'runc', runners: ['packages'] },
   { program: 'crun', package: 'crun', runners: ['packages'] },
-  { program: 'mandoc', package: 'mandoc', runners: ['packages'] },
-  { program: 'mmdebstrap', package: 'mmdebstrap', runners: ['image', 'oci', 'packages'] },
+  { program: 'mandoc', package: 'mandoc', runners: ['integration'] },
+  { program: 'mmdebstrap', package: 'mmdebstrap', runners: ['image', 'oci', 'integration', 'packages'] },
   {
     program: 'mksquashfs',
     package: 'squashfs-tools',

@@ -13,7 +13,7 @@ async function check(command, args, options = {}) {
   return status === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 }
 }
 
-/** The quick run tries this fraction of the generated cases: apps/node/test/effort.ts. */
+/** The quick tier tries this fraction of the generated cases: apps/node/test/effort.ts. */
 const quickEffort = '0.1'
 
 /**

@@ -77,7 +77,7 @@ test('a device waits, is approved with its key in view, is found by status, pers
   await expect(ana.page.getByText('Your session has ended')).toBeVisible()
 })
 
-test('regression: a second click at the same place approves no other device', async ({
+test('regression: a second click at the same place approves no other device @full', async ({
   browser,
   page,
   context,
@@ -98,7 +98,7 @@ test('regression: a second click at the same place approves no other device', as
   await expect(page.getByRole('button', { name: '1 device waiting for approval' })).toBeVisible()
 })
 
-test('the helpdesk sees and revokes devices, and is not offered to approve them', async ({
+test('the helpdesk sees and revokes devices, and is not offered to approve them @full', async ({
   browser,
   page,
   context,
@@ -128,7 +128,7 @@ test('the helpdesk sees and revokes devices, and is not offered to approve them'
   await expect(page.getByRole('button', { name: `Reject ${name}` })).toHaveCount(0)
 })
 
-test('where only approved devices may talk, an enrolled browser proves its key to search', async ({
+test('where only approved devices may talk, an enrolled browser proves its key to search @full', async ({
   browser,
   page,
   context,

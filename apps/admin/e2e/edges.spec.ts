@@ -183,7 +183,7 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await expectAccessible(page)
 })
 
-test('a direct conversation started during an outage continues when the link returns', async ({
+test('a direct conversation started during an outage continues when the link returns @full', async ({
   page,
   context,
 }) => {
@@ -219,7 +219,7 @@ test('a direct conversation started during an outage continues when the link ret
   await expect(list.getByRole('button', { name: zoe })).toHaveCount(1)
 })
 
-test('a photo sent during an outage opens at the site at once, and reaches the core later', async ({
+test('a photo sent during an outage opens at the site at once, and reaches the core later @full', async ({
   page,
   context,
   browser,

@@ -149,7 +149,9 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   await expect(overview(other)).toBeVisible()
 })
 
-test('regression: a passkey of home signs in at an edge node and through a relay', async ({ browser }) => {
+test('regression: a passkey of home signs in at an edge node and through a relay @full', async ({
+  browser,
+}) => {
   await using home = await startNode()
   await using context = await browser.newContext()
   const page = await context.newPage()
@@ -248,7 +250,7 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   await expect(overview(page)).toBeVisible()
 })
 
-test('regression: messages connect without a reload when a factor was added after its time', async ({
+test('regression: messages connect without a reload when a factor was added after its time @full', async ({
   browser,
 }) => {
   await using node = await startNode()

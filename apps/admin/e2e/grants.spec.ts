@@ -57,7 +57,7 @@ test('an owner shows the password again, makes a grant for a script, and revokes
   await expect(row).toHaveCount(0)
 })
 
-test('an owner creates grants for settings, staff and retention', async ({ page, context, node }) => {
+test('an owner creates grants for settings, staff and retention @full', async ({ page, context, node }) => {
   await signIn(context, node)
   await page.goto(`${node.url}/settings?tab=grants`)
   const dialog = page.getByRole('dialog', { name: 'Create script approval' })

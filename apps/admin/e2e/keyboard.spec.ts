@@ -62,7 +62,7 @@ async function waitingDevice(page: Page, node: TestNode): Promise<string> {
   return name
 }
 
-test('signing in, adding a person, approving a device and writing to somebody need no mouse', async ({
+test('signing in, adding a person, approving a device and writing to somebody need no mouse @full', async ({
   browser,
   page,
   node,

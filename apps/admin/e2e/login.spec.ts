@@ -63,7 +63,7 @@ test('a wrong password is said, cleared and can be typed again at once', async (
   await expect(page).not.toHaveURL(/login/)
 })
 
-test('too many wrong passwords lock the account and the wait is counted down', async ({ page }) => {
+test('too many wrong passwords lock the account and the wait is counted down @full', async ({ page }) => {
   await using node = await startNode()
   const person = await addPerson(node)
   await page.goto(`${node.url}/login`)

@@ -58,7 +58,7 @@ test('a node that stops is said to be unreachable, and the page goes on when it 
   await expect(page.getByRole('heading', { name: 'No response from the node' })).toBeHidden()
 })
 
-test('a node that is away names the others, which have the same page', async ({ page, context }) => {
+test('a node that is away names the others, which have the same page @full', async ({ page, context }) => {
   await using node = await startNode()
   await signIn(context, node)
   await page.route('**/trpc/auth.me', async (route) => {

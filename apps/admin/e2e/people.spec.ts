@@ -125,7 +125,7 @@ test('a group is made, filled, emptied and removed', async ({ page, context, nod
   await expect(page.getByRole('button', { name })).toHaveCount(0)
 })
 
-test('the helpdesk is offered what it may do to members and nothing about others', async ({
+test('the helpdesk is offered what it may do to members and nothing about others @full', async ({
   page,
   context,
   node,
@@ -145,7 +145,7 @@ test('the helpdesk is offered what it may do to members and nothing about others
   await expect(detail.getByRole('button', { name: 'Set password…' })).toHaveCount(0)
 })
 
-test('older messages are opened for the password that was asked about, not for a later one', async ({
+test('older messages are opened for the password that was asked about, not for a later one @full', async ({
   page,
   context,
   node,

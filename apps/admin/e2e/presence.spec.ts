@@ -46,7 +46,7 @@ test('who comes and goes is seen live, can be found and counted', async ({
   await expect(page.getByRole('row', { name: /Wanda Warden/ })).toBeVisible()
 })
 
-test('regression: the list of people shows who comes and goes at once, not when it is asked for again', async ({
+test('regression: the list of people shows who comes and goes at once, not when it is asked for again @full', async ({
   browser,
   page,
   context,
@@ -69,7 +69,7 @@ test('regression: the list of people shows who comes and goes at once, not when 
   await expect(row).toContainText('Offline')
 })
 
-test('presence fits a narrow screen', async ({ page, context, node }) => {
+test('presence fits a narrow screen @full', async ({ page, context, node }) => {
   await signIn(context, node)
   await page.setViewportSize({ width: 400, height: 800 })
   await page.goto(`${node.url}/presence`)

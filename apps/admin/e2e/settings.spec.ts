@@ -4,7 +4,7 @@ import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
 
-test('every tab can be read in both themes', async ({ page, context, node }) => {
+test('every tab can be read in both themes @full', async ({ page, context, node }) => {
   await signIn(context, node)
   for (const [tab, heading] of [
     ['facility', 'Sign-in'],

@@ -71,7 +71,11 @@ test.describe('navigation', () => {
     await expectAccessible(page)
   })
 
-  test('a page that lost its program to an update offers to reload', async ({ page, context, node }) => {
+  test('a page that lost its program to an update offers to reload @full', async ({
+    page,
+    context,
+    node,
+  }) => {
     await signIn(context, node)
     await page.goto(`${node.url}/settings`)
     await expect(page.getByRole('heading', { name: 'Settings', level: 1 })).toBeVisible()
@@ -123,7 +127,11 @@ test.describe('keyboard', () => {
     await expect(page.getByRole('dialog').getByRole('button', { name: 'Cancel' })).toBeFocused()
   })
 
-  test('a page is reached and its tabs are changed without a mouse', async ({ page, context, node }) => {
+  test('a page is reached and its tabs are changed without a mouse @full', async ({
+    page,
+    context,
+    node,
+  }) => {
     await signIn(context, node)
     await page.goto(node.url)
     const link = navigation(page).getByRole('link', { name: 'Settings' })
@@ -173,7 +181,7 @@ test('nothing is cut off at 360 pixels', async ({ page, context, node }) => {
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
 })
 
-test('tables fit between 800 and 1280 pixels, however long the names are', async ({
+test('tables fit between 800 and 1280 pixels, however long the names are @full', async ({
   page,
   context,
   node,

@@ -132,7 +132,7 @@ test('threads, links, forwarding and voice notes', async ({ browser, node }) => 
   expect([...ana.faults, ...ben.faults, ...cy.faults]).toEqual([])
 })
 
-test('a thread pages, and takes queued replies and voice notes during an outage', async ({
+test('a thread pages, and takes queued replies and voice notes during an outage @full', async ({
   page,
   context,
 }) => {

@@ -151,59 +151,55 @@ for (const [what, { keep, lose }] of Object.entries(losses))
     minutes(4),
   )
 
-test(
-  'a loss that only an absent member can prove is found when it returns: what it alone has goes back to its senders',
-  async () => {
-    const [leader, follower, behind] = await roles()
-    const { keep, lose } = losses['was set back to an earlier state']
-    await behind.kill('SIGKILL')
-    await follower.stop()
-    keep(follower)
-    await follower.startAgain()
-    await eventually('two write', async () => (await cluster.view(leader)).writable)
-    const shared = acknowledged.length
-    const before = await leader.raw()
-    const { branch } = await before.authenticate(cluster.first.owner.token)
-    before.terminate()
-    // Each is an entry of its own: more than the two have written when the leader is back.
-    for (let i = 0; i < 100; i += 1) await say(leader, 1)
-    await remembers(leader, leader)
-    await remembers(leader, follower)
-    const leftOut = acknowledged.splice(shared)
-    await leader.kill('SIGKILL')
-    await follower.kill('SIGKILL')
-    lose(follower)
-    await Promise.all([follower.startAgain(), behind.startAgain()])
-    await eventually(
-      'the two write, as nobody knows better',
-      async () => (await cluster.view(behind)).writable,
-    )
-    await say(behind, 10)
+test('a loss that only an absent member can prove is found when it returns: what it alone has goes back to its senders', {
+  tags: 'full',
+  timeout: minutes(4),
+}, async () => {
+  const [leader, follower, behind] = await roles()
+  const { keep, lose } = losses['was set back to an earlier state']
+  await behind.kill('SIGKILL')
+  await follower.stop()
+  keep(follower)
+  await follower.startAgain()
+  await eventually('two write', async () => (await cluster.view(leader)).writable)
+  const shared = acknowledged.length
+  const before = await leader.raw()
+  const { branch } = await before.authenticate(cluster.first.owner.token)
+  before.terminate()
+  // Each is an entry of its own: more than the two have written when the leader is back.
+  for (let i = 0; i < 100; i += 1) await say(leader, 1)
+  await remembers(leader, leader)
+  await remembers(leader, follower)
+  const leftOut = acknowledged.splice(shared)
+  await leader.kill('SIGKILL')
+  await follower.kill('SIGKILL')
+  lose(follower)
+  await Promise.all([follower.startAgain(), behind.startAgain()])
+  await eventually('the two write, as nobody knows better', async () => (await cluster.view(behind)).writable)
+  await say(behind, 10)
 
-    await leader.startAgain()
-    await allThere()
-    for (const node of cluster.nodes)
-      await eventually('the alert is everywhere', async () => {
-        const { alerts } = await cluster.api(node).overview.status.query()
-        return alerts.some(({ code, message }) => code === 'entries-left-out' && message.includes('#ops'))
-      })
-    // Their sender gets them back.
-    const { messages } = cluster.first.owner.api
-    await eventually('they are set aside', async () => {
-      const texts = (await messages.setAside.query()).map(({ body }) => body)
-      return leftOut.every((text) => texts.includes(text))
+  await leader.startAgain()
+  await allThere()
+  for (const node of cluster.nodes)
+    await eventually('the alert is everywhere', async () => {
+      const { alerts } = await cluster.api(node).overview.status.query()
+      return alerts.some(({ code, message }) => code === 'entries-left-out' && message.includes('#ops'))
     })
-    // A client that had them goes back to where both are the same, and misses nothing.
-    const client = follower.sdk(cluster.first.owner, {
-      since: { [channel]: shared + leftOut.length },
-      branch,
-      follow: ({ id }) => id === channel,
-    })
-    const entries = client.entries()
-    const bodies = []
-    for (let i = 0; i < 10; i += 1) bodies.push((await entries.next()).value?.body)
-    client.close()
-    expect(bodies.toSorted()).toEqual(acknowledged.slice(shared).toSorted())
-  },
-  minutes(4),
-)
+  // Their sender gets them back.
+  const { messages } = cluster.first.owner.api
+  await eventually('they are set aside', async () => {
+    const texts = (await messages.setAside.query()).map(({ body }) => body)
+    return leftOut.every((text) => texts.includes(text))
+  })
+  // A client that had them goes back to where both are the same, and misses nothing.
+  const client = follower.sdk(cluster.first.owner, {
+    since: { [channel]: shared + leftOut.length },
+    branch,
+    follow: ({ id }) => id === channel,
+  })
+  const entries = client.entries()
+  const bodies = []
+  for (let i = 0; i < 10; i += 1) bodies.push((await entries.next()).value?.body)
+  client.close()
+  expect(bodies.toSorted()).toEqual(acknowledged.slice(shared).toSorted())
+})

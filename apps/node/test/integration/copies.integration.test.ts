@@ -164,7 +164,9 @@ test('two running copies: one takes no changes until a person decides, and can b
   expect(await alertOf(copy)).toBe('')
 })
 
-test('a second running copy of a member leaves the cluster to the first, and has to join again', async () => {
+test('a second running copy of a member leaves the cluster to the first, and has to join again', {
+  tags: 'full',
+}, async () => {
   await using cluster = await startCluster(1)
   const { first } = cluster
   await first.stop()
@@ -256,7 +258,9 @@ describe('a cluster of two', () => {
   })
 })
 
-test('where discovery is a process of its own, copies are noticed too, and the one that gives way is found by nobody', async () => {
+test('where discovery is a process of its own, copies are noticed too, and the one that gives way is found by nobody', {
+  tags: 'full',
+}, async () => {
   const [beacon = 0] = await freePorts(1)
   const discovery = { ...defaultDiscoverySettings, mdns: false, interfaces: ['lo'] }
   const settings = { HOLDFAST_BEACON_PORT: String(beacon) }

@@ -117,7 +117,7 @@ test('an edge node with a full disk says so, and keeps what it has acknowledged'
   await expectMerged(home, edge, channel)
 })
 
-test('a copy of an edge node doubles nothing, and is found', async () => {
+test('a copy of an edge node doubles nothing, and is found', { tags: 'full' }, async () => {
   await using home = await startNode()
   const anna = await home.newPerson({ name: 'anna' })
   const channel = await home.newChannel([anna])
@@ -142,7 +142,9 @@ test('a copy of an edge node doubles nothing, and is found', async () => {
   expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
 })
 
-test('an edge node whose clock is ninety days ahead changes no time at home, and goes on', async () => {
+test('an edge node whose clock is ninety days ahead changes no time at home, and goes on', {
+  tags: 'full',
+}, async () => {
   await using home = await startNode()
   const anna = await home.newPerson({ name: 'anna' })
   const channel = await home.newChannel([anna])
@@ -170,7 +172,9 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
   await eventually('it says so', async () => edge.node.log.includes('Set the clock'))
 })
 
-test('after ninety days away an edge node goes on, and what waited in a session that has run out is set aside', async () => {
+test('after ninety days away an edge node goes on, and what waited in a session that has run out is set aside', {
+  tags: 'full',
+}, async () => {
   const clock = new Clock(join(folder(), 'clock'))
   await using home = await startNode({ env: clock.env })
   const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])

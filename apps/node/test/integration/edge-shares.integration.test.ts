@@ -99,7 +99,9 @@ test('regression: large calls of one member are refused, and she still sends urg
   await api.auth.logout.mutate()
 })
 
-test('regression: large answers, asked for 6 at a time as a browser does, do not use up the hour', async () => {
+test('regression: large answers, asked for 6 at a time as a browser does, do not use up the hour', {
+  tags: 'full',
+}, async () => {
   await using site = await startSite()
   const { home, mallory, call } = site
   const archive = await home.newChannel([mallory])
@@ -111,7 +113,7 @@ test('regression: large answers, asked for 6 at a time as a browser does, do not
   await site.expectOthersGoOn('lineCalls')
 })
 
-test('regression: live data ends before the quota does, and is then refused', async () => {
+test('regression: live data ends before the quota does, and is then refused', { tags: 'full' }, async () => {
   await using site = await startSite()
   const { edge, mallory, call, channel } = site
   const open = () =>
@@ -136,7 +138,7 @@ test('regression: live data ends before the quota does, and is then refused', as
   await expect(once(open(), 'open')).rejects.toThrow('429')
 })
 
-test('regression: signing in again and again does not use up the hour', async () => {
+test('regression: signing in again and again does not use up the hour', { tags: 'full' }, async () => {
   await using site = await startSite()
   const { name } = site.mallory
   const input = { name, password: testPassword, padding: noise(7000) }
@@ -212,7 +214,9 @@ test('a raised cap lifts the refusal of calls at once', async () => {
   expect(await post()).toBe(200)
 })
 
-test('regression: many short edits do not each come back with the text of a long one', async () => {
+test('regression: many short edits do not each come back with the text of a long one', {
+  tags: 'full',
+}, async () => {
   await using site = await startSite()
   const { hers, channel } = site
   const { seq } = await hers.say(channel, 'first')

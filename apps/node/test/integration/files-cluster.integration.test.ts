@@ -184,38 +184,37 @@ test(
   minutes(4),
 )
 
-test(
-  'when too few nodes have room for a file, its sender learns why within a minute, and others talk on',
-  async () => {
-    const { owner } = cluster.first
-    const channel = await newChannel()
-    const client = await cluster.first.connect(owner)
-    const folders = cluster.nodes.slice(1).map(({ dataDir }) => join(dataDir, 'uploads'))
-    const id = nextId()
-    const volumes = folders.map((folder) => new Volume(folder, 4))
-    let file: string
-    try {
-      for (const volume of volumes) volume.fill(0)
-      file = await upload(cluster.first, owner, content, photo)
-      client.send({ t: 'send', channel, id, body: 'the pump', files: [file] })
-      for (const endsAt = Date.now() + minutes(1); client.all('error').length === 0; await sleep(1000)) {
-        expect(Date.now()).toBeLessThan(endsAt)
-        await client.say(channel, 'others talk on')
-      }
-      expect(client.all('error')).toMatchObject([
-        {
-          id,
-          code: 'no-quorum',
-          message: expect.stringMatching(
-            /^The files .* not be replicated .*: node2 is out of disk space, node3 is out of disk space/,
-          ),
-        },
-      ])
-    } finally {
-      for (const volume of volumes) volume[Symbol.dispose]()
+test('when too few nodes have room for a file, its sender learns why within a minute, and others talk on', {
+  tags: 'full',
+  timeout: minutes(4),
+}, async () => {
+  const { owner } = cluster.first
+  const channel = await newChannel()
+  const client = await cluster.first.connect(owner)
+  const folders = cluster.nodes.slice(1).map(({ dataDir }) => join(dataDir, 'uploads'))
+  const id = nextId()
+  const volumes = folders.map((folder) => new Volume(folder, 4))
+  let file: string
+  try {
+    for (const volume of volumes) volume.fill(0)
+    file = await upload(cluster.first, owner, content, photo)
+    client.send({ t: 'send', channel, id, body: 'the pump', files: [file] })
+    for (const endsAt = Date.now() + minutes(1); client.all('error').length === 0; await sleep(1000)) {
+      expect(Date.now()).toBeLessThan(endsAt)
+      await client.say(channel, 'others talk on')
     }
-    for (const folder of folders) mkdirSync(folder, { mode: 0o700 })
-    expect(await client.say(channel, 'the pump', { id, files: [file] })).toMatchObject({ id })
-  },
-  minutes(4),
-)
+    expect(client.all('error')).toMatchObject([
+      {
+        id,
+        code: 'no-quorum',
+        message: expect.stringMatching(
+          /^The files .* not be replicated .*: node2 is out of disk space, node3 is out of disk space/,
+        ),
+      },
+    ])
+  } finally {
+    for (const volume of volumes) volume[Symbol.dispose]()
+  }
+  for (const folder of folders) mkdirSync(folder, { mode: 0o700 })
+  expect(await client.say(channel, 'the pump', { id, files: [file] })).toMatchObject({ id })
+})

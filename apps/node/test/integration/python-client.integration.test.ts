@@ -185,45 +185,42 @@ test('it asks for what it was too slow for, and goes back with a node that was s
   expect(ada.shown.at(-1)).toMatchObject({ body: 'another past' })
 })
 
-test(
-  'it leaves a node that dies, and one that can store nothing',
-  async () => {
-    await using cluster = await startCluster(3)
-    const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode]
-    const person = await first.newPerson({ name: 'ada' })
-    const members = [person.id]
-    const { id } = await first.owner.api.channels.create.mutate({ name: 'ops', kind: 'group', members })
-    await first.sdk(first.owner).send(id, 'welcome')
-    await cluster.settled()
-    await using ada = new PythonClient()
-    await using other = new PythonClient()
-    // Each begins at the node of its login.
-    await Promise.all([ada.login(second, 'ada').done(), other.login(third, 'ada').done()])
-    for (const client of [ada, other]) client.run(['tail'])
-    const texts = ['welcome']
-    const arrives = async (client: PythonClient, text: string) => {
-      await client.send('ops', text)
-      texts.push(text)
-      await eventually(`both have ${text}`, async () =>
-        [ada, other].every(({ shown }) => shown.length === texts.length),
-      )
-    }
-    await arrives(ada, 'one')
+test('it leaves a node that dies, and one that can store nothing', {
+  tags: 'full',
+  timeout: clusterGuardMs,
+}, async () => {
+  await using cluster = await startCluster(3)
+  const [first, second, third] = cluster.nodes as [TestNode, TestNode, TestNode]
+  const person = await first.newPerson({ name: 'ada' })
+  const members = [person.id]
+  const { id } = await first.owner.api.channels.create.mutate({ name: 'ops', kind: 'group', members })
+  await first.sdk(first.owner).send(id, 'welcome')
+  await cluster.settled()
+  await using ada = new PythonClient()
+  await using other = new PythonClient()
+  // Each begins at the node of its login.
+  await Promise.all([ada.login(second, 'ada').done(), other.login(third, 'ada').done()])
+  for (const client of [ada, other]) client.run(['tail'])
+  const texts = ['welcome']
+  const arrives = async (client: PythonClient, text: string) => {
+    await client.send('ops', text)
+    texts.push(text)
+    await eventually(`both have ${text}`, async () =>
+      [ada, other].every(({ shown }) => shown.length === texts.length),
+    )
+  }
+  await arrives(ada, 'one')
 
-    await second.kill('SIGKILL')
-    await arrives(ada, 'two')
-    await second.startAgain()
-    await cluster.settled()
+  await second.kill('SIGKILL')
+  await arrives(ada, 'two')
+  await second.startAgain()
+  await cluster.settled()
 
-    // A member without its etcd learns of no new messages.
-    const etcd = Number(readFileSync(join(third.dataDir, 'etcd/etcd.pid'), 'utf8'))
-    await using _paused = pauseProcesses([etcd])
-    await arrives(ada, 'three')
-    await arrives(other, 'four')
-    for (const { shown } of [ada, other])
-      expect(shown.map(({ seq, body }) => `${seq} ${body}`)).toEqual(
-        texts.map((text, i) => `${i + 1} ${text}`),
-      )
-  },
-  clusterGuardMs,
-)
+  // A member without its etcd learns of no new messages.
+  const etcd = Number(readFileSync(join(third.dataDir, 'etcd/etcd.pid'), 'utf8'))
+  await using _paused = pauseProcesses([etcd])
+  await arrives(ada, 'three')
+  await arrives(other, 'four')
+  for (const { shown } of [ada, other])
+    expect(shown.map(({ seq, body }) => `${seq} ${body}`)).toEqual(texts.map((text, i) => `${i + 1} ${text}`))
+})

@@ -38,7 +38,9 @@ test('an edge node tells what it reaches, and of one that is cut off it is known
   expect(after.paths).toMatchObject([{ state: 'unknown' }])
 })
 
-test('members try every port that they need, also when too few are there to decide', async () => {
+test('members try every port that they need, also when too few are there to decide', {
+  tags: 'full',
+}, async () => {
   await using cluster = await startCluster(2)
   const { first, nodes } = cluster
   const { topology } = first.owner.api
