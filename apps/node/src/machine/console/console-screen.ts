@@ -14,7 +14,7 @@ import { type RunTool, runTool } from '../tools.ts'
 import { type MachineFacts, screenLines } from './console-view.ts'
 import type { Dialogue } from './dialogue.ts'
 import { goOnAlone } from './lost-majority.ts'
-import { machineFacts } from './machine-facts.ts'
+import { factsReader, type ReadFacts } from './machine-facts.ts'
 
 const refreshMs = 3_000
 const clear = '\x1b[2J\x1b[H'
@@ -43,6 +43,7 @@ export class ConsoleScreen {
   readonly #lines: Interface
   readonly #run: RunTool
   readonly #more: readonly ConsoleAction[]
+  readonly #facts: ReadFacts
   #shown = ''
   #hint = ''
   #busy = false
@@ -51,13 +52,18 @@ export class ConsoleScreen {
     paths: AppliancePaths,
     input: Readable,
     output: Writable,
-    { run = runTool, more = [] }: { run?: RunTool; more?: readonly ConsoleAction[] } = {},
+    {
+      run = runTool,
+      more = [],
+      facts = factsReader(paths),
+    }: { run?: RunTool; facts?: ReadFacts; more?: readonly ConsoleAction[] } = {},
   ) {
     this.#paths = paths
     this.#node = new LocalNode(paths)
     this.#output = output
     this.#run = run
     this.#more = more
+    this.#facts = facts
     this.#lines = createInterface({ input, output, terminal: false })
   }
 
@@ -71,7 +77,7 @@ export class ConsoleScreen {
       open = false
     })
     while (open) {
-      if (!this.#busy) this.#show(await machineFacts(this.#paths, this.#node))
+      if (!this.#busy) this.#show(await this.#facts())
       await Promise.race([sleep(refreshMs), ended])
     }
   }

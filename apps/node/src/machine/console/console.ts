@@ -2,17 +2,19 @@ import { closeSync, constants, openSync } from 'node:fs'
 import { ReadStream, WriteStream } from 'node:tty'
 import { appliancePaths } from '../paths.ts'
 import { type ConsoleAction, ConsoleScreen } from './console-screen.ts'
+import { factsReader } from './machine-facts.ts'
 
 /** Runs the console on these terminals until it is ended; one that is not there is passed over. */
 export async function runConsole(
   terminals: readonly string[],
   more: readonly ConsoleAction[] = [],
 ): Promise<void> {
+  const facts = factsReader(appliancePaths())
   const screens = terminals.flatMap((path) => {
     const terminal = openTerminal(path)
     return terminal === null
       ? []
-      : [new ConsoleScreen(appliancePaths(), terminal.input, terminal.output, { more })]
+      : [new ConsoleScreen(appliancePaths(), terminal.input, terminal.output, { more, facts })]
   })
   if (screens.length === 0) throw new Error(`none of ${terminals.join(', ')} can be opened as a terminal`)
   await Promise.all(screens.map((screen) => screen.run()))

@@ -2,17 +2,34 @@ import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isProvisional, lanAddresses } from '../../platform/addresses.ts'
-import { appliancePort, type LocalNode } from '../local-node.ts'
+import { systemClock } from '../../platform/clock.ts'
+import { appliancePort, LocalNode, type NodeReadiness } from '../local-node.ts'
 import type { AppliancePaths } from '../paths.ts'
 import { readRelease, runningSlot } from '../release.ts'
 import { setupState } from '../setup/join-offer.ts'
 import { UpdateJournal, type UpdateState } from '../update/update-state.ts'
 import type { MachineFacts } from './console-view.ts'
+import { paced } from './paced.ts'
+
+export type ReadFacts = () => Promise<MachineFacts>
+
+interface NodeState {
+  readiness: NodeReadiness
+  known: WellKnown | null
+}
+
+/** Screens share one reader, because each request to the node costs a TLS handshake. */
+export function factsReader(paths: AppliancePaths): ReadFacts {
+  const node = new LocalNode(paths)
+  const nodeState = paced(async (): Promise<NodeState> => {
+    const readiness = await node.readiness()
+    return { readiness, known: readiness.ready ? await wellKnown(node) : null }
+  }, systemClock)
+  return async () => machineFacts(paths, node, await nodeState())
+}
 
 /** Gathers what the console shows; whatever cannot be read yet is null. */
-export async function machineFacts(paths: AppliancePaths, node: LocalNode): Promise<MachineFacts> {
-  const readiness = await node.readiness()
-  const known = readiness.ready ? await wellKnown(node) : null
+function machineFacts(paths: AppliancePaths, node: LocalNode, { readiness, known }: NodeState): MachineFacts {
   return {
     version: readRelease(paths).version,
     slot: runningSlot(paths),
