@@ -13,14 +13,17 @@ import { pattern, releases } from './versions.ts'
 import { VmCluster } from './vm-cluster.ts'
 
 const bootSeconds = 1200
-const updateMs = 90 * 60_000
+/** A hang guard: on 2 cores, the last machine begins its installation after about 90 minutes. */
+const updateMs = 150 * 60_000
 /** A look is a command with a handshake of its own, which costs an emulated machine a second. */
 const lookEveryMs = 30_000
 /** An idle emulated machine takes about half a core, so 3 of them leave little of 2 cores for the update. */
 const messagesPerSecond = 0.2
 const leastMessages = 100
 
-test('three machines are updated under load: no send fails, no message is lost, the quorum stays', async () => {
+test('three machines are updated under load: no send fails, no message is lost, the quorum stays', {
+  timeout: updateMs,
+}, async () => {
   const folder = testFolder('cluster-update')
   const maker = join(root, 'appliance/test/make-release.mjs')
   execFileSync(process.execPath, [maker, releases.next, folder], {
