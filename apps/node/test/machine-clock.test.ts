@@ -35,6 +35,7 @@ const readers: Record<string, string> = {
   'services/backup/machine-sticks.ts': 'how long root takes',
   'machine/machine-clock.ts': 'sets it',
   'machine/console/console-screen.ts': 'shows it',
+  'machine/console/machine-facts.ts': 'durations only',
   'machine/update/updater.ts': 'ages of files',
   'machine/update/update-state.ts': 'dates the history of this machine',
   'peer/snapshot-receiver.ts': 'names a folder',
