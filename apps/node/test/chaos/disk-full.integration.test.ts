@@ -14,8 +14,11 @@ import { Volume } from '../volume.ts'
 
 const mib = 1024 * 1024
 const volumeMib = 96
-/** Room left for the node by the file that fills the volume. */
-const leftMib = 14
+/**
+ * Room left for the node by the file that fills the volume. The WAL stays well below its checkpoint at 16 MB, which
+ * would use up the 2 MB reserve of so small a volume.
+ */
+const leftMib = 8
 /** Many different words, so that the full-text index needs room too. */
 const bodyOf = (n: number) => Array.from({ length: 3000 }, (_, i) => `w${n}x${i}`).join(' ')
 
@@ -39,6 +42,8 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
   }
   expect(await send()).toBeNull()
   const file = await upload(node, anna, Buffer.from('plan'), { name: 'plan.txt' })
+  const ballast = join(volume.dataDir, 'ballast')
+  expect(existsSync(ballast)).toBe(true)
   volume.fill(leftMib * mib)
 
   // 1. Messages fill what is left; then they are refused, and an alert stands.
@@ -49,9 +54,9 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
   expect(alerts).toContainEqual(expect.objectContaining({ level: 'alert', code: 'disk' }))
   expect(await client.next('notice')).toMatchObject({ level: 'alert', code: 'disk' })
 
-  // 2. Signing in, reading and revoking go on, for longer than the watch needs to look twice. On so small a volume the
-  // index may be in the middle of a step and has to give its room back first.
-  await eventually('the reserve is free', () => node.signIn(ownerName, testPassword).catch(() => null))
+  // 2. Signing in, reading and revoking go on, for longer than the watch needs to look twice. The reserve is freed
+  // after the current indexing step, which may use up the rest of so small a volume.
+  await eventually('the reserve is free', () => !existsSync(ballast))
   for (let i = 0; i < 6; i++) {
     const session = await node.signIn(ownerName, testPassword)
     await node.owner.api.auth.endSession.mutate({ id: session.sessionId })
