@@ -26,7 +26,7 @@ test('three machines are updated under load: no send fails, no message is lost, 
 }, async () => {
   const folder = testFolder('cluster-update')
   const maker = join(root, 'appliance/test/make-release.mjs')
-  execFileSync(process.execPath, [maker, releases.next, folder], {
+  execFileSync(process.execPath, [maker, releases.next, folder, '--small'], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   })

@@ -1,6 +1,6 @@
 // Makes a bundle of another version for tests, from the root file system that the last image build left:
-// node appliance/test/make-release.mjs VERSION FOLDER [--broken] [--vendor FOLDER] [--image-only]
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+// node appliance/test/make-release.mjs VERSION FOLDER [--broken] [--vendor FOLDER] [--small]
+import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { root } from '../../scripts/lib/prepare.mjs'
@@ -9,9 +9,24 @@ import { sourceDate, tool } from '../image/lib.mjs'
 import { makeSquashfs, releaseJson } from '../image/rootfs.mjs'
 import { makeBundle } from '../update/bundle.mjs'
 
+/** Omitted with --small: drivers for hardware that QEMU lacks, the SMB client's libraries and documentation. */
+const unusedInQemu = [
+  'usr/lib/modules/*/kernel/drivers/{ata,hid,input,misc,mmc,nvme,scsi,usb}',
+  'usr/lib/modules/*/kernel/drivers/net/{ethernet,phy,usb}',
+  'usr/lib/modules/*/kernel/{fs/bcachefs,net/{ceph,sctp,sunrpc,tipc}}',
+  'usr/lib/x86_64-linux-gnu/{samba,libicu*}',
+  'usr/lib/{holdfast/ui/manual,udev/hwdb.d}',
+  '{usr/share/doc,var/lib/dpkg/info}',
+]
+
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { broken: { type: 'boolean' }, vendor: { type: 'string' }, 'min-version': { type: 'string' } },
+  options: {
+    broken: { type: 'boolean' },
+    small: { type: 'boolean' },
+    vendor: { type: 'string' },
+    'min-version': { type: 'string' },
+  },
 })
 const [version, folder] = positionals
 const rootfs = join(root, '.appliance/work/rootfs')
@@ -28,8 +43,10 @@ if (values.broken)
     'usr/lib/systemd/system/holdfast.service.d/broken.conf',
     '[Service]\nType=simple\nExecStart=\nExecStart=/usr/bin/sleep infinity\n',
   )
+if (values.small)
+  for (const path of globSync(unusedInQemu, { cwd: tree })) rmSync(join(tree, path), { recursive: true })
 const image = join(folder, `${version}.squashfs`)
-await makeSquashfs({ from: tree, to: image, date, fast: true })
+await makeSquashfs({ from: tree, to: image, date, fast: !values.small })
 rmSync(tree, { recursive: true, force: true })
 let keys = await releaseKeys()
 if (values.vendor) {

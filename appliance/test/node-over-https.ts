@@ -189,6 +189,11 @@ export class CommandLine {
     }
   }
 
+  /** For commands that need the password again once the sign-in is some minutes old. */
+  runWithPassword(...args: string[]): Promise<string> {
+    return this.run(...args, '--password-file', join(this.#folder, 'password'))
+  }
+
   /** One attempt. */
   once(...args: string[]): Promise<string> {
     const env = { ...process.env, XDG_CONFIG_HOME: this.#folder }

@@ -19,7 +19,7 @@ export async function invite(client: CommandLine): Promise<string> {
   const deadline = performance.now() + inviteMs
   for (;;) {
     try {
-      return JSON.parse(await client.run('cluster', 'invite', '--minutes', '120', '--json')).code
+      return JSON.parse(await client.runWithPassword('cluster', 'invite', '--minutes', '120', '--json')).code
     } catch (error) {
       if (performance.now() > deadline) throw error
       await sleep(againMs)
@@ -61,7 +61,7 @@ export class VmCluster implements AsyncDisposable {
     this.client = new CommandLine(vm, join(folder, 'client'))
     await this.client.login(this.ca)
     await vm.untilHealthy(bootSeconds)
-    await this.client.run('cluster', 'create', '--address', this.lan.plugs[0]!.address)
+    await this.client.runWithPassword('cluster', 'create', '--address', this.lan.plugs[0]!.address)
   }
 
   async #grow(number: number, { folder, bootSeconds }: { folder: string; bootSeconds: number }) {
