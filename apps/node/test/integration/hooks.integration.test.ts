@@ -71,6 +71,15 @@ test('a form is posted despite a repeated id or an option that the node refuses'
   ])
 })
 
+test.each([
+  ['application/x-www-form-urlencoded', (text: string) => `text=${text}&id=7`],
+  ['application/json', (text: string) => JSON.stringify({ text, id: 7, zone: 1 })],
+])("a device's state that returns is posted again, and its retry is not: %s", async (type, bodyOf) => {
+  const { post, texts } = await hook()
+  for (const text of ['Open', 'Open', 'Closed', 'Open', 'Open']) await post(bodyOf(text), { type })
+  expect(await texts()).toMatchObject([{ body: 'Open' }, { body: 'Closed' }, { body: 'Open' }])
+})
+
 test("a monitor's long text is cut, and a refused post is logged with its sender", async () => {
   const { post, texts, program } = await hook()
   const type = 'Application/JSON'

@@ -20,6 +20,7 @@ import type { Routed } from '../proxy/onward.ts'
 import { decodePath, headerToken, originOf, queryOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
 import type { HookRefusals } from './hook-refusals.ts'
+import type { HookRetries } from './hook-retries.ts'
 import { answerCall, type PlainCall } from './plain-call.ts'
 import { localPosts } from './site-posts.ts'
 
@@ -30,6 +31,7 @@ export async function handleHook(
   admission: Admission,
   { request, response, path, onward }: Routed,
   refusals: HookRefusals,
+  retries: HookRetries,
 ): Promise<void> {
   if (!methodAllowed(request, response, ['POST']))
     return refusals.log(request, null, { code: 'bad-method', message: `Use POST, not ${request.method}.` })
@@ -42,8 +44,23 @@ export async function handleHook(
     ...bodyLimit(request),
     caller: () => postingProgram(dependencies, request, inPath ?? headerToken(request)),
     refused: (caller, error) => refusals.log(request, caller, error),
-    work: async (caller, bytes) =>
-      postMessage(dependencies, await messageOf(request, channel, bytes), caller),
+    work: async (caller, bytes) => {
+      const message = await messageOf(request, channel, bytes)
+      const { sourceId, post } = message
+      if (sourceId === undefined || post.id === undefined) return postMessage(dependencies, message, caller)
+      return retries.post({
+        source: JSON.stringify([caller.personId, channel, sourceId]),
+        digest: post.id,
+        post: (id) => postMessage(dependencies, message, caller, id),
+        storedAt: async (duplicate) =>
+          (
+            await dependencies.services.messages.sent(
+              { channel: duplicate.channel, id: duplicate.id },
+              caller,
+            )
+          )?.at,
+      })
+    },
   })
 }
 
@@ -51,11 +68,12 @@ async function postMessage(
   dependencies: HttpDependencies,
   { post, isTruncated, fallbacks: [next, ...fallbacks] = [] }: HookMessage,
   caller: Caller,
-): Promise<object> {
+  id: string | undefined = post.id,
+): Promise<PostedView & { ok: true; truncated?: true }> {
   try {
     // Slack clients treat a JSON answer without `ok` as a failure.
     return {
-      ...(await postAs(dependencies, post, caller)),
+      ...(await postAs(dependencies, { ...post, id }, caller)),
       ok: true,
       ...(isTruncated && { truncated: true }),
     }
@@ -63,7 +81,7 @@ async function postMessage(
     // After a temporary failure the sender retries with all options, and the message may already be stored.
     const status = error instanceof HoldfastError ? errorStatus[error.code] : 500
     if (next === undefined || status === 429 || status >= 500) throw error
-    return postMessage(dependencies, { ...next, fallbacks }, caller)
+    return postMessage(dependencies, { ...next, fallbacks }, caller, id)
   }
 }
 

@@ -22,6 +22,8 @@ export interface HookMessage {
   isTruncated: boolean
   /** The message with fewer options, to try in order if the node refuses it. */
   fallbacks?: HookMessage[]
+  /** The `id` in the body, where it may name a device rather than a message. `post.id` is then a hash of the request. */
+  sourceId?: string
 }
 
 const truncationMark = '\n[truncated]'
@@ -45,7 +47,7 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   const value = isFields(body.value) && 'text' in inQuery ? { text: inQuery.text, ...body.value } : body.value
   if (body.kind === 'lenient') {
     const [draft, ...fallbacks] = lenientDrafts({ ...body, value }, inQuery, channel)
-    return { ...finished(draft), fallbacks: fallbacks.map(finished) }
+    return { ...finished(draft), fallbacks: fallbacks.map(finished), ...sourceOf(fieldsIn(value)) }
   }
   const notification = render(value)
   const { level } = notification
@@ -55,7 +57,13 @@ export async function hookMessage({ channel, query, contentType, bytes }: HookRe
   // The URL is the same for a monitor's alerts and its recoveries, so its priority applies only to the alerts.
   const isRecovery = level === 'resolved' || alarm.allClear
   const priority = isRecovery ? inBody.priority : (options.priority ?? (alarm.ack ? 'urgent' : level))
-  return finished({ ...options, ...alarm, priority, channel, text: notification.text })
+  const message = finished({ ...options, ...alarm, priority, channel, text: notification.text })
+  return isNative(fieldsIn(value)) ? message : { ...message, ...sourceOf(fieldsIn(value)) }
+}
+
+function sourceOf(body: Fields): Pick<HookMessage, 'sourceId'> {
+  const { id } = validOptionsIn(body)
+  return typeof id === 'string' ? { sourceId: id } : {}
 }
 
 function finished(draft: Draft): HookMessage {

@@ -9,6 +9,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { apiPrefix, handleApi } from '../api/api.ts'
 import { HookRefusals } from '../api/hook-refusals.ts'
+import { HookRetries } from '../api/hook-retries.ts'
 import { handleHook, hooksPrefix } from '../api/hooks.ts'
 import { handlePublish, publishRouteOf } from '../api/ntfy-publish.ts'
 import { handleTrpc, trpcPrefix } from '../api/trpc-http.ts'
@@ -51,6 +52,7 @@ export class HttpServer implements AsyncDisposable {
   readonly #open: OpenConnections
   readonly #admission: Admission
   readonly #hookRefusals: HookRefusals
+  readonly #hookRetries: HookRetries
   readonly #counters = new HttpCounters()
   readonly #upgrades: Upgrades
   readonly #proxies: Proxies
@@ -74,6 +76,7 @@ export class HttpServer implements AsyncDisposable {
     const { maxConnections, maxConnectionsPerAddress } = dependencies.config
     const countsAddresses = maxConnectionsPerAddress > 0
     this.#hookRefusals = new HookRefusals(dependencies)
+    this.#hookRetries = new HookRetries(dependencies.clock)
     this.#admission = new Admission({ budgets, clock, countsAddresses })
     this.#connections = new Connections(
       maxConnections,
@@ -306,7 +309,7 @@ export class HttpServer implements AsyncDisposable {
     }
     if (refusal) throw refusal
     if (path.startsWith(hooksPrefix))
-      return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals)
+      return handleHook(this.#dependencies, this.#admission, call, this.#hookRefusals, this.#hookRetries)
     if (path.startsWith(apiPrefix)) return handleApi(this.#dependencies, this.#admission, call)
     if (onward) {
       const site = path.startsWith(filesPrefix) ? this.#site : undefined

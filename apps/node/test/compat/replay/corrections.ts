@@ -65,7 +65,7 @@ export const corrections: Correction[] = [
   entry("the body cannot lower the URL's priority", ['0.3.0'], 'programs', {
     'priority in form and query': { '2.output.0.priority': 'urgent' },
   }),
-  entry('The `id` in the response is a hash of the request', ['0.2.0'], 'programs', {
+  entry('The `id` in the response is generated', ['0.2.0'], 'programs', {
     'form with a repeated id': {
       '1.output.0.body.id': '<generated>',
       '2.output.0.body.id': '<generated>',
