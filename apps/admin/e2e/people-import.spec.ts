@@ -55,6 +55,8 @@ test('a workbook is previewed, and imported once its login names are chosen', as
     'a disabled account',
   ])
   await expectAccessible(page)
+  // The first request is lost.
+  await page.route('**/people.addMany*', (route) => route.abort(), { times: 1 })
   await confirm.click()
   await expect(dialog.getByText('1 person added, 1 line refused, 2 skipped')).toBeVisible()
   await dialog.getByRole('button', { name: 'Done' }).click()

@@ -21,6 +21,7 @@ import { ActionDialog } from '../../components/action-dialog.tsx'
 import { useSettled } from '../../components/use-settled.ts'
 import { api } from '../../lib/api.ts'
 import { downloadText } from '../../lib/download.ts'
+import { failureOf } from '../../lib/errors.ts'
 import { formatBytes } from '../../lib/format.ts'
 import { translateText } from '../../lib/translate-text.ts'
 import { ImportMapping } from './import-mapping.tsx'
@@ -34,6 +35,8 @@ const template = [
   'ben,"Ben Osei, shift leader",helpdesk,',
   '',
 ].join('\r\n')
+
+const isUnanswered = (error: unknown): boolean => failureOf(error).code === 'unreachable'
 
 /** A chosen file; it has neither `source` nor `fault` while it is being read. */
 interface Upload {
@@ -63,7 +66,7 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
       const hasMade = people.some(({ isMade }) => isMade)
       // First: a password that only this page knows would be lost with it.
       if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(people), csvType)
-      const { added, refused } = await importPeople(api, people, setDone)
+      const { added, refused } = await importPeople(api, people, setDone, isUnanswered)
       void refreshPeople()
       return {
         added,

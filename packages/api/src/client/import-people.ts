@@ -17,17 +17,19 @@ export interface ImportResult {
  * Adds people in parts, so that a list of any length gets through. A part whose answer was lost is sent again; each person has an id from
  * the beginning, and is added once.
  * @param onProgress told how many have been dealt with
+ * @param isTransient which errors of `api` are retried
  * @throws HoldfastError, UnreachableError when a part cannot be sent; earlier parts stay
  */
 export async function importPeople(
   api: Pick<Api, 'people'>,
   people: readonly PersonRow[],
   onProgress: (done: number) => void = () => {},
+  isTransient: (error: unknown) => boolean = passes,
 ): Promise<ImportResult> {
   const result: ImportResult = { added: [], refused: [] }
   for (let from = 0; from < people.length; from += limits.importPeople) {
     const part = people.slice(from, from + limits.importPeople)
-    const { refused } = await persistently(() =>
+    const { refused } = await persistently(isTransient, () =>
       api.people.addMany.mutate({ people: part.map(({ person }) => person) }),
     )
     const reasons = new Map(refused.map(({ id, why }) => [id, why]))
@@ -41,12 +43,12 @@ export async function importPeople(
   return result
 }
 
-async function persistently<T>(send: () => Promise<T>): Promise<T> {
+async function persistently<T>(isTransient: (error: unknown) => boolean, send: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {
       return await send()
     } catch (error) {
-      if (!passes(error) || tries === triesPerPart) throw error
+      if (!isTransient(error) || tries === triesPerPart) throw error
       const waitMs = error instanceof HoldfastError ? (error.retryAfterMs ?? againMs) : againMs
       await new Promise((resolve) => setTimeout(resolve, waitMs))
     }

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/api/client/people-import/columns'
 import { checkFileSize, openPeopleSource } from '@holdfast/api/client/people-import/source'
 import { excerpt, UnreadableFileError } from '@holdfast/api/client/people-import/table'
-import { keyOf, kindOf } from '@holdfast/api/client/people-import/titles'
+import { type Kind, keyOf, kindOf } from '@holdfast/api/client/people-import/titles'
 import { InvalidArgumentError } from 'commander'
 import { CommandError } from '../errors.ts'
 import { note } from '../output.ts'
@@ -26,6 +26,7 @@ export interface ReadFlags {
 /** Of a file in an old encoding so many names are shown. */
 const shownNames = 5
 const shownTitles = 30
+const loginKinds: readonly (Kind | undefined)[] = ['name', 'login', 'samAccountName', 'user']
 
 /** `--column FIELD=TITLE`, added to those given before. */
 export function columnChoice(text: string, before: ColumnChoice = {}): ColumnChoice {
@@ -120,6 +121,13 @@ export function noteFix({ refused, header, columns }: PeopleFile): void {
     )
   if (columns.name !== undefined) return
   const example = (choice: string, result: string) => note(`  --column name=${choice.padEnd(12)}${result}`)
+  const candidates = header.cells.flatMap((title, at) =>
+    loginKinds.includes(kindOf(title)) ? [{ title, at }] : [],
+  )
+  if (candidates.length > 1) {
+    for (const { title, at } of candidates) example(`#${at + 1}`, `login names from ${excerpt(title)}`)
+    return
+  }
   const email = header.cells.findIndex((title) => kindOf(title) === 'email')
   if (email >= 0) example(`#${email + 1}`, 'login names from the e-mail addresses, up to the @')
   if (columns.firstName !== undefined && columns.lastName !== undefined)

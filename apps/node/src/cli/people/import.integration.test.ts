@@ -8,7 +8,7 @@ import { readPeopleFile } from '@holdfast/api/client/people-file'
 import { workbook } from '@holdfast/api/client/people-import/workbook-fixture'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { command, runCommand } from '../../../test/command.ts'
-import { ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
+import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
 
 let node: TestNode
 let home: string
@@ -102,6 +102,30 @@ test('the passwords are written to a new file for each import, and printed only 
   writeFileSync(file('bare.csv'), 'name\nkai\n')
   expect((await importFile(file('bare.csv'), '--no-passwords-file')).out).toMatch(/^kai +\S+$/m)
   expect(existsSync(file('bare-passwords.csv'))).toBe(false)
+})
+
+test('an interrupted import without a password file prints a list with working passwords', async () => {
+  const names = Array.from({ length: 5000 }, (_, n) => `cut-${n}`)
+  writeFileSync(file('cut.csv'), ['name', ...names].join('\n'))
+  const running = promisify(execFile)(command, ['person', 'import', file('cut.csv'), '--no-passwords-file'], {
+    env: { ...process.env, XDG_CONFIG_HOME: home },
+  })
+  const ended = running.catch((error) => error)
+  await eventually(
+    'the first person is added',
+    async () => (await node.owner.api.people.list.query({ text: 'cut-0' })).total > 0,
+  )
+  running.child.kill('SIGINT')
+  const { code, stdout } = await ended
+  expect(code).toBe(130)
+  const people = readPeopleFile(stdout).people.map(({ person }) => person)
+  expect(people.map(({ name }) => name)).toEqual(names)
+  expect(await node.signIn('cut-0', people[0]!.password)).toMatchObject({ sessionId: expect.any(String) })
+})
+
+test('a doubt about the login names offers both columns', async () => {
+  const { err } = await holdfast(['person', 'import', '-'], 'Name;DisplayName;Login\ndora;Dora D;u4\n')
+  expect(err.match(/--column name=#\d/g)).toEqual(['--column name=#1', '--column name=#3'])
 })
 
 test('a job whose password file cannot be written adds nobody', async () => {

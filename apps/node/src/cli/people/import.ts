@@ -78,12 +78,17 @@ async function importPeopleFile(path: string, flags: ImportFlags): Promise<void>
   if (flags.dryRun) return dryRun(file, flags)
   await using remote = await openRemote(flags)
   // Before anybody is added: a password that only this process knows would be lost with it.
-  const written = file.people.some(({ isMade }) => isMade) ? await writeSheet(path, file.people, flags) : null
+  const hasGenerated = file.people.some(({ isMade }) => isMade)
+  const written = hasGenerated ? await writeSheet(path, file.people, flags) : null
   if (written !== null && file.people.length > limits.importPeople)
     note(
       `holdfast: the passwords are in ${written}. If this import is interrupted, import that file to resume.`,
     )
-  const { added, refused } = await importPeople(remote.api, file.people, progressOf(file.people.length))
+  const run = () => importPeople(remote.api, file.people, progressOf(file.people.length))
+  const { printingPasswordsIfInterrupted } = await import('./import-interruption.ts')
+  const { added, refused } = await (hasGenerated && written === null
+    ? printingPasswordsIfInterrupted(file.people, Boolean(flags.json), run)
+    : run())
   const made = added.filter(({ isMade }) => isMade).length
   const sheet = made > 0 ? written : null
   // Those who were refused may be in the facility already, with passwords of their own.

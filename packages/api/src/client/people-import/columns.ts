@@ -181,11 +181,12 @@ class Mapper {
     )
   }
 
-  /** Single words beside the title "Display name". */
+  /** Single words under the exact title `name`, or beside the title "Display name". */
   private resemblesOwnFormat(name: number): boolean {
     const values = this.values(name)
-    const isShownOwn = isOwnTitle(cellOf(this.header, this.columns.displayName))
-    return isShownOwn && values.length > 0 && !values.some(hasSpace) && !this.isPersonalName(name)
+    const hasOwnTitle =
+      cellOf(this.header, name) === 'name' || isOwnTitle(cellOf(this.header, this.columns.displayName))
+    return hasOwnTitle && values.length > 0 && !values.some(hasSpace) && !this.isPersonalName(name)
   }
 
   /** Beside display names, as in Holdfast's own format, `ABerg` is a login name too. */
@@ -230,20 +231,35 @@ class Mapper {
     return undefined
   }
 
-  /** "Rolle" often has job titles, and a crane's "Operator" must not become an operator of the facility. */
+  /** An office's "Role" often has job titles, and a crane's "Operator" must not become an operator of the facility. */
   private checkRoles(): void {
-    const { role } = this.columns
-    if (role === undefined || this.choice.role !== undefined || this.kinds[role] === 'role') return
-    const outside = (known: readonly string[]) =>
-      this.rows.find((each) => !['', ...known].includes(cellOf(each, role).toLowerCase()))
-    const unknown = outside(roles)
-    const row = unknown ?? outside(['member'])
-    if (row === undefined) return
-    const value = excerpt(cellOf(row, role))
-    const why =
-      unknown === undefined
-        ? `${value} in ${this.title(role)} would grant a staff role; choose that column for the role to confirm it, or choose none`
-        : `${value} in ${this.title(role)} is not one of the roles ${roles.join(', ')}; correct it, or choose no column for the role`
-    this.problems.push({ line: row.line, why, option: 'columns', field: 'role' })
+    const { role, name } = this.columns
+    if (role === undefined || this.choice.role !== undefined) return
+    const isEnglish = this.kinds[role] === 'role'
+    const isBesideOwnName = this.choice.name === undefined && isOwnTitle(cellOf(this.header, name))
+    if (cellOf(this.header, role) === 'role' || (isEnglish && isBesideOwnName)) return
+    const roleOf = (row: Row): string => cellOf(row, role).toLowerCase()
+    const isRole = (row: Row): boolean => roles.some((each) => each === roleOf(row))
+    const reject = ({ line }: Row, why: string): void => {
+      this.problems.push({ line, why, option: 'columns', field: 'role' })
+    }
+    // Under the English title, an unknown role refuses only its row.
+    const unknown = isEnglish ? undefined : this.rows.find((row) => roleOf(row) !== '' && !isRole(row))
+    if (unknown !== undefined) {
+      reject(
+        unknown,
+        `${excerpt(cellOf(unknown, role))} in ${this.title(role)} is not one of the roles ${roles.join(', ')}; correct it, or choose no column for the role`,
+      )
+      return
+    }
+    const reported = new Set(['member'])
+    for (const row of this.rows) {
+      if (!isRole(row) || reported.has(roleOf(row))) continue
+      reported.add(roleOf(row))
+      reject(
+        row,
+        `${excerpt(cellOf(row, role))} in ${this.title(role)} would grant a staff role; choose this column as the role to grant it, or no column to add everyone as a member`,
+      )
+    }
   }
 }

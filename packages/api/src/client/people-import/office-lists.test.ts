@@ -71,6 +71,8 @@ test.each([
   ['name,sAMAccountName\naberg,u10442', 1, 'could be the login name'],
   ['Name,Display Name,Username\nJonas,Jonas Lie,u20553', 1, 'could be the login name'],
   ['Login;Rolle\na;Member\nb;Operator', 3, 'would grant a staff role'],
+  ['Username,Full name,Role\na,A,Welder\nb,B,Owner', 3, 'would grant a staff role'],
+  ['name,role,password,username\nJonas,member,,u20553', 1, 'could be the login name'],
   ['Name;Vorname(n)\nMüller;Jürgen', 2, 'personal names'],
   ['anna,Berg,User\nben,Osei,Admin', 1, 'no header'],
   ['Name;Vorname\nMüller;Jürgen', 2, 'personal names'],
@@ -98,6 +100,9 @@ test.each<[string, ReadOptions, string]>([
   ['Login;Rolle\nkroth;Operator', { columns: { role: '' } }, 'member'],
   ['Login;Rolle\nkroth;Member', {}, 'member'],
   ['name,role\nkroth,Operator', {}, 'operator'],
+  ['Name,Role\nkroth,Operator', {}, 'operator'],
+  ['username,role\nkroth,operator', {}, 'operator'],
+  ['Username,Role\nkroth,Operator', { columns: { role: 'Role' } }, 'operator'],
 ])('%j with %j grants the role %s', (text, options, role) => {
   expect(readPeopleFile(text, options).people).toMatchObject([{ person: { name: 'kroth', role } }])
 })
@@ -105,6 +110,13 @@ test.each<[string, ReadOptions, string]>([
 test.each([...',;\t|'])('a header with too many %j names the column limit', (separator) => {
   expect(readPeopleFile(`name${`${separator}c`.repeat(200_000)}\na`).refused).toEqual([
     { line: 1, why: 'the row has more than 1000 columns' },
+  ])
+})
+
+test('each unconfirmed staff role is named once', () => {
+  expect(readPeopleFile('Login,Role\na,Operator\nb,Operator\nc,Owner').refused).toMatchObject([
+    { line: 2, why: expect.stringContaining('"Operator"') },
+    { line: 4, why: expect.stringContaining('"Owner"') },
   ])
 })
 
