@@ -172,6 +172,7 @@ export class CommandLine {
 
   /**
    * Under emulation a handshake can take longer than the client waits for it; it never counts as sent then.
+   * Missed heartbeats also cost an emulated cluster its quorum for a moment.
    * @returns standard output @throws with what the command said
    */
   async run(...args: string[]): Promise<string> {
@@ -181,7 +182,9 @@ export class CommandLine {
       } catch (error) {
         if (
           attempt === maxAttempts ||
-          !/cannot be reached|did not respond within/.test((error as Error).message)
+          !/cannot be reached|did not respond within|is disconnected from the cluster/.test(
+            (error as Error).message,
+          )
         )
           throw error
         await sleep(stepMs)
