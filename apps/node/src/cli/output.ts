@@ -50,6 +50,11 @@ export async function printBytes(content: Uint8Array): Promise<void> {
   if (!process.stdout.write(content)) await once(process.stdout, 'drain')
 }
 
+/** A pipe takes long output in several writes, which `process.exit` would cut off. */
+export function afterOutputIsFlushed(callback: () => void): void {
+  process.stdout.write('', callback)
+}
+
 export function clearScreen(): void {
   process.stdout.write('\u001b[H\u001b[2J')
 }

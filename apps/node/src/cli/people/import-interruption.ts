@@ -1,6 +1,6 @@
 import { type PersonRow, passwordSheet } from '@holdfast/api/client/people-file'
 import { signalCodes } from '../errors.ts'
-import { note, print, printJson } from '../output.ts'
+import { afterOutputIsFlushed, note, print, printJson } from '../output.ts'
 
 /** Runs an import whose generated passwords are in no file, and prints them if an error or a signal ends it early. */
 export async function printingPasswordsIfInterrupted<T>(
@@ -18,8 +18,7 @@ export async function printingPasswordsIfInterrupted<T>(
   }
   const onSignal = (signal: NodeJS.Signals): void => {
     printSheet()
-    // A pipe takes a long list in several writes.
-    process.stdout.write('', () => process.exit(signalCodes[signal === 'SIGINT' ? signal : 'SIGTERM']))
+    afterOutputIsFlushed(() => process.exit(signalCodes[signal === 'SIGINT' ? signal : 'SIGTERM']))
   }
   process.once('SIGINT', onSignal).once('SIGTERM', onSignal)
   try {
