@@ -16,7 +16,7 @@ export async function main(args) {
   })
   const [file, ...more] = positionals
   if (!file || more.length > 0)
-    throw new StepError('specify exactly 1 set-up file; see docs/operating/install.md')
+    throw new StepError('specify exactly 1 set-up file; see docs/operating/unattended.md')
   if (resolve(file) === resolve(values.out))
     throw new StepError(`${values.out} is the input file: choose another file with --out`)
   await installPackages()

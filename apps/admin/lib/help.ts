@@ -32,7 +32,7 @@ export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
 }
 
 /** The table of all alerts, with the cause and remedy of each. */
-export const alertTable = 'operating/monitoring#alerts'
+export const alertTable = 'reference/alerts'
 
 /** Alerts whose remedy has a section of its own. */
 export const alertHelp: Readonly<Record<string, string>> = {
@@ -40,10 +40,10 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'alert-delivery': 'operating/monitoring#notifications',
   'audit-forwarding': 'operating/audit-forwarding#errors',
   backup: 'operating/backup',
-  'backup-copy': 'operating/backup#copy-backups-to-a-server-or-another-node',
-  'backup-copy-overdue': 'operating/backup#copy-backups-to-a-server-or-another-node',
+  'backup-copy': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
+  'backup-copy-overdue': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
   'backup-missing': 'operating/backup#set-up-backups',
-  'backup-stick': 'operating/backup',
+  'backup-stick': 'operating/backup-copies#download-a-backup-or-copy-it-to-a-stick',
   chain: 'operating/cluster#check-the-status',
   clock: 'operating/troubleshooting#wrong-time',
   copy: 'operating/disaster-recovery#two-copies-of-a-node',
@@ -57,14 +57,14 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'former-keys': 'operating/cluster#remove-a-node',
   generation: 'operating/disaster-recovery#if-the-lost-nodes-come-back',
   'input-port': 'operating/node-settings#inputs',
-  line: 'operating/edge#what-works-during-an-outage',
+  line: 'reference/edge-queue#what-works-during-an-outage',
   'node-unreachable': 'operating/cluster#check-the-status',
   'peer-key': 'operating/cluster#replace-a-node',
   quorum: 'operating/disaster-recovery#loss-of-quorum',
   'raft-log': 'operating/cluster#check-the-status',
   scanner: 'operating/malware',
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
-  'site-disconnected': 'operating/edge#what-works-during-an-outage',
+  'site-disconnected': 'reference/edge-queue#what-works-during-an-outage',
   'state-went-back': 'operating/disaster-recovery#a-node-was-rolled-back',
   unfit: 'operating/cluster#check-the-status',
   unreturned: 'operating/disaster-recovery#undelivered-messages',

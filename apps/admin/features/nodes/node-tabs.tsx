@@ -50,7 +50,7 @@ export const nodeTabs: NodeTab[] = [
     title: t`Offline sign-in`,
     action: 'offlineSignIn.sites',
     isEdgeOnly: true,
-    help: 'operating/edge#offline-sign-in',
+    help: 'operating/edge-outages#offline-sign-in',
     Content: OfflineSignInTab,
   },
   {

@@ -77,7 +77,7 @@ test('status, tail and courier inform people at both ends of a link that is down
     /^Link: disconnected from the core since .*, 1 message queued/,
   )
   expect((await owner('status')).stdout).toMatch(/^Disconnected: +pier \(for /m)
-  // docs/operating/edge.md recommends this for saving messages that a restored core has lost.
+  // docs/operating/restore.md recommends this for saving messages that a restored core has lost.
   const saved = await member('tail', channel, '--since', '0', '--no-follow', '--json')
   expect(saved).toMatchObject({ code: 0, stdout: expect.stringContaining('"body":"written at the core"') })
   expect(await member('export', '--channel', channel)).toMatchObject({ code: 1 })

@@ -175,7 +175,7 @@ async function tell({
     )
   if (files.missing > 0)
     print(
-      'To add the missing files later, copy them into the "files" folder of the node. See docs/operating/backup.md.',
+      'To add the missing files later, copy them into the "files" folder of the node. See docs/operating/restore.md.',
     )
   print(
     manifest.signed

@@ -63,8 +63,8 @@ Apart from other nodes, a node connects only to the servers that you configure. 
 | core node, browser | [OpenID provider](../operating/single-sign-on.md), including the endpoints in its discovery document | 443/tcp | Single sign-on fails. |
 | core node | [Mail relay](../operating/monitoring.md#notifications) | 25/tcp, 587/tcp or 465/tcp | Alerts are not mailed. |
 | core node | [Log server](../operating/audit-forwarding.md) | ${syslogTlsPort}/tcp | Audit events are not forwarded. |
-| core node | [Backup target](../operating/backup.md#copy-backups-to-a-server-or-another-node) | ${defaultTargetPorts.smb}/tcp for SMB, ${defaultTargetPorts.sftp}/tcp for SFTP | Backups stay on the node. |
-| core node | Receivers of [outgoing webhooks](../operating/integrations.md#outgoing-webhooks) | the port in each URL | Deliveries wait. |
+| core node | [Backup target](../operating/backup-copies.md#copy-backups-to-a-server-or-another-node) | ${defaultTargetPorts.smb}/tcp for SMB, ${defaultTargetPorts.sftp}/tcp for SFTP | Backups stay on the node. |
+| core node | Receivers of [outgoing webhooks](../operating/outgoing-webhooks.md) | the port in each URL | Deliveries wait. |
 | every machine | DNS servers | 53/udp and 53/tcp | Servers that you entered by name are unreachable. |
 | every machine | [Time servers](../operating/node-network.md#time-servers) | 123/udp | The clock drifts. |
 
