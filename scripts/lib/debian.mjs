@@ -15,7 +15,7 @@ const programs = [
   // One-time codes as an app makes them.
   { program: 'oathtool', package: 'oathtool', runners: ['quick', 'unit', 'e2e'] },
   { program: 'ip', package: 'iproute2', runners: ['quick', 'unit', 'integration'] },
-  { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'packages'] },
+  { program: 'curl', package: 'curl', runners: ['quick', 'integration', 'e2e', 'packages'] },
   { program: 'jq', package: 'jq', runners: ['integration'] },
   { program: 'dbus-daemon', package: 'dbus', runners: ['integration'] },
   { program: 'avahi-daemon', package: 'avahi-daemon', runners: ['integration'] },

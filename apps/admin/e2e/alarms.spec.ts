@@ -4,23 +4,10 @@ import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
 import { addChannel, addTalker, message, openChannel } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
 const acknowledge = { name: 'Acknowledge', exact: true }
-
-/** In the page. */
-declare const sound: { tones: number }
-
-function countTones() {
-  const counts = { tones: 0 }
-  Object.assign(window, { sound: counts })
-  OscillatorNode.prototype.start = new Proxy(OscillatorNode.prototype.start, {
-    apply: (start, tone, when) => {
-      counts.tones += 1
-      Reflect.apply(start, tone, when)
-    },
-  })
-}
 
 async function expectAccessibleAtBothWidths(page: Page) {
   for (const size of [
@@ -59,7 +46,7 @@ test('a roll call rings until it is acknowledged, and its sender follows the ans
   // Reading is not acknowledging, and the banner is on every page.
   await expect(banner(page)).toContainText(`1 alarm to acknowledge · From Sigrid Berg in ${channel.name}`)
   await expect(page).toHaveTitle(/^\(Urgent\)/)
-  await expect.poll(() => page.evaluate(() => sound.tones)).toBeGreaterThan(0)
+  await expect.poll(() => playedTones(page)).toBeGreaterThan(0)
   await banner(page).getByRole('button', { name: 'Open message' }).click()
   await expect(message(page, 'Evacuate').getByRole('timer')).toContainText('Due in')
   await expectAccessibleAtBothWidths(page)
@@ -69,11 +56,11 @@ test('a roll call rings until it is acknowledged, and its sender follows the ans
   const row = (name: string) => panel.getByRole('listitem').filter({ hasText: name })
   await expect(row('Ingrid')).toContainText(/Read.*Chat open/)
   await expect(row('Maximiliane')).toContainText(/Not received.*Cannot be rung/)
-  const tones = await page.evaluate(() => sound.tones)
+  const tones = await playedTones(page)
   // A ring within 3 s of the previous one is silent.
   await expect(async () => {
     await panel.getByRole('button', { name: 'Remind' }).click()
-    await expect.poll(() => page.evaluate(() => sound.tones), { timeout: 3_000 }).toBeGreaterThan(tones)
+    await expect.poll(() => playedTones(page), { timeout: 3_000 }).toBeGreaterThan(tones)
   }).toPass()
 
   await page.goto(`${node.url}/account`)
