@@ -26,6 +26,8 @@ export interface VmOptions {
   snapshot?: string
 }
 
+/** Without the features that QEMU emulates slowly, the appliance boots in about 20 % less time. */
+const cpuModel = 'max,erms=off,la57=off,smap=off,avx=off,avx2=off,mpx=off'
 const httpsPort = 443
 /** Of each packet its headers are kept. */
 const capturedBytes = 128
@@ -42,7 +44,7 @@ export const monitorOf = ({ folder, name }: VmOptions) => join(folder, `${name}.
 export function qemu(options: VmOptions, { port, capture }: { port: number; capture: string }): string[] {
   const { name, folder, disk, plug, memoryMib = 1024, sticks = [], smbios = [] } = options
   const command = [...(plug?.within ?? []), 'qemu-system-x86_64', '-nodefaults', '-display', 'none']
-  command.push('-accel', 'tcg', '-cpu', 'max', '-smp', '1', '-m', `${memoryMib}`, '-serial', 'stdio')
+  command.push('-accel', 'tcg', '-cpu', cpuModel, '-smp', '1', '-m', `${memoryMib}`, '-serial', 'stdio')
   for (const each of [disk, options.secondDisk])
     if (each) command.push('-drive', `if=virtio,format=${formatOf(each)},file=${each},cache=unsafe`)
   const alone = `user,hostfwd=tcp:127.0.0.1:${port}-:${httpsPort}${options.outside ? '' : ',restrict=on'}`
