@@ -96,6 +96,7 @@ export class EtcdLog implements Log {
     this.taking = new TakeOver((task) => this.writer.post(task), logger)
     this.probe = new EtcdProbe({
       client: this.client,
+      electionMs: options.process.electionMs,
       isCalm: () => this.blocked === null && this.proposals.oldestMs < calmProbeMs,
       onLook: () => {
         if (!this.stopping && !this.restoreAsked) this.block(this.whyNot())

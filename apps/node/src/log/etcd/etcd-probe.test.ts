@@ -5,16 +5,17 @@ import { calmProbeMs, EtcdProbe } from './etcd-probe.ts'
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-function probed() {
+function probed(electionMs = 1000) {
   const told: string[] = []
-  const etcd = { leader: 'a' as string | null, term: 3, answers: true, looks: 0, calm: true }
-  const status = async (): Promise<EtcdStatus> => {
+  const etcd = { leader: 'a' as string | null, term: 3, answers: true, looks: 0, calm: true, latencyMs: 0 }
+  const status = async (deadlineMs = 1000): Promise<EtcdStatus> => {
     etcd.looks += 1
-    if (!etcd.answers) throw new Error('no answer')
+    if (!etcd.answers || etcd.latencyMs > deadlineMs) throw new Error('no answer')
     return { leader: etcd.leader, term: etcd.term, memberId: 'a' } as EtcdStatus
   }
   const probe = new EtcdProbe({
     client: { status },
+    electionMs,
     isCalm: () => etcd.calm,
     onLook: () => void told.push('look'),
     onNewLeader: () => void told.push(`leader of ${etcd.term}`),
@@ -43,6 +44,22 @@ test('another leader is told once, also the same node in another term; the first
   expect(leaders()).toEqual(['leader of 5', 'leader of 6'])
   probe.stop()
 })
+
+test.each([
+  { electionMs: 5000, latencyMs: 3000, isConnected: true },
+  { electionMs: 5000, latencyMs: 6000, isConnected: false },
+  { electionMs: 1000, latencyMs: 1500, isConnected: false },
+  { electionMs: 250, latencyMs: 900, isConnected: true },
+])(
+  'the probe waits for the election timeout, and at least 1 s: %o',
+  async ({ electionMs, latencyMs, isConnected }) => {
+    const { etcd, probe } = probed(electionMs)
+    etcd.latencyMs = latencyMs
+    await vi.advanceTimersByTimeAsync(calmProbeMs)
+    expect(probe.latest !== null).toBe(isConnected)
+    probe.stop()
+  },
+)
 
 test('it looks more often while something is amiss, and no more once it is stopped', async () => {
   const { etcd, probe } = probed()

@@ -5,9 +5,12 @@ export const calmProbeMs = 500
 const hastyProbeMs = 100
 
 const keptAnswers = 20
+const minTimeoutMs = 1000
 
 export interface EtcdProbeOptions {
   client: Pick<EtcdClient, 'status'>
+  /** The Raft election timeout. A member that Raft still waits for must not count itself as disconnected. */
+  electionMs: number
   /** Whether all is well. */
   isCalm: () => boolean
   /** Told after each look. */
@@ -55,7 +58,7 @@ export class EtcdProbe {
 
   async look(): Promise<void> {
     const askedAt = performance.now()
-    const latest = await this.o.client.status().catch(() => null)
+    const latest = await this.o.client.status(Math.max(minTimeoutMs, this.o.electionMs)).catch(() => null)
     this.times.push(performance.now() - askedAt)
     if (this.times.length > keptAnswers) this.times.shift()
     if (this.stopped) return
