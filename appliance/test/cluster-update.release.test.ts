@@ -33,7 +33,6 @@ test('three machines are updated under load: no send fails, no message is lost, 
   {
     await using cluster = await VmCluster.start({ folder, nodes: 3, bootSeconds })
     const { machines } = cluster
-    await slowDownRaft(cluster)
     await using load = await writers(cluster, folder)
     await load.start({ window: 2, messagesPerSecond, bodyBytes: 100 })
     using quorum = watchQuorum(cluster)
@@ -60,27 +59,6 @@ test('three machines are updated under load: no send fails, no message is lost, 
   }
   rmSync(folder, { recursive: true, force: true })
 })
-
-/** Applies the manual's Raft timing for slow machines. The first node leads, so it comes last. */
-async function slowDownRaft({ client, machines }: VmCluster) {
-  const patience = { timeout: bootSeconds * 1000, interval: 10_000 }
-  for (const { name } of machines.toReversed()) {
-    const node = (...args: string[]) => client.run('node', ...args, '--node', name, '--json')
-    await node('set', 'raftElectionMs', '5000')
-    await node('set', 'raftHeartbeatMs', '500')
-    await node('restart')
-    const settings = async () =>
-      (await node('settings'))
-        .trim()
-        .split('\n')
-        .map((line) => JSON.parse(line))
-    await expect
-      .poll(settings, patience)
-      .toContainEqual(expect.objectContaining({ key: 'raftHeartbeatMs', value: 500 }))
-    const status = async () => JSON.parse(await client.run('cluster', 'status', '--json'))
-    await expect.poll(status, patience).toMatchObject({ reachableVoters: machines.length })
-  }
-}
 
 /** People in the LAN, who know every node. */
 function writers({ machines, ca, lan }: VmCluster, folder: string): Promise<LoadProcess> {

@@ -1,6 +1,6 @@
 /** The data partition of a machine that is off, from outside and without mounting. */
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` }
@@ -8,6 +8,8 @@ const run = (command: string, ...args: string[]) =>
   execFileSync(command, args, { env, stdio: ['ignore', 'pipe', 'ignore'] })
 const sectorBytes = 512
 const dataNumber = 5
+/** The image's user and group `holdfast`. */
+const nodeUserId = 970
 const blocks = ['bs=1M', 'conv=sparse,notrunc', 'status=none']
 
 interface Opened {
@@ -41,6 +43,28 @@ export function nodeDataOf(disk: string, to: string): string {
   run('debugfs', '-R', `rdump /holdfast ${to}`, data)
   rmSync(work, { recursive: true })
   return join(to, 'holdfast')
+}
+
+/** Copies an unused image, and gives its node a settings file. @returns the path of the raw copy */
+export function imageWithSettings(image: string, folder: string, settings: object): string {
+  const { raw, data, startBytes } = open(image, folder)
+  const file = join(folder, 'holdfast.json')
+  writeFileSync(file, JSON.stringify(settings), { mode: 0o600 })
+  const commands = [
+    'mkdir holdfast',
+    'cd holdfast',
+    `write ${file} holdfast.json`,
+    'sif . mode 040700',
+    ...['. uid', '. gid', 'holdfast.json uid', 'holdfast.json gid'].map(
+      (field) => `sif ${field} ${nodeUserId}`,
+    ),
+  ]
+  const script = join(folder, 'debugfs-commands')
+  writeFileSync(script, `${commands.join('\n')}\n`)
+  run('debugfs', '-w', '-f', script, data)
+  run('dd', `if=${data}`, `of=${raw}`, 'oflag=seek_bytes', `seek=${startBytes}`, ...blocks)
+  rmSync(data)
+  return raw
 }
 
 /** Writes a file that takes all the room. */

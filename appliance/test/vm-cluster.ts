@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { built } from './built.ts'
+import { imageWithSettings } from './data-partition.ts'
 import { authority, CommandLine, owner, untilReady } from './node-over-https.ts'
 import { overlayOf, Vm } from './vm.ts'
 import { VmLan } from './vm-lan.ts'
@@ -9,6 +10,9 @@ import { VmLan } from './vm-lan.ts'
 export const credential = (setup: object): string[] => [
   `io.systemd.credential:holdfast.setup=${JSON.stringify(setup)}`,
 ]
+
+/** With the default Raft timing, emulated machines that share 2 cores keep losing their quorum. */
+const slowRaft = { raftHeartbeatMs: 1000, raftElectionMs: 10_000 }
 
 /** A node that becomes a cluster restarts, and etcd elects a leader: under emulation that takes a while. */
 const inviteMs = 300_000
@@ -33,14 +37,17 @@ export class VmCluster implements AsyncDisposable {
   /** Signed in as the owner, at whichever node answers. */
   client!: CommandLine
   ca = ''
+  readonly #image: string
 
-  private constructor(lan: VmLan) {
+  private constructor(lan: VmLan, image: string) {
+    this.#image = image
     this.lan = lan
   }
 
   static async start(options: { folder: string; nodes: number; bootSeconds: number }): Promise<VmCluster> {
     const { nodes } = options
-    const cluster = new VmCluster(await VmLan.make(nodes))
+    const image = imageWithSettings(built('.raw'), join(options.folder, 'image'), slowRaft)
+    const cluster = new VmCluster(await VmLan.make(nodes), image)
     try {
       await cluster.#begin(options)
       for (let number = 2; number <= nodes; number++) await cluster.#grow(number, options)
@@ -78,7 +85,7 @@ export class VmCluster implements AsyncDisposable {
       name: `kaldvik-${number}`,
       folder,
       plug,
-      disk: overlayOf(built('.raw'), join(folder, `kaldvik-${number}.qcow2`)),
+      disk: overlayOf(this.#image, join(folder, `kaldvik-${number}.qcow2`)),
       smbios: credential({ ...setup, network: { address: plug.network } }),
     })
     this.machines.push(vm)
