@@ -207,7 +207,7 @@ export class CommandLine {
         words,
         { env, timeout: this.#patienceMs, encoding: 'utf8' },
         (error, stdout, stderr) => {
-          if (error) reject(new Error(`holdfast ${args.join(' ')}: ${stderr || error.message}`))
+          if (error) reject(new Error(`holdfast ${args.join(' ')}: ${stderr || error.message}${stdout}`))
           else resolve(stdout)
         },
       )

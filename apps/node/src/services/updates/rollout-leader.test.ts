@@ -281,6 +281,40 @@ test('what it waits for stops it when it lasts', async () => {
   expect(cluster.rollout).toMatchObject({ state: 'stopped', reason: 'n_b does not answer', waits: null })
 })
 
+/** Lets time pass while n_b is still fetching the bundle. */
+async function fetchFor(cluster: Cluster, minutes: number) {
+  for (const elapsedMs of [0, minutes * 60_000]) {
+    cluster.log.clock.advance(elapsedMs)
+    cluster.machines.n_b.has = 'fetching'
+    await cluster.tick()
+  }
+}
+
+test('a slow bundle transfer does not use up the wait for an unavailable member', async () => {
+  await using cluster = await Cluster.start([], null, 20 * 60_000)
+  await cluster.begin()
+  await fetchFor(cluster, 30)
+  expect(cluster.rollout).toMatchObject({ state: 'running', waits: 'n_b does not have the whole bundle' })
+  cluster.machines.n_b.down = 1_000
+  cluster.log.clock.advance(19 * 60_000)
+  await cluster.tick()
+  expect(cluster.rollout.state).toBe('running')
+  cluster.log.clock.advance(60_000)
+  await cluster.tick()
+  expect(cluster.rollout).toMatchObject({ state: 'stopped', reason: 'n_b does not answer' })
+})
+
+test.each([
+  [119, 'done'],
+  [120, 'stopped'],
+])('after a bundle transfer of %i minutes, the rollout is %s', async (minutes, state) => {
+  await using cluster = await Cluster.start([], null, 20 * 60_000)
+  await cluster.begin()
+  await fetchFor(cluster, minutes)
+  await cluster.run()
+  expect(cluster.rollout.state).toBe(state)
+})
+
 test('a node that is taken out while it waits ends it at once', async () => {
   await using cluster = await Cluster.start([])
   await cluster.begin()

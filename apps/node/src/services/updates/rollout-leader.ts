@@ -24,8 +24,10 @@ const tickMs = 1_000
 const callMs = 5_000
 /** Time for one node to install, try and, if it must, roll back on a slow machine. A new leader starts counting again. */
 const nodePatienceMs = 45 * 60_000
-/** Until every node has the bundle, or the cluster can spare one. A new leader starts counting again. */
+/** Until every node answers and the cluster can spare one, counted from the end of the bundle transfers. A new leader starts counting again. */
 const waitPatienceMs = rolloutPatienceMinutes * 60_000
+/** Limits a wait that bundle transfers prolong. A member fails a stalled transfer itself. */
+const maxWaitMs = 120 * 60_000
 /** A shorter wait needs no attention, and no entry in the log. */
 const tellAfterMs = 5_000
 const noMember = 'it is not a member of the cluster any more'
@@ -52,6 +54,8 @@ export class RolloutLeader {
   #busy = false
   /** Since when this node, as the leader, has waited for what it waits for now. */
   #waiting: { what: string; since: number } | null = null
+  /** When a member last reported that it was fetching or verifying the bundle. */
+  #transferSeenAt = Number.NEGATIVE_INFINITY
 
   constructor(options: RolloutLeaderOptions) {
     this.#o = options
@@ -114,6 +118,7 @@ export class RolloutLeader {
     for (const node of waiting) {
       if (!this.#isMember(node)) return await this.#step(rollout, node, 'fail', noMember)
       const state = await this.#stateOf(rollout, node)
+      if (state?.bundle.state === 'fetching') this.#transferSeenAt = this.#o.monotonic()
       if (state === null) whyNot ??= `${node.name} does not answer`
       else if (state.version === rollout.version) return await this.#step(rollout, node, 'confirm')
       else if (!state.installs)
@@ -146,7 +151,8 @@ export class RolloutLeader {
     const { id } = rollout
     // The time is not reset when the reason changes, so that it cannot wait forever.
     const waitedMs = this.#waitedMs(id)
-    if (waitedMs >= (this.#o.waitPatienceMs ?? waitPatienceMs)) {
+    const idleMs = Math.min(waitedMs, this.#o.monotonic() - this.#transferSeenAt)
+    if (idleMs >= (this.#o.waitPatienceMs ?? waitPatienceMs) || waitedMs >= maxWaitMs) {
       await proposer.propose('rollout.stop', systemActor, { id, reason: what })
     } else if (waitedMs >= tellAfterMs && rollout.waits !== what)
       await proposer.propose('rollout.wait', systemActor, { id, waits: what })
