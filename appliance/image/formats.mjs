@@ -60,14 +60,16 @@ export async function makeOva({ raw, to, version, date }) {
 }
 
 /** qemu-img draws the content id of a VMDK; the same disk gets the same one. */
-function fixContentId(vmdk) {
+export function fixContentId(vmdk) {
   const handle = openSync(vmdk, 'r+')
   try {
     const head = Buffer.alloc(64 * 1024)
     const length = readSync(handle, head, 0, head.length, 0)
     const at = head.subarray(0, length).indexOf('\nCID=')
     if (at < 0) throw new Error(`${vmdk} has no content id`)
-    writeSync(handle, Buffer.from('686f6c64'), 0, 8, at + 5)
+    // qemu-img omits leading zeros, so the rest of the NUL-padded descriptor may have to move.
+    const rest = head.toString('latin1', head.indexOf('\n', at + 1), head.indexOf(0, at))
+    writeSync(handle, `\nCID=686f6c64${rest}`, at, 'latin1')
   } finally {
     closeSync(handle)
   }
