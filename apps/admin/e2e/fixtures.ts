@@ -80,19 +80,21 @@ declare const axe: typeof Axe
 /** Fails when axe finds anything serious or critical (WCAG 2.2, levels A and AA) on the page, whose themes differ in colours only. */
 export async function expectAccessible(page: Page): Promise<void> {
   await inBothThemes(page, async (theme) => {
-    // A colour half-way through its transition is nobody's choice: what is judged is what stays.
-    await page.evaluate(() => {
-      const transitions = () => document.getAnimations().filter((each) => each instanceof CSSTransition)
-      // The end of one can begin another, of a colour that is inherited.
-      for (let left = transitions(); left.length > 0; left = transitions())
-        for (const each of left) each.finish()
-    })
     // Once for each document: loading it takes as long as a check.
     if (await page.evaluate(() => typeof axe === 'undefined')) await page.evaluate(`${axeSource};undefined`)
     const violations = await page.evaluate(
-      // Without `preload` it does not copy every style sheet, which only rules that are off or not grave would read.
-      async (options) =>
-        (await axe.run({ ...options, preload: false, resultTypes: ['violations'] })).violations,
+      async (options) => {
+        // Contrast is measured on the final colours, not during a transition or fade-in. Spinners never end.
+        const running = () =>
+          document
+            .getAnimations()
+            .filter((each) => each.playState === 'running')
+            .filter((each) => Number.isFinite(each.effect?.getComputedTiming().endTime))
+        // The end of one can begin another, of a colour that is inherited.
+        for (let left = running(); left.length > 0; left = running()) for (const each of left) each.finish()
+        // Without `preload` it does not copy every style sheet, which only rules that are off or not grave would read.
+        return (await axe.run({ ...options, preload: false, resultTypes: ['violations'] })).violations
+      },
       theme === 'dark' ? { runOnly: ['color-contrast'] } : {},
     )
     const grave = violations
