@@ -90,7 +90,7 @@ function Outcome({ rollout: { state, version, reason, waits, by } }: { rollout: 
       <Alert variant="warning" isInline title={t`The update to ${version} is paused: ${{ reason: waits }}`}>
         <Trans>
           The update resumes automatically as soon as possible. It stops if it is still blocked after{' '}
-          {ph({ minutes: rolloutPatienceMinutes })} minutes.
+          {ph({ minutes: rolloutPatienceMinutes })} minutes. Bundle transfers get more time.
         </Trans>
       </Alert>
     )
