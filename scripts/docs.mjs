@@ -11,6 +11,7 @@ for (const maker of [
   'apps/node/src/services/budgets/budgets-doc.ts',
   'apps/node/src/services/topology/ports-doc.ts',
   'packages/api/src/client/protocol-doc.ts',
+  'apps/node/src/services/budgets/limits-doc.ts',
   'apps/admin/locales/catalogue.ts',
 ]) {
   const { status } = spawnSync(process.execPath, [join(root, maker)], { stdio: 'inherit' })

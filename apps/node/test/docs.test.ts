@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
+import { entryKinds } from '@holdfast/api/contract/names'
 import { describe, expect, it } from 'vitest'
+import { limitsDocPath, withLimitsTable } from '../src/services/budgets/limits-doc.ts'
 import { repoRoot, textFiles } from './source-files.ts'
 
 /** The README is read on one screen or two, or not at all. */
@@ -71,6 +73,17 @@ describe('the documentation', () => {
     )
     const found = missing(/npm run ([a-z:]+)/g, (name) => Object.hasOwn(scripts, name))
     expect(found).toEqual([])
+  })
+
+  it('has the current table of limits', () => {
+    const page = readFileSync(limitsDocPath, 'utf8')
+    expect(withLimitsTable(page.replace('| File size |', '| Outdated |'))).toBe(page)
+  })
+
+  it('describes every entry kind', () => {
+    const page = readFileSync(join(repoRoot, 'docs/concepts/messages.md'), 'utf8')
+    const table = page.split('\n\n').find((block) => block.startsWith('| Entry kind')) ?? ''
+    expect(table.match(/(?<=^\| `)\w+/gm)).toEqual(entryKinds)
   })
 
   it('keeps the README short, with both commands and the picture on its first screen', () => {
