@@ -210,7 +210,7 @@ export function quorum(cluster: VoterCount | null): PreflightFinding {
       found: 'This is a single node: clients wait while it restarts.',
       mend: null,
     }
-  const without = cluster.healthy - 1
+  const without = Math.max(0, cluster.healthy - 1)
   if (without > cluster.voters / 2)
     return ok('quorum', `${without} of ${cluster.voters} nodes stay available`)
   if (mayPause(cluster))

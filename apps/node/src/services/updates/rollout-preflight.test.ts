@@ -65,6 +65,12 @@ test('a node is spared when a majority stays, and of two when a pause is allowed
   expect(troubleOf(well('n2', { lag: 1_000 }))).toBeNull()
 })
 
+test('regression: a node that reaches no voter reports 0 remaining nodes', () => {
+  const cluster = { voters: 3, healthy: 0 }
+  expect(quorum(cluster).found).toContain('Without this node, 0 of 3 nodes')
+  expect(whyNotSpare([], cluster, { name: 'n1', allowPause: false })).toContain('without n1 0 of 3 nodes')
+})
+
 test('two nodes ask for a confirmation; one that is alone in its cluster does not need more than itself', () => {
   expect(quorum({ voters: 2, healthy: 2 })).toMatchObject({ level: 'confirm' })
   expect(quorum({ voters: 2, healthy: 1 })).toMatchObject({ level: 'stop' })

@@ -56,7 +56,7 @@ export function whyNotSpare(
     const trouble = troubleOf(other)
     if (trouble !== null) return trouble.found
   }
-  const left = cluster.healthy - 1
+  const left = Math.max(0, cluster.healthy - 1)
   if (left > cluster.voters / 2 || (allowPause && mayPause(cluster))) return null
   return `without ${name} ${left} of ${cluster.voters} nodes would remain, too few to continue`
 }
