@@ -1,6 +1,7 @@
 /** What QEMU is told for a machine of a test: no acceleration, one processor, nothing that was not asked for. */
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { SlowClock } from './slow-clock.ts'
 import type { LanPlug } from './vm-lan.ts'
 
 export interface VmOptions {
@@ -24,6 +25,8 @@ export interface VmOptions {
   outside?: boolean
   /** Name of a snapshot in its disk, with memory, from which it goes on instead of starting. */
   snapshot?: string
+  /** Without it, the machine runs on the host's clock. */
+  clock?: SlowClock
 }
 
 /** Without the features that QEMU emulates slowly, the appliance boots in about 20 % less time. */
@@ -43,7 +46,8 @@ export const monitorOf = ({ folder, name }: VmOptions) => join(folder, `${name}.
  */
 export function qemu(options: VmOptions, { port, capture }: { port: number; capture: string }): string[] {
   const { name, folder, disk, plug, memoryMib = 1024, sticks = [], smbios = [] } = options
-  const command = [...(plug?.within ?? []), 'qemu-system-x86_64', '-nodefaults', '-display', 'none']
+  const command = [...(plug?.within ?? []), ...(options.clock?.commandPrefix() ?? [])]
+  command.push('qemu-system-x86_64', '-nodefaults', '-display', 'none')
   command.push('-accel', 'tcg', '-cpu', cpuModel, '-smp', '1', '-m', `${memoryMib}`, '-serial', 'stdio')
   for (const each of [disk, options.secondDisk])
     if (each) command.push('-drive', `if=virtio,format=${formatOf(each)},file=${each},cache=unsafe`)

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { built } from './built.ts'
 import { imageWithSettings } from './data-partition.ts'
 import { authority, CommandLine, owner, untilReady } from './node-over-https.ts'
+import { disableTimerCheck, SlowClock } from './slow-clock.ts'
 import { overlayOf, Vm } from './vm.ts'
 import { VmLan } from './vm-lan.ts'
 
@@ -13,6 +14,9 @@ export const credential = (setup: object): string[] => [
 
 /** With the default Raft timing, emulated machines that share 2 cores keep losing their quorum. */
 const slowRaft = { raftHeartbeatMs: 1000, raftElectionMs: 10_000 }
+
+/** At the host's clock rate, periodic work alone takes about half a core per emulated machine. */
+const clockRate = 0.2
 
 /** A node that becomes a cluster restarts, and etcd elects a leader: under emulation that takes a while. */
 const inviteMs = 300_000
@@ -38,6 +42,7 @@ export class VmCluster implements AsyncDisposable {
   client!: CommandLine
   ca = ''
   readonly #image: string
+  readonly #clock = new SlowClock(clockRate)
 
   private constructor(lan: VmLan, image: string) {
     this.#image = image
@@ -47,6 +52,7 @@ export class VmCluster implements AsyncDisposable {
   static async start(options: { folder: string; nodes: number; bootSeconds: number }): Promise<VmCluster> {
     const { nodes } = options
     const image = imageWithSettings(built('.raw'), join(options.folder, 'image'), slowRaft)
+    disableTimerCheck(image)
     const cluster = new VmCluster(await VmLan.make(nodes), image)
     try {
       await cluster.#begin(options)
@@ -85,6 +91,7 @@ export class VmCluster implements AsyncDisposable {
       name: `kaldvik-${number}`,
       folder,
       plug,
+      clock: this.#clock,
       disk: overlayOf(this.#image, join(folder, `kaldvik-${number}.qcow2`)),
       smbios: credential({ ...setup, network: { address: plug.network } }),
     })
