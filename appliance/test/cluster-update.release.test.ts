@@ -13,11 +13,11 @@ import { pattern, releases } from './versions.ts'
 import { VmCluster } from './vm-cluster.ts'
 
 const bootSeconds = 1200
-/** A hang guard: on 2 cores, the last machine begins its installation after about 90 minutes. */
+/** A hang guard: on 2 cores, the test takes about 35 minutes. */
 const updateMs = 150 * 60_000
 /** A look is a command with a handshake of its own, which costs an emulated machine a second. */
 const lookEveryMs = 30_000
-/** An idle emulated machine takes about half a core, so 3 of them leave little of 2 cores for the update. */
+/** In host time. A higher rate leaves 3 emulated machines too little of 2 cores for the update. */
 const messagesPerSecond = 0.2
 const leastMessages = 100
 
