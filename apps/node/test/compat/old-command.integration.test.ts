@@ -45,8 +45,8 @@ beforeAll(async () => {
   current = await runOnNewNode(script)
 }, guardMs)
 
-test('person import prints a table of names and passwords, as in 0.1.0', () => {
-  expect(importOutput(current)).toMatch(/^NAME +PASSWORD\nimported-1 +\S{12,}\n$/)
+test('person import names the password file and prints no password into a pipe', () => {
+  expect(importOutput(current)).toMatch(/^1 person added\.\n1 password in \/.+\n$/)
 })
 
 describe.each(releases)('a script for $version', (release) => {
