@@ -8,10 +8,10 @@ usePinnedNode()
 for (const maker of [
   'apps/node/src/cli/reference-doc.ts',
   'apps/node/src/config/settings-doc.ts',
-  'apps/node/src/services/budgets/budgets-doc.ts',
-  'apps/node/src/services/topology/ports-doc.ts',
+  'apps/node/src/services/messaging/budgets/budgets-doc.ts',
+  'apps/node/src/services/network/topology/ports-doc.ts',
   'packages/api/src/client/protocol-doc.ts',
-  'apps/node/src/services/budgets/limits-doc.ts',
+  'apps/node/src/services/messaging/budgets/limits-doc.ts',
   'apps/admin/locales/catalogue.ts',
 ]) {
   const { status } = spawnSync(process.execPath, [join(root, maker)], { stdio: 'inherit' })

@@ -1,6 +1,6 @@
 import { FacilityTime } from '../../apps/node/src/log/facility-time.ts'
 import { createLogger } from '../../apps/node/src/platform/logger.ts'
-import { SessionGuard } from '../../apps/node/src/services/auth/session-guard.ts'
+import { SessionGuard } from '../../apps/node/src/services/identity/auth/session-guard.ts'
 import { commandTypes } from '../../apps/node/src/state/commands.ts'
 import { idOf, owner, TestMachine } from '../../apps/node/src/state/machine-fixture.ts'
 import { TestClock } from '../../apps/node/src/trust/clock-fixture.ts'

@@ -4,7 +4,7 @@ import {
   newPagerPassword,
   thumbprintOf,
   topicOf,
-} from '../../apps/node/src/services/pagers/pager-credential.ts'
+} from '../../apps/node/src/services/alarms/pagers/pager-credential.ts'
 import { hashToken } from '../../apps/node/src/trust/tokens.ts'
 import type { Member } from '../driver/plan.ts'
 import type { Listener } from '../fanout/crowd-plan.ts'

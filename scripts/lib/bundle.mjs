@@ -56,9 +56,9 @@ const threads = {
   'audit-thread': 'apps/node/src/services/audit/audit-thread.ts',
   'store-thread': 'apps/node/src/services/files/store/store-thread.ts',
   'snapshot-thread': 'apps/node/src/peer/snapshot-thread.ts',
-  'backup-thread': 'apps/node/src/services/backup/backup-thread.ts',
+  'backup-thread': 'apps/node/src/services/operations/backup/backup-thread.ts',
   'restore-thread': 'apps/node/src/roles/restore/restore-thread.ts',
-  'import-thread': 'apps/node/src/services/imports/mattermost/import-thread.ts',
+  'import-thread': 'apps/node/src/services/messaging/imports/mattermost/import-thread.ts',
 }
 const options = {
   absWorkingDir: root,

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { entryKinds } from '@holdfast/api/contract/names'
 import { describe, expect, it } from 'vitest'
-import { limitsDocPath, withLimitsTable } from '../src/services/budgets/limits-doc.ts'
+import { limitsDocPath, withLimitsTable } from '../src/services/messaging/budgets/limits-doc.ts'
 import { repoRoot, textFiles } from './source-files.ts'
 
 /** The README is read on one screen or two, or not at all. */

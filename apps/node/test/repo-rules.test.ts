@@ -61,7 +61,13 @@ const layerOf = (path: string) => {
   return layer
 }
 const inServices = (path: string) => partOf(path) === 'services'
-const serviceOf = (path: string) => path.slice(nodeSource.length).split('/')[1] ?? ''
+const domainOf = (path: string) => path.slice(nodeSource.length).split('/')[1] ?? ''
+/** These domains are 1 service each; in the others, each subfolder is a service. */
+const singleServices = ['audit', 'files']
+const serviceOf = (path: string) =>
+  singleServices.includes(domainOf(path))
+    ? domainOf(path)
+    : path.slice(nodeSource.length).split('/').slice(1, 3).join('/')
 /** Types count too: a file that only names another one's types still cannot be understood without it. */
 const importedNodeFiles = (file: SourceFile) =>
   file.imports.flatMap(({ path }) => (path?.startsWith(nodeSource) ? [path] : []))
@@ -110,6 +116,17 @@ describe('who may import whom', () => {
 
   it('no files import each other in a cycle, not even by type or lazily', () => {
     expect(importCycles(files)).toEqual([])
+  })
+
+  it('every service is a folder in one of at most 10 domains, and ARCHITECTURE.md lists it', () => {
+    const paths = nodeFiles.map(({ path }) => path).filter(inServices)
+    expect(new Set(paths.map(domainOf)).size).toBeLessThanOrEqual(10)
+    const rows = readFileSync(join(repoRoot, 'ARCHITECTURE.md'), 'utf8').split('\n')
+    const unlisted = [...new Set(paths.map(serviceOf))].filter((service) => {
+      const [domain, name = domain] = service.split('/')
+      return !rows.some((row) => row.startsWith(`| \`${domain}\` |`) && row.includes(`\`${name}\``))
+    })
+    expect(unlisted).toEqual([])
   })
 
   it('services import each other in no ring', () => {

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../../test/command.ts'
 import { freePorts } from '../../test/free-ports.ts'
 import { eventually, ownerName, startNode, testPassword } from '../../test/harness.ts'
-import { discover } from '../services/discovery/discover.ts'
+import { discover } from '../services/network/discovery/discover.ts'
 import { colons } from './node/discover.ts'
 
 test('a login that is used while the CA is replaced goes on with the new one', async () => {

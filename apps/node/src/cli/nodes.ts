@@ -1,6 +1,6 @@
 /** Nodes of one's own facility on the LAN, for commands whose known nodes are all gone. */
 import { X509Certificate } from 'node:crypto'
-import type { Peer } from '../services/discovery/peer-map.ts'
+import type { Peer } from '../services/network/discovery/peer-map.ts'
 
 const lookMs = 2_000
 /** Addresses of one node that are tried. */
@@ -11,7 +11,7 @@ const addressesPerNode = 3
  * @param ca PEM
  */
 export async function findNodes(ca: string): Promise<string[]> {
-  const { discover } = await import('../services/discovery/discover.ts')
+  const { discover } = await import('../services/network/discovery/discover.ts')
   const fingerprints = fingerprintsOf(ca)
   const isOurs = (peer: Peer): boolean => fingerprints.has(peer.caFingerprint ?? '')
   const peers = await discover({ timeoutMs: lookMs, until: (found) => found.some(isOurs) })

@@ -1,7 +1,7 @@
 /** Sends `alarm` frames. Only a few events go to a whole channel, so that the number of frames is linear in the recipients. */
 import type { AlarmFrame, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Clock } from '../platform/clock.ts'
-import type { AlarmBoard, BoardAlarm, BoardListener } from '../services/alarms/alarm-board.ts'
+import type { AlarmBoard, BoardAlarm, BoardListener } from '../services/alarms/runtime/alarm-board.ts'
 import type { Directory } from '../state/directory.ts'
 import { type Connection, textFrame } from './connection.ts'
 import type { FanOut } from './fan-out.ts'

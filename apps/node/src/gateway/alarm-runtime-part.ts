@@ -1,11 +1,11 @@
 import type { Part } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
-import type { AlarmAges } from '../services/alarms/alarm-ages.ts'
-import type { AlarmBoard } from '../services/alarms/alarm-board.ts'
-import { AlarmRepeats, type AlarmRepeatsOptions } from '../services/alarms/alarm-repeats.ts'
-import type { AlarmRinger } from '../services/alarms/alarm-ringer.ts'
-import { Escalator, type EscalatorOptions } from '../services/alarms/escalator.ts'
+import type { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
+import type { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
+import { AlarmRepeats, type AlarmRepeatsOptions } from '../services/alarms/runtime/alarm-repeats.ts'
+import type { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
+import { Escalator, type EscalatorOptions } from '../services/alarms/runtime/escalator.ts'
 import { AlarmFrames } from './alarm-frames.ts'
 import type { Gateway } from './gateway.ts'
 
@@ -24,7 +24,7 @@ interface AlarmRuntimeOptions
 }
 
 /**
- * Runs the open alarms: frames, repeats, escalation and expiry. See services/alarms/DESIGN.md.
+ * Runs the open alarms: frames, repeats, escalation and expiry. See services/alarms/runtime/DESIGN.md.
  * @param isWorker a worker process only rings its own connections
  */
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {

@@ -1,7 +1,7 @@
 import type { Part } from '../data/part.ts'
 import type { StateView } from '../data/state-view.ts'
-import type { TypingPeers } from '../services/edges/link/typing-peers.ts'
-import type { MessagesService } from '../services/messages/messages.ts'
+import type { MessagesService } from '../services/messaging/messages/messages.ts'
+import type { TypingPeers } from '../services/network/edges/link/typing-peers.ts'
 import { ConversationFrames, type ConversationFramesOptions } from './conversation-frames.ts'
 import { Typing } from './typing.ts'
 

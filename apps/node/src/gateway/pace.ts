@@ -1,5 +1,5 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
-import { type Budgets, bytesPerFrame } from '../services/budgets/budgets.ts'
+import { type Budgets, bytesPerFrame } from '../services/messaging/budgets/budgets.ts'
 import type { Connection } from './connection.ts'
 import type { FanOut } from './fan-out.ts'
 

@@ -1,7 +1,7 @@
 /** Sends a user's preferences to that user's own connections. */
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { operations } from '@holdfast/api/contract/operations'
-import type { ChannelViews } from '../services/channels/channel-views.ts'
+import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
 import { accountScope } from '../state/preferences.ts'
 import { keyOf } from '../state/record-key.ts'

@@ -1,6 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Part } from '../data/part.ts'
-import type { Presence } from '../services/presence/presence.ts'
+import type { Presence } from '../services/devices/presence/presence.ts'
 import { textFrame } from './connection.ts'
 import type { Frames } from './frames.ts'
 

@@ -1,6 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Part } from '../data/part.ts'
-import { type ProfilesOptions, ProfilesService } from '../services/people/profiles.ts'
+import { type ProfilesOptions, ProfilesService } from '../services/identity/people/profiles.ts'
 import { textFrame } from './connection.ts'
 import type { Gateway } from './gateway.ts'
 

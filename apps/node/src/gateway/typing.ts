@@ -1,6 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Clock } from '../platform/clock.ts'
-import { type PresencePeers, typingKind, typingSchema } from '../services/presence/presence-peers.ts'
+import { type PresencePeers, typingKind, typingSchema } from '../services/devices/presence/presence-peers.ts'
 import { may } from '../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Connection } from '../gateway/connection.ts'
 import type { Log } from '../log/log.ts'
 import { systemClock } from '../platform/clock.ts'
-import { Presence } from '../services/presence/presence.ts'
+import { Presence } from '../services/devices/presence/presence.ts'
 import type { Directory } from '../state/directory.ts'
 import { TestPeer, until } from './peer-fixture.ts'
 

@@ -8,7 +8,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { version } from '../platform/version.ts'
-import { SetupService } from '../services/auth/setup.ts'
+import { SetupService } from '../services/identity/auth/setup.ts'
 import { workOffline } from './offline.ts'
 
 export interface InitOptions {

@@ -156,7 +156,7 @@ class Serving {
     if (await finishNewIdentity(folder, logger)) folder = await openFolder()
     if (config.gatewayCodeFile !== null && folder.identity.facility === '') {
       folder.close()
-      const { joinAsGateway } = await import('../services/enrolment/join-gateway.ts')
+      const { joinAsGateway } = await import('../services/network/enrolment/join-gateway.ts')
       await joinAsGateway({ ...config, codeFile: config.gatewayCodeFile, logger })
       folder = await openFolder()
     }

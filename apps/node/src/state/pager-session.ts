@@ -1,4 +1,4 @@
-/** A pager's password is stored as a session that is bound to the pager's device. See services/pagers/DESIGN.md. */
+/** A pager's password is stored as a session that is bound to the pager's device. See services/alarms/pagers/DESIGN.md. */
 import { compareVersions, isVersion } from '../platform/versions.ts'
 import type { EdgeRecord, SessionRecord } from './directory.ts'
 

@@ -6,7 +6,7 @@ import {
   messageCounts,
   nextAlarm,
   perform,
-} from '../../src/services/alarms/runtime-fixture.ts'
+} from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'

@@ -2,8 +2,8 @@
 import { type OidcConfig, oidcConfig } from '@holdfast/api/contract/oidc'
 import { afterAll, expect, test } from 'vitest'
 import { randomToken } from '../../src/platform/random.ts'
-import { testConnection } from '../../src/services/oidc/connection-test.ts'
-import { type Registration, RelyingParty } from '../../src/services/oidc/relying-party.ts'
+import { testConnection } from '../../src/services/identity/oidc/connection-test.ts'
+import { type Registration, RelyingParty } from '../../src/services/identity/oidc/relying-party.ts'
 import { startOidcProvider, type TestProvider } from './oidc-provider.ts'
 
 const redirectUri = 'https://localhost:7443/sso'

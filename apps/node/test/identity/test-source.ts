@@ -1,8 +1,8 @@
 /** Asks a directory as a node would, without starting one. */
 import type { LdapConfig } from '@holdfast/api/contract/ldap'
-import { diagnose } from '../../src/services/ldap/diagnose.ts'
-import { LdapServers } from '../../src/services/ldap/servers.ts'
-import type { LdapSession, SessionOptions } from '../../src/services/ldap/session.ts'
+import { diagnose } from '../../src/services/identity/ldap/diagnose.ts'
+import { LdapServers } from '../../src/services/identity/ldap/servers.ts'
+import type { LdapSession, SessionOptions } from '../../src/services/identity/ldap/session.ts'
 import type { TestDirectory } from './test-directory.ts'
 
 /** Hang guards. */

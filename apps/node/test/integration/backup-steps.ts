@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BackupFile } from '@holdfast/api/contract/backups'
 import { onTestFinished } from 'vitest'
-import { newRecoveryKey, type RecoveryKey } from '../../src/services/backup/recovery-key.ts'
+import { newRecoveryKey, type RecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { eventually, type Person, type TestNode } from '../harness.ts'
 import type { Finished } from '../node-process.ts'
 

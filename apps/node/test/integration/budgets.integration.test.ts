@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { rates, shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
-import { bytesPerFrame } from '../../src/services/budgets/budgets.ts'
+import { bytesPerFrame } from '../../src/services/messaging/budgets/budgets.ts'
 import { sharedNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 

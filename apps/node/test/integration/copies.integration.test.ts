@@ -8,7 +8,7 @@ import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { services } from '../../src/config/config.ts'
-import { discover } from '../../src/services/discovery/discover.ts'
+import { discover } from '../../src/services/network/discovery/discover.ts'
 import { newPorts, portFlags, startCluster, type TestNodes } from '../cluster-harness.ts'
 import { freePorts } from '../free-ports.ts'
 import { eventually, type NodeOptions, startNode, type TestNode } from '../harness.ts'
@@ -22,7 +22,7 @@ function folder(): string {
 
 /**
  * Starts a copy beside a node that runs. The later one gives way, but between two that started within a second the lot decides
- * (services/copies/order.ts), and a slow answer makes the difference look smaller.
+ * (services/cluster/copies/order.ts), and a slow answer makes the difference look smaller.
  */
 async function startLater(options: NodeOptions): Promise<TestNode> {
   await sleep(3000)

@@ -4,7 +4,7 @@ import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
-import { SoftPasskey } from '../../src/services/factors/passkey-fixture.ts'
+import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
 import { startEdge } from '../edge-harness.ts'
 import { eventually, startNode, testPassword } from '../harness.ts'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { newCodeSecret } from '@holdfast/api/contract/factors'
 import { HOTP, Secret } from 'otpauth'
 import { expect, test } from 'vitest'
-import { SoftPasskey } from '../../src/services/factors/passkey-fixture.ts'
+import { SoftPasskey } from '../../src/services/identity/factors/passkey-fixture.ts'
 import { runCommand } from '../command.ts'
 import { eventually, ownerName, type Person, startNode, testPassword } from '../harness.ts'
 

@@ -13,7 +13,7 @@ import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { TopologyView } from '@holdfast/api/contract/topology'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
-import { requireTools, TestLan } from '../../src/services/discovery/lan-fixture.ts'
+import { requireTools, TestLan } from '../../src/services/network/discovery/lan-fixture.ts'
 import { eventually, testPassword } from '../harness.ts'
 import { Daemon, holdfast, initialize, keepQuiet } from '../node-process.ts'
 

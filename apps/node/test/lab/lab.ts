@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { requireTools } from '../../src/services/discovery/lan-fixture.ts'
+import { requireTools } from '../../src/services/network/discovery/lan-fixture.ts'
 import { pinnedNode } from '../node-process.ts'
 import { Fault } from './fault.ts'
 import {

@@ -270,7 +270,7 @@ export const policy = {
   'grants.create': { who: ['owner'], result: 'grants' },
   'grants.revoke': { who: ['owner', 'security'], result: 'runs' },
   'grants.use': { who: 'public', result: 'enters' },
-  // Two copies of a node ask each other, and neither has a session; see services/copies.
+  // Two copies of a node ask each other, and neither has a session; see services/cluster/copies.
   'copies.facts': { who: 'public', result: 'shows' },
   'copies.get': { who: allButMembers, result: 'shows' },
   'copies.keep': { who: ['owner', 'operator'], result: 'runs' },

@@ -1,10 +1,10 @@
 /** Explains why a restore would lack attached files. Each problem is one sentence for the operator. */
 import { existsSync } from 'node:fs'
-import { filesFolder, filesOf } from '../../services/backup/backup-files.ts'
-import type { About } from '../../services/backup/format.ts'
-import type { BackupHead } from '../../services/backup/read-backup.ts'
-import type { LostFiles } from '../../services/backup/restore-files.ts'
 import { contentSize } from '../../services/files/store/age-format.ts'
+import { filesFolder, filesOf } from '../../services/operations/backup/backup-files.ts'
+import type { About } from '../../services/operations/backup/format.ts'
+import type { BackupHead } from '../../services/operations/backup/read-backup.ts'
+import type { LostFiles } from '../../services/operations/backup/restore-files.ts'
 import { count } from '../output.ts'
 
 type Made = Pick<About, 'files' | 'filesOmitted'>

@@ -42,7 +42,7 @@ async function create(flags: KeyFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { settings } = await remote.api.backups.status.query()
   if (settings.recipient !== null && !flags.replace) await confirm(settings.recipient)
-  const { newRecoveryKey } = await import('../../services/backup/recovery-key.ts')
+  const { newRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
   const { facility } = await remote.api.setup.state.query()
   const key = await newRecoveryKey()
   const text = recoveryKeyText(key, facility ?? '', Date.now())

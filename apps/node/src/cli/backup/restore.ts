@@ -4,8 +4,8 @@ import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { nameSchema } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
 import type { PreparedNode } from '../../roles/restore/prepare.ts'
-import { BackupError } from '../../services/backup/errors.ts'
-import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
+import { BackupError } from '../../services/operations/backup/errors.ts'
+import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
 import { matching } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
 import { readShortFile } from '../files.ts'
@@ -111,10 +111,10 @@ function demandComplete(problems: readonly string[], { withoutFiles }: VerifyFla
 }
 
 async function verifyOuter(file: string, flags: VerifyFlags): Promise<void> {
-  const { checkOuter } = await import('../../services/backup/read-backup.ts')
+  const { checkOuter } = await import('../../services/operations/backup/read-backup.ts')
   const head = await readable(file, () => checkOuter(file))
   const { about, bytes: size, sha256 } = head
-  const { contentOf } = await import('../../services/backup/backup-files.ts')
+  const { contentOf } = await import('../../services/operations/backup/backup-files.ts')
   const files = contentOf(file, head)
   const { outerFileProblems } = await import('./file-problems.ts')
   const problems = await outerFileProblems(file, head)
@@ -227,7 +227,7 @@ function sayer(flags: RemoteFlags): (step: string) => void {
 }
 
 async function readKey(file: string): Promise<RecoveryKey> {
-  const { keyFileBytes, parseRecoveryKey } = await import('../../services/backup/recovery-key.ts')
+  const { keyFileBytes, parseRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
   return parseRecoveryKey(
     file === '-' ? await readStdin() : await readShortFile(file, keyFileBytes, 'backup key'),
   )

@@ -45,7 +45,7 @@ async function join(argument: string | undefined, flags: JoinFlags): Promise<voi
   const code = joinCodeSchema.safeParse(await readJoinCode(argument, flags.codeFile))
   if (!code.success)
     throw new UsageError('The join code is invalid. Create one on the core: holdfast edge invite NAME')
-  const { joinEdge } = await import('../../services/enrolment/join-edge.ts')
+  const { joinEdge } = await import('../../services/network/enrolment/join-edge.ts')
   const joined = await joinEdge({
     dataDir: flags.data,
     code: code.data,

@@ -7,7 +7,7 @@ import {
 } from '@holdfast/api/contract/identities'
 import { type LdapConfig, maxLdapGroupResults } from '@holdfast/api/contract/ldap'
 import type { Command } from 'commander'
-import { dnKey, firstValue } from '../../services/ldap/dn.ts'
+import { dnKey, firstValue } from '../../services/identity/ldap/dn.ts'
 import { characters, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'

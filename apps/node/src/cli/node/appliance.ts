@@ -142,14 +142,14 @@ async function health(): Promise<void> {
 async function showConsole(terminals: string[]): Promise<void> {
   const { runConsole } = await import('../../machine/console/console.ts')
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { backupMenu } = await import('../../services/backup/stick-menu.ts')
+  const { backupMenu } = await import('../../services/operations/backup/stick-menu.ts')
   await runConsole(terminals, [backupMenu(appliancePaths())])
 }
 
 async function useStick(): Promise<void> {
   const { LocalNode } = await import('../../machine/local-node.ts')
   const { appliancePaths } = await import('../../machine/paths.ts')
-  const { MachineSticks } = await import('../../services/backup/machine-sticks.ts')
+  const { MachineSticks } = await import('../../services/operations/backup/machine-sticks.ts')
   const paths = appliancePaths()
   await new MachineSticks({ paths, node: new LocalNode(paths) }).serve()
 }

@@ -25,7 +25,7 @@ export function discoverCommand(): Command {
 }
 
 async function discover(flags: DiscoverFlags): Promise<void> {
-  const { discover: find } = await import('../../services/discovery/discover.ts')
+  const { discover: find } = await import('../../services/network/discovery/discover.ts')
   const peers = await find({
     timeoutMs: flags.timeout * 1000,
     ...(flags.host === undefined ? {} : { hosts: flags.host }),

@@ -7,7 +7,11 @@ import { configSchema, variableName } from '../../config/config.ts'
 import { readEnvironment } from '../../config/env.ts'
 import { ConfigError } from '../../config/errors.ts'
 import { loadConfig } from '../../config/load-config.ts'
-import { announcedAddresses, decideInterfaces, readInterfaces } from '../../services/discovery/interfaces.ts'
+import {
+  announcedAddresses,
+  decideInterfaces,
+  readInterfaces,
+} from '../../services/network/discovery/interfaces.ts'
 import { UsageError } from '../errors.ts'
 import { checkData } from './doctor-data.ts'
 import { type Finding, ok, warning, wrong } from './doctor-finding.ts'

@@ -48,7 +48,7 @@ async function makeOwnerCode(name: string | undefined, flags: OwnerCodeFlags): P
 async function makeOffline(dataDir: string, name?: string): Promise<OwnerCode> {
   const { openDataFolder } = await import('../../data/data-folder.ts')
   const { workOffline } = await import('../../roles/offline.ts')
-  const { newOwnerCode } = await import('../../services/auth/owner-code.ts')
+  const { newOwnerCode } = await import('../../services/identity/auth/owner-code.ts')
   const { systemClock } = await import('../../platform/clock.ts')
   const { createLogger } = await import('../../platform/logger.ts')
   const { statSync } = await import('node:fs')

@@ -1,4 +1,4 @@
-/** Direct channels that an edge node opens during an outage. See services/channels/DESIGN.md. */
+/** Direct channels that an edge node opens during an outage. See services/messaging/channels/DESIGN.md. */
 import type Database from 'better-sqlite3'
 import type { DirectPayload } from '../../state/apply/channels.ts'
 import { directKeyOf } from '../../state/direct-pairs.ts'

@@ -1,8 +1,8 @@
 /** The open streams of pagers: their limits, keepalive events and end. */
 import type { Origin } from '@holdfast/api/contract/calls'
-import type { Since } from '../../services/pagers/feed/catch-up.ts'
-import type { PagerFeed } from '../../services/pagers/feed/pager-feed.ts'
-import type { Pager } from '../../services/pagers/pager-registry.ts'
+import type { Since } from '../../services/alarms/pagers/feed/catch-up.ts'
+import type { PagerFeed } from '../../services/alarms/pagers/feed/pager-feed.ts'
+import type { Pager } from '../../services/alarms/pagers/pager-registry.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 
 const streamLimits = {

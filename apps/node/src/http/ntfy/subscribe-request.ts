@@ -1,7 +1,7 @@
 /** Parses the requests of ntfy's subscribe protocol. */
 import type { IncomingMessage } from 'node:http'
-import type { Since } from '../../services/pagers/feed/catch-up.ts'
-import { isEventId } from '../../services/pagers/feed/event-ids.ts'
+import type { Since } from '../../services/alarms/pagers/feed/catch-up.ts'
+import { isEventId } from '../../services/alarms/pagers/feed/event-ids.ts'
 import { SubscribeError } from './subscribe-errors.ts'
 
 const route = /^\/((?:[-\w]{1,64},){0,31}[-\w]{1,64})\/(auth|json|ws|ack|sse|raw)$/

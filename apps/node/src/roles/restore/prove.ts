@@ -2,7 +2,7 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
+import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
 import { type PreparedNode, prepareNode } from './prepare.ts'
 
 const prefix = 'holdfast-verify-'

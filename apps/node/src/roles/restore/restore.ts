@@ -12,8 +12,8 @@ import { acquireLock } from '@holdfast/db'
 import { restoringFolder } from '../../data/data-folder.ts'
 import { installRestored, restoredFolder } from '../../data/install-restored.ts'
 import { ensureDir, syncFolder } from '../../platform/files.ts'
-import { RestoreRefusedError } from '../../services/backup/errors.ts'
-import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
+import { RestoreRefusedError } from '../../services/operations/backup/errors.ts'
+import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
 import { type PreparedNode, prepareNode } from './prepare.ts'
 
 /** Files of the file system itself, and those of the lock. */

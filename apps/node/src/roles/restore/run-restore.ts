@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { threadUrl } from '../../platform/thread-url.ts'
-import type { RecoveryKey } from '../../services/backup/recovery-key.ts'
+import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
 
 export interface RestoreRequest {
   file: string

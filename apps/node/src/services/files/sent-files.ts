@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3'
 import type { StateView } from '../../data/state-view.ts'
 import { admit, firstReadable } from '../../state/conversation.ts'
 import { messageKey, seqOf } from '../../state/keys.ts'
-import { demandDevice } from '../auth/device-policy.ts'
+import { demandDevice } from '../identity/auth/device-policy.ts'
 
 /**
  * The files of messages whose keys lie between the two, the newest message first.

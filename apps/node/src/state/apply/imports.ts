@@ -1,4 +1,4 @@
-/** The commands of an import from another chat server. Repeating one changes nothing; services/imports/DESIGN.md has their order. */
+/** The commands of an import from another chat server. Repeating one changes nothing; services/messaging/imports/DESIGN.md has their order. */
 import type { ImportCounts } from '@holdfast/api/contract/imports'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'

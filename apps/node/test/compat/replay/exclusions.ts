@@ -71,7 +71,7 @@ export const exclusions: Exclusion[] = [
   {
     reason: 'needs a LAN with multicast',
     pattern: /discovery\.md text:/,
-    test: 'apps/node/src/services/discovery/reference.test.ts',
+    test: 'apps/node/src/services/network/discovery/reference.test.ts',
   },
   {
     reason: 'needs an SMB or SFTP server',
@@ -81,7 +81,7 @@ export const exclusions: Exclusion[] = [
   {
     reason: 'needs a domain controller; the cases use OpenLDAP',
     pattern: /--kind active-directory/,
-    test: 'apps/node/src/services/ldap/active-directory.integration.test.ts',
+    test: 'apps/node/src/services/identity/ldap/active-directory.integration.test.ts',
   },
   {
     reason: 'needs a browser',

@@ -1,0 +1,97 @@
+import type { DropReason } from '@holdfast/api/contract/node-config'
+import type { Logger } from '../../../platform/logger.ts'
+import type { Metrics } from '../../../platform/metrics.ts'
+import type { Activity } from './activity.ts'
+import type { ProtocolName, Sender } from './alarm.ts'
+
+/** Why input, or a part of it, did not reach a channel, with the level at which it is logged. */
+const levels = {
+  'unknown-sender': 'warn',
+  unauthenticated: 'warn',
+  'too-many-connections': 'warn',
+  'refused-envelope': 'warn',
+  malformed: 'warn',
+  'too-large': 'warn',
+  empty: 'info',
+  severity: 'info',
+  repeat: 'info',
+  'rate-limit': 'warn',
+  'not-stored': 'warn',
+  truncated: 'warn',
+  attachment: 'warn',
+} as const satisfies Record<DropReason, 'info' | 'warn'>
+
+export type { DropReason }
+
+const logLimits = {
+  intervalMs: 60_000,
+  /** Combinations of sender and reason in one interval. Further senders are summed up as `others`. */
+  lines: 1000,
+  detailLength: 300,
+} as const
+
+interface Line extends Sender {
+  reason: DropReason
+  detail: string
+  /** Drops since the previous log line. */
+  count: number
+}
+
+/** Counts every drop. The log gets the first of a sender and reason at once, and then their number once a minute. */
+export class Drops {
+  readonly #metrics: Pick<Metrics, 'alarmsDropped'>
+  readonly #logger: Logger
+  readonly #activity: Pick<Activity, 'refused'>
+  readonly #lines = new Map<string, Line>()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(
+    { metrics, logger }: { metrics: Pick<Metrics, 'alarmsDropped'>; logger: Logger },
+    activity: Pick<Activity, 'refused'>,
+  ) {
+    this.#activity = activity
+    this.#metrics = metrics
+    this.#logger = logger
+  }
+
+  /** Prometheus sees the first increase of a counter only if it has read the 0 before. */
+  announce(protocol: ProtocolName): void {
+    for (const reason of Object.keys(levels)) this.#metrics.alarmsDropped(protocol, reason, 0)
+  }
+
+  /** `detail` is logged and must not contain a secret. */
+  add({ address: sender, protocol }: Sender, reason: DropReason, wholeDetail: string): void {
+    this.#metrics.alarmsDropped(protocol, reason, 1)
+    this.#activity.refused({ address: sender, protocol }, reason)
+    const keyOf = (address: string) => `${address} ${protocol} ${reason}`
+    const address = this.#lines.size < logLimits.lines || this.#lines.has(keyOf(sender)) ? sender : 'others'
+    const detail = wholeDetail.slice(0, logLimits.detailLength)
+    const earlier = this.#lines.get(keyOf(address))
+    const line = { address, protocol, reason, detail, count: (earlier?.count ?? 0) + 1 }
+    this.#lines.set(keyOf(address), line)
+    if (earlier === undefined) this.#log(line)
+    this.#timer ??= setInterval(() => this.flush(), logLimits.intervalMs).unref()
+  }
+
+  /** Logs the outstanding counts, and forgets senders that had none. */
+  flush(): void {
+    for (const [key, line] of this.#lines) {
+      if (line.count === 0) this.#lines.delete(key)
+      else this.#log(line)
+    }
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    this.flush()
+  }
+
+  #log(line: Line): void {
+    const message =
+      line.reason === 'unknown-sender'
+        ? 'alarms received from an address that is not assigned to a program'
+        : 'input from a device was dropped'
+    this.#logger[levels[line.reason]](line, message)
+    line.count = 0
+  }
+}

@@ -1,0 +1,29 @@
+import type { Logger } from '../../../platform/logger.ts'
+import type { Trust } from '../../../trust/files.ts'
+import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
+import type { Alarm } from './alarm.ts'
+import type { DropReason } from './drops.ts'
+
+/** The intake as one protocol sees it. */
+export interface ProtocolIntake {
+  /** Whether a device with this address may send. A refusal is counted and logged. */
+  knows(address: string): boolean
+  /** @returns whether the alarm is stored in all of its channels or in an edge node's outbox, now or as the message that it repeats */
+  take(alarm: Alarm, address: string): Promise<boolean>
+  /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
+  drop(address: string, reason: DropReason, detail: string): void
+  /** The SNMPv3 user of the program with this address. */
+  snmpUserAt(address: string): SnmpCredentials | null
+}
+
+export interface ProtocolOptions {
+  port: number
+  host: string
+  intake: ProtocolIntake
+  /** The node's certificate, as it is now. */
+  trust: () => Pick<Trust, 'node' | 'domain'>
+  logger: Logger
+}
+
+/** One way in which devices speak: listens, and returns what ends it. */
+export type Protocol = (options: ProtocolOptions) => Promise<() => void>

@@ -1,0 +1,31 @@
+import type { Part } from '../../../data/part.ts'
+import { snmpUserKey } from '../../../state/snmp-user.ts'
+import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
+import { Intake, type IntakeOptions } from './intake.ts'
+
+/** The parts with which an edge node receives alarms from devices and programs. */
+export function siteIntake(options: Omit<IntakeOptions, 'uploads' | 'snmpUsers'>) {
+  const { directory, logger } = options
+  const snmpUsers = { of: (id: string) => directory.setting<SnmpCredentials | null>(snmpUserKey(id), null) }
+  const intake = new Intake({ ...options, isEdge: true, uploads: null, snmpUsers })
+  /** A program has had its acknowledgement and cannot be told. */
+  const rejections: Part = {
+    name: 'rejected-alarms',
+    committed: {
+      refused: (all) => {
+        for (const { entry, code, message } of all) {
+          const program = directory.peopleByNo.get(entry.personNo)
+          if (!program?.can) continue
+          const channel = directory.channelsByNo.get(entry.channelNo)?.name
+          logger.warn(
+            { program: program.name, channel, id: entry.clientId, queuedAt: entry.at, code, reason: message },
+            "the core rejected a program's queued message",
+          )
+        }
+      },
+    },
+  }
+  const isSiteMember = (personId: string, channel: string): boolean =>
+    directory.findChannel(channel)?.members.has(directory.people.get(personId)?.no ?? 0) ?? false
+  return { intake, parts: [intake, rejections], routes: { isSiteMember } }
+}

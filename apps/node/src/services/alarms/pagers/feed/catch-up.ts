@@ -1,0 +1,73 @@
+/** Finds the pages that a pager has missed. Nothing is stored per pager: they are read from the channels. */
+import type { Entry } from '@holdfast/api/contract/frames'
+import type { Home } from '../../../../data/standing.ts'
+import type { Reader } from '../../../../reader/reader.ts'
+import { firstReadable } from '../../../../state/conversation.ts'
+import type { Directory } from '../../../../state/directory.ts'
+import type { Pager } from '../pager-registry.ts'
+import { positionOf, timeOf } from './event-ids.ts'
+import type { LatePages } from './late-pages.ts'
+import { type Page, type PageRules, pageOf, queuedPages } from './pages.ts'
+
+/** The newest pages that one request considers. */
+const maxPages = 500
+
+/** `from`: milliseconds since 1970, inclusive. */
+export type Since = 'none' | 'latest' | { from: number } | { after: string }
+
+export interface CatchUpOptions {
+  directory: Directory
+  reader: Pick<Reader, 'askFor'>
+  rules: PageRules
+  home: Pick<Home, 'pending' | 'state'> | null
+  /** Null on a core node, where the times of entries never decrease. */
+  late: LatePages | null
+}
+
+/** @returns oldest first */
+export async function missedPages(
+  options: CatchUpOptions,
+  pager: Pager,
+  since: Exclude<Since, 'none'>,
+): Promise<Page[]> {
+  if (since === 'latest') return (await pagesFrom(options, pager, 0)).slice(-1)
+  if ('from' in since) return await pagesFrom(options, pager, since.from)
+  const { late } = options
+  const time = timeOf(since.after)
+  const pages = await pagesFrom(options, pager, late?.rewind(time) ?? time)
+  const last = pages.find(({ id }) => id === positionOf(since.after))?.entry
+  if (last === undefined) return pages
+  // A site delivers a queued message before the entries that the core stored ahead of it.
+  if (late !== null && last.writtenAt !== undefined) return pages.filter(({ entry }) => entry !== last)
+  // Within one millisecond, only the order in a channel is known.
+  return pages.filter(({ entry }) =>
+    entry.channel === last.channel && entry.seq > 0
+      ? entry.seq > last.seq
+      : late !== null || entry.at >= last.at,
+  )
+}
+
+async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): Promise<Page[]> {
+  const { directory, reader, rules, home } = options
+  const { personId, personNo, createdAt } = pager
+  // The queue is read first, so that a message that is stored meanwhile appears twice rather than never.
+  const queue = home?.state.waiting ? await home.pending() : []
+  const from = Math.max(time, createdAt)
+  const channels = [...directory.channelsOf(personNo)]
+    .filter((channel) => channel.head > 0 && (home !== null || channel.lastAt >= from))
+    .map((channel) => ({
+      id: channel.id,
+      channelNo: channel.no,
+      after: firstReadable(channel, personNo) - 1,
+      isDirect: channel.kind === 'direct',
+    }))
+  const user = { id: personId, groups: directory.groupIdsOf(personId) }
+  const texts =
+    channels.length === 0
+      ? []
+      : await reader.askFor(personId, 'pagerMessages', { user, channels, from, limit: maxPages })
+  const stored = texts.map((text) => pageOf(JSON.parse(text) as Entry))
+  const ids = new Set(stored.map(({ id }) => id))
+  const queued = queuedPages(queue, directory).filter(({ id, entry }) => entry.at >= time && !ids.has(id))
+  return [...stored, ...queued].filter((page) => rules.rings(page, pager)).slice(-maxPages)
+}

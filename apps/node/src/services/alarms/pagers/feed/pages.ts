@@ -1,0 +1,97 @@
+/** A page is a message that may ring a pager. This file decides which messages are pages, and for whom. */
+import { alarmId } from '@holdfast/api/contract/alarm-state'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { mentionsUser } from '@holdfast/api/contract/mentions'
+import { priorities } from '@holdfast/api/contract/names'
+import { notifies } from '@holdfast/api/contract/notifications'
+import type { ChannelPreferences } from '@holdfast/api/contract/preferences'
+import type Database from 'better-sqlite3'
+import { firstReadable, mayRead } from '../../../../state/conversation.ts'
+import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
+import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
+import { type AccountPreferences, accountScope, preferenceSql } from '../../../../state/preferences.ts'
+import type { Pager } from '../pager-registry.ts'
+import { eventId } from './event-ids.ts'
+
+export interface Page {
+  /** A message that is queued at a site keeps its ID when the core stores it. */
+  id: string
+  /** `seq` is 0 while the message is queued at this site. */
+  entry: Entry
+  /** Whether it asks for acknowledgement. */
+  isAlarm: boolean
+  /** Its alarm was already closed when the message reached this node, as after an outage. */
+  hasEnded?: true
+}
+
+export const pageOf = (entry: Entry): Page => ({
+  id: eventId(entry.writtenAt ?? entry.at, alarmId(entry)),
+  entry,
+  isAlarm: entry.data?.ack !== undefined,
+})
+
+/** Quotes within a message's text are escaped, so only the fields match. */
+const pageFields = /"priority":"urgent"|"mentions":|"ack":/
+
+const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
+  entry.kind === 'text' &&
+  !entry.deleted &&
+  (channel.kind === 'direct' ||
+    entry.priority === 'urgent' ||
+    entry.data?.ack !== undefined ||
+    entry.data?.mentions !== undefined)
+
+/** Ordinary channel messages are not even parsed. */
+export function storedPages({ text }: EntriesEffect, channel: ChannelRecord): Page[] {
+  if (channel.kind !== 'direct' && !pageFields.test(text)) return []
+  return (JSON.parse(`[${text}]`) as Entry[]).filter((entry) => isPage(entry, channel)).map(pageOf)
+}
+
+export function queuedPages(queue: readonly PendingEffect[], directory: Directory): Page[] {
+  return queue.flatMap(({ name, channelNo, personNo, clientId, at, body, priority, data, views }) => {
+    const channel = directory.channelsByNo.get(channelNo)
+    const from = directory.peopleByNo.get(personNo)?.id
+    if (name !== 'send' || channel === undefined || from === undefined) return []
+    const entry: Entry = {
+      ...{ channel: channel.id, seq: 0, id: clientId, from, at, writtenAt: at, kind: 'text', body },
+      ...(priority !== 0 && { priority: priorities[priority] }),
+      ...(data && { data }),
+      ...(views && { files: views }),
+    }
+    return isPage(entry, channel) ? pageOf(entry) : []
+  })
+}
+
+/** Applies a user's access rights and notification preferences. */
+export class PageRules {
+  readonly #directory: Directory
+  readonly #preference: Database.Statement<[string, string], { value: string }>
+
+  constructor({ directory, db }: { directory: Directory; db: Database.Database }) {
+    this.#directory = directory
+    this.#preference = db.prepare(preferenceSql)
+  }
+
+  rings({ entry, isAlarm }: Page, { personId, personNo, createdAt }: Pager): boolean {
+    const channel = this.#directory.channels.get(entry.channel)
+    if (channel === undefined || !mayRead(channel, personNo) || entry.from === personId) return false
+    if (entry.seq > 0 && (entry.seq < firstReadable(channel, personNo) || entry.at < createdAt)) return false
+    // `notifies` says the same, but an alarm to thousands should not read their preferences.
+    if (entry.priority === 'urgent') return true
+    const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
+    const isMentioned = mentionsUser(entry, { id: personId, groups })
+    if (!isMentioned && !isAlarm && channel.kind !== 'direct') return false
+    const recipient = {
+      personId,
+      isMentioned,
+      isDirect: channel.kind === 'direct' && channel.members.size <= 2,
+      level: this.#read<ChannelPreferences>(personId, channel.id).notify,
+      quietHours: this.#read<AccountPreferences>(personId, accountScope).quietHours,
+    }
+    return notifies(entry, recipient, entry.at)
+  }
+
+  #read<T>(personId: string, scope: string): T {
+    return JSON.parse(this.#preference.get(personId, scope)?.value ?? '{}') as T
+  }
+}

@@ -1,0 +1,232 @@
+import { hash } from 'node:crypto'
+import { type AlarmRef, alarmId } from '@holdfast/api/contract/alarm-state'
+import { approvalCode } from '@holdfast/api/contract/approval-code'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
+import type { Listeners } from '../../../data/changes.ts'
+import type { Home } from '../../../data/standing.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { pagerSessionId } from '../../../state/pager-session.ts'
+import { addressKey, RateLimiter } from '../../../trust/rate-limit.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import type { Conversations } from '../../messaging/messages/conversations.ts'
+import { credentialHash, thumbprintOf, tokenKeyOf, topicOf } from './pager-credential.ts'
+
+/** Unknown credentials from one address. Known ones are never counted. */
+const failuresPerAddress = { burst: 20, perSecond: 1 / 6, maxKeys: 10_000 }
+
+/** An approved pager whose owner is active. */
+export interface Pager {
+  deviceId: string
+  personId: string
+  personNo: number
+  topic: string
+  /** For HMAC; equal on every node. `createHmac` takes 6 µs with a string and 36 µs with a buffer. */
+  tokenKey: string
+  createdAt: number
+}
+
+export interface PagerRegistryOptions {
+  directory: Directory
+  presence: Pick<Presence, 'connected' | 'disconnected'>
+  conversations: Pick<Conversations, 'perform' | 'sentBefore'>
+  clock: Pick<Clock, 'monotonic'>
+  home: Pick<Home, 'find' | 'proven'> | null
+  /** Waits for the latest state, and returns whether this node has it. */
+  newest: () => Promise<boolean>
+}
+
+interface Connections {
+  /** Each function releases a connection and closes it. */
+  ends: Set<() => void>
+  /** `provenAt` of the pager's session, which `pager.test` changes. */
+  testedAt: number | null
+}
+
+/** Authenticates pagers, tracks their connections to this process and acknowledges for them. */
+export class PagerRegistry {
+  readonly committed: Listeners = {
+    session: () => this.#review(),
+    device: () => this.#review(),
+    person: () => this.#review(),
+  }
+  readonly #o: PagerRegistryOptions
+  readonly #failures: RateLimiter
+  /** By device ID. */
+  readonly #open = new Map<string, Connections>()
+  readonly #testListeners = new Set<(deviceId: string) => void>()
+
+  constructor(options: PagerRegistryOptions) {
+    this.#o = options
+    this.#failures = new RateLimiter(failuresPerAddress, options.clock)
+  }
+
+  /**
+   * @throws HoldfastError `unauthenticated`; `forbidden` if the pager is pending or revoked, or its owner is suspended;
+   * `rate-limited` after many wrong credentials; `no-quorum` if this node cannot check a credential that it does not know
+   */
+  async authenticate(user: string, password: string, remote: string): Promise<Pager> {
+    const { devicesByThumbprint, sessions } = this.#o.directory
+    const credential = credentialHash(user, password)
+    const thumbprint = thumbprintOf(credential)
+    const known = devicesByThumbprint.get(thumbprint)
+    if (known === undefined || (known.status !== 'revoked' && !sessions.has(pagerSessionId(known.id))))
+      await this.#lookUp(credential, remote)
+    const device = devicesByThumbprint.get(thumbprint)
+    if (device === undefined)
+      throw new HoldfastError('unauthenticated', 'The pager’s user or password is wrong.')
+    if (device.status === 'revoked') throw revoked()
+    if (device.status === 'pending')
+      throw new HoldfastError(
+        'forbidden',
+        `This pager awaits approval. Give an administrator its approval code ${approvalCode(thumbprint)}.`,
+      )
+    const pager = this.find(device.id)
+    if (pager === null) throw new HoldfastError('forbidden', 'The account of this pager is suspended.')
+    this.#delegate(pager)
+    return pager
+  }
+
+  /** Null unless the pager is approved and its owner is active. */
+  find(deviceId: string): Pager | null {
+    const records = this.#records(deviceId)
+    if (records === null) return null
+    const { device, person, session } = records
+    return {
+      deviceId,
+      personId: person.id,
+      personNo: person.no,
+      topic: topicOf(device.thumbprint),
+      tokenKey: tokenKeyOf(session.tokenHash),
+      createdAt: session.createdAt,
+    }
+  }
+
+  /**
+   * Shows the pager in presence, and calls `close` when it is revoked or its owner is suspended or erased.
+   * @returns a function to call when the connection has ended
+   */
+  connected(
+    { deviceId, personId }: Pager,
+    { remote, client }: { remote: string; client: string },
+    close: () => void,
+  ): () => void {
+    const { presence, clock } = this.#o
+    const records = this.#records(deviceId)
+    const openedAt = clock.monotonic()
+    const attendance = {
+      personId,
+      deviceId,
+      client,
+      away: false,
+      pager: true as const,
+      openedAt,
+      meta: { remote },
+    }
+    const open = this.#open.get(deviceId) ?? { ends: new Set(), testedAt: records?.session.provenAt ?? null }
+    const release = () => {
+      if (!open.ends.delete(end)) return
+      if (open.ends.size === 0) this.#open.delete(deviceId)
+      presence.disconnected(attendance)
+    }
+    const end = () => {
+      release()
+      close()
+    }
+    open.ends.add(end)
+    this.#open.set(deviceId, open)
+    presence.connected(attendance)
+    // It was revoked after it had authenticated.
+    if (records === null) queueMicrotask(() => this.#review())
+    return release
+  }
+
+  /** Acknowledges as the pager's owner. A site queues this during an outage. @throws HoldfastError */
+  async acknowledge(pager: Pager, alarm: AlarmRef): Promise<{ duplicate: boolean }> {
+    const { directory, conversations } = this.#o
+    const { deviceId, personId, personNo } = pager
+    if (this.#records(deviceId) === null) throw revoked()
+    // The site may have restarted since the pager last authenticated.
+    this.#delegate(pager)
+    const { channel, from, id } = alarm
+    const stored = conversations.sentBefore(channel, directory.people.get(from)?.no ?? 0, id)
+    const frame: OperationFrame = {
+      t: 'acknowledge',
+      // A site's outbox recognizes a repeat by this ID.
+      id: `ack-${hash('sha256', alarmId(alarm)).slice(0, 24)}`,
+      channel,
+      ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }),
+    }
+    const sessionId = pagerSessionId(deviceId)
+    const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: undefined }
+    return await new Promise((resolve, reject) =>
+      conversations.perform(by, frame, (error, result) =>
+        error === null ? resolve({ duplicate: result.duplicate === true }) : reject(error),
+      ),
+    )
+  }
+
+  /** The listener is called when the owner tests a pager that is connected here. @returns a function that ends the subscription */
+  onTest(listener: (deviceId: string) => void): () => void {
+    this.#testListeners.add(listener)
+    return () => this.#testListeners.delete(listener)
+  }
+
+  /** Sends a test notification to a pager, if it is connected here. */
+  ring(deviceId: string): void {
+    for (const listener of this.#testListeners) listener(deviceId)
+  }
+
+  #records(deviceId: string) {
+    const { devices, people, sessions } = this.#o.directory
+    const device = devices.get(deviceId)
+    const session = sessions.get(pagerSessionId(deviceId))
+    const person = people.get(device?.personId ?? '')
+    return device?.status === 'approved' && session && person?.status === 'active'
+      ? { device, person, session }
+      : null
+  }
+
+  /** Another node may have added the pager a moment ago, and an edge node gets it only on request. */
+  async #lookUp(credential: string, remote: string): Promise<void> {
+    const { directory, home, newest } = this.#o
+    const address = addressKey(remote)
+    if (!this.#failures.take(address))
+      throw new HoldfastError(
+        'rate-limited',
+        'Too many wrong pager passwords from this address; wait and try again.',
+        {
+          retryAfterMs: this.#failures.waitMs(address),
+        },
+      )
+    const isCertain = await (home?.find(credential, remote) ?? newest())
+    if (directory.sessionsByHash.has(credential)) this.#failures.giveBack(address)
+    else if (!isCertain)
+      throw new HoldfastError(
+        'no-quorum',
+        'This node does not know the pager’s user and password, and cannot reach the core to check them. Try again later.',
+        { retryAfterMs: 5000 },
+      )
+  }
+
+  /** Lets an edge node forward the pager's acknowledgements. */
+  #delegate({ deviceId, personNo }: Pager): void {
+    const { directory, home } = this.#o
+    const tokenHash = directory.sessions.get(pagerSessionId(deviceId))?.tokenHash
+    if (tokenHash !== undefined) home?.proven({ personNo, tokenHash, proof: null, nonce: '' }, deviceId)
+  }
+
+  #review(): void {
+    for (const [deviceId, open] of this.#open) {
+      const session = this.#records(deviceId)?.session
+      if (session === undefined) for (const end of open.ends) end()
+      else if (session.provenAt !== open.testedAt) {
+        open.testedAt = session.provenAt
+        this.ring(deviceId)
+      }
+    }
+  }
+}
+
+const revoked = () => new HoldfastError('forbidden', 'This pager was revoked. Add it again in My account.')

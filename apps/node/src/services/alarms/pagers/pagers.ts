@@ -1,0 +1,128 @@
+import { approvalCode } from '@holdfast/api/contract/approval-code'
+import type { Caller, Origin } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { AddedPager, PagerAdd, PagersApi, PagerView } from '@holdfast/api/contract/pagers'
+import type { Part } from '../../../data/part.ts'
+import type { Home } from '../../../data/standing.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { newId } from '../../../platform/random.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { DeviceRecord, Directory } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
+import { pagerSessionId, servesPagers } from '../../../state/pager-session.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import { credentialHash, newPagerPassword, thumbprintOf, topicOf } from './pager-credential.ts'
+import type { PagerRegistry } from './pager-registry.ts'
+
+export interface PagersOptions {
+  directory: Directory
+  proposer: Pick<Proposer, 'propose'>
+  presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt'>
+  pagers: PagerRegistry
+  home: Home | null
+}
+
+/** The procedures with which users manage their own pagers. */
+class PagersService implements PagersApi {
+  readonly #o: PagersOptions
+
+  constructor(options: PagersOptions) {
+    this.#o = options
+  }
+
+  async add({ name }: PagerAdd, caller: Caller, origin: Origin): Promise<AddedPager> {
+    const { directory, proposer } = this.#o
+    const server = serverOf(origin)
+    const edge = directory.edgeOf(caller.remote)
+    if (edge !== undefined && !servesPagers(edge))
+      throw new HoldfastError(
+        'conflict',
+        `Pagers need version 0.3.0 on the edge node ${edge.name}; update it first.`,
+      )
+    const [id, user, password] = [newId('d'), caller.name, newPagerPassword()]
+    const credential = credentialHash(user, password)
+    const thumbprint = thumbprintOf(credential)
+    const isApproved = facilitySettings(directory).deviceApproval === 'auto'
+    await proposer.propose('pager.add', callerActor(caller), {
+      id,
+      name,
+      thumbprint,
+      credentialHash: credential,
+      isApproved,
+      session: caller.sessionId,
+    })
+    const topic = topicOf(thumbprint)
+    const status = isApproved ? 'approved' : 'pending'
+    const url = `${server}/${topic}`
+    return { id, url, server, topic, user, password, status, approvalCode: approvalCode(thumbprint) }
+  }
+
+  async mine(caller: Caller, origin: Origin): Promise<PagerView[]> {
+    const { directory, presence } = this.#o
+    return [...directory.devices.values()]
+      .filter((device) => this.#isOwn(device, caller))
+      .sort((a, b) => (a.id < b.id ? -1 : 1))
+      .map((device) => ({
+        id: device.id,
+        name: device.name,
+        url: `${serverOf(origin)}/${topicOf(device.thumbprint)}`,
+        status: device.status === 'approved' ? 'approved' : 'pending',
+        approvalCode: approvalCode(device.thumbprint),
+        isConnected: presence.ofDevice(device) !== 'offline',
+        lastSeenAt: presence.deviceSeenAt(device),
+      }))
+  }
+
+  async test({ id }: { id: string }, caller: Caller): Promise<void> {
+    const { presence, proposer, pagers, home } = this.#o
+    const device = this.#own(id, caller)
+    if (device.status === 'pending')
+      throw new HoldfastError(
+        'conflict',
+        `The pager ${device.name} awaits approval. Give an administrator its approval code ${approvalCode(device.thumbprint)}.`,
+      )
+    if (presence.ofDevice(device) === 'offline')
+      throw new HoldfastError(
+        'conflict',
+        `The pager ${device.name} is not connected. Check the subscription in the ntfy app and the phone’s network.`,
+      )
+    // An edge node answers this call only during an outage.
+    if (home !== null) pagers.ring(id)
+    else await proposer.propose('pager.test', callerActor(caller), { id })
+  }
+
+  async remove({ id }: { id: string }, caller: Caller): Promise<void> {
+    this.#own(id, caller)
+    await this.#o.proposer.propose('device.revoke', callerActor(caller), {
+      id,
+      reason: 'removed by its owner',
+    })
+  }
+
+  /** A revoked pager has no session. */
+  #isOwn({ id, personId }: DeviceRecord, caller: Caller): boolean {
+    return personId === caller.personId && this.#o.directory.sessions.has(pagerSessionId(id))
+  }
+
+  #own(id: string, caller: Caller): DeviceRecord {
+    const device = this.#o.directory.devices.get(id)
+    if (device !== undefined && this.#isOwn(device, caller)) return device
+    throw new HoldfastError('not-found', 'You have no such pager.')
+  }
+}
+
+/** An edge node forwards the Host header unchanged, so a call at a site yields that site's address. */
+function serverOf({ host = '' }: Origin): string {
+  const server = URL.parse(`https://${host}`)?.origin
+  if (server === undefined) throw new HoldfastError('bad-request', 'The request has no valid Host header.')
+  return server
+}
+
+export const pagersPart = (options: PagersOptions): Part => ({
+  name: 'pagers',
+  service: 'devices',
+  // Every process closes its own connections of a revoked pager.
+  isEverywhere: true,
+  committed: options.pagers.committed,
+  api: { pagers: new PagersService(options) },
+})

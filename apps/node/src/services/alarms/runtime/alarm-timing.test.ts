@@ -1,0 +1,121 @@
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { migrate, nodeMigrations } from '@holdfast/db'
+import Database from 'better-sqlite3'
+import { expect, onTestFinished, test } from 'vitest'
+import { NodeValues } from '../../../data/node-values.ts'
+import { TestClock } from '../../../trust/clock-fixture.ts'
+import { AlarmAges } from './alarm-ages.ts'
+import { advanceSteps, expiryMs, hasExpired } from './alarm-deadlines.ts'
+import { AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
+
+const minute = 60_000
+const year = 365 * 86_400_000
+const alarm = {
+  id: 'a',
+  ack: { withinMs: 10 * minute, from: 'any' },
+  step: 0,
+  escalates: null,
+  taken: null,
+} as const
+const steps = [{ afterMs: 0 }, { afterMs: 5 * minute }, { afterMs: minute }]
+
+/** `start` begins a process with its own monotonic clock, on the same node.db. */
+function node() {
+  const db = new Database(':memory:')
+  migrate(db, nodeMigrations)
+  onTestFinished(() => void db.close())
+  const start = (clock = new TestClock()) => {
+    const ages = new AlarmAges(clock, new NodeValues(db, clock))
+    ages.load()
+    ages.begin(alarm.id, 0)
+    return { clock, ages }
+  }
+  return { start, ...start() }
+}
+
+test.each([0, year, -year])('steps and expiry ignore a wall clock that is off by %i ms', (offsetMs) => {
+  const { clock, ages } = node()
+  const dueAfter = (ms: number) => {
+    clock.advance(ms)
+    return advanceSteps(alarm, steps, ages)
+  }
+  clock.set(offsetMs)
+  expect([10 * minute - 1, 1, 5 * minute - 1, 1, minute].map(dueAfter)).toEqual([0, 1, 1, 2, 3])
+  clock.advance(expiryMs - 1)
+  expect(hasExpired(alarm, steps, ages)).toBe(false)
+  clock.advance(1)
+  expect(hasExpired(alarm, steps, ages)).toBe(true)
+})
+
+test.each([year, -year])('ages survive a crash, after which the clocks differ by %i ms', (offsetMs) => {
+  const { clock, ages, start } = node()
+  clock.advance(10 * minute)
+  advanceSteps(alarm, steps, ages)
+  clock.advance(minute)
+  ages.saveIfDue()
+  const restarted = start(new TestClock(clock.now() + offsetMs))
+  expect([restarted.ages.ageMs('a'), restarted.ages.ageMs('a', 1)]).toEqual([11 * minute, minute])
+  restarted.ages.forget('a')
+  restarted.ages.save()
+  expect(start().ages.ageMs('a')).toBe(0)
+})
+
+test('a step that another node posted starts the delay of the next; taken alarms and escalations have no steps', () => {
+  const { clock, ages } = node()
+  expect(advanceSteps({ ...alarm, step: 1 }, steps, ages)).toBe(1)
+  clock.advance(5 * minute)
+  expect(advanceSteps({ ...alarm, step: 1 }, steps, ages)).toBe(2)
+  clock.advance(year)
+  expect(advanceSteps({ ...alarm, taken: { personNo: 1, at: 0 } }, steps, ages)).toBe(0)
+  expect(advanceSteps({ ...alarm, escalates: 'b' }, steps, ages)).toBe(0)
+})
+
+test('the repeat interval is a fifth of the deadline, within the limits of its priority', () => {
+  const deadlines = [1000, minute, 10 * minute, 1440 * minute]
+  expect(deadlines.map((ms) => repeatIntervalMs('urgent', ms))).toEqual([5000, 12_000, minute, minute])
+  expect(deadlines.map((ms) => repeatIntervalMs('normal', ms) / minute)).toEqual([1, 1, 2, 60])
+})
+
+function ringing() {
+  const clock = new TestClock()
+  const ringer = new AlarmRinger(clock)
+  const events: string[] = []
+  ringer.listen({
+    ring: (personNo, alarms) => events.push(`ring ${personNo}: ${alarms.map(({ id }) => id)}`),
+    ended: ({ id }, personNos) => events.push(`ended ${id}: ${personNos}`),
+  })
+  const set = (id: string, people: number[], notifies = true) => {
+    const ref = { channel: 'c', from: 'p', id }
+    ringer.set({ ref, intervalMs: minute, viewFor: () => ref as AlarmView, notifies: () => notifies }, people)
+  }
+  const eventsAfter = (ms: number) => {
+    clock.advance(ms)
+    ringer.ringDue()
+    return events.splice(0)
+  }
+  return { clock, ringer, set, eventsAfter }
+}
+
+test('a user is rung once per interval for all alarms, until each is answered or closed', () => {
+  const { clock, ringer, set, eventsAfter } = ringing()
+  set('a', [1, 2])
+  clock.set(year)
+  expect(eventsAfter(minute - 1)).toEqual([])
+  set('b', [1])
+  set('muted', [1, 3], false)
+  clock.set(-year)
+  expect(eventsAfter(1)).toEqual(['ring 1: a,b', 'ring 2: a'])
+  ringer.end('p a', [2])
+  set('b', [])
+  expect(eventsAfter(minute)).toEqual(['ended a: 2', 'ended b: 1', 'ring 1: a'])
+  expect(ringer.waitingFor(1).map(({ id }) => id)).toEqual(['a', 'muted'])
+})
+
+test('a reminder rings at once, and further ones at most every 5 s', () => {
+  const { ringer, set, eventsAfter } = ringing()
+  set('a', [1])
+  ringer.remind('p a')
+  expect(eventsAfter(0)).toEqual(['ring 1: a'])
+  for (let i = 0; i < 3; i++) ringer.remind('p a')
+  expect([4999, 1, 5000].map(eventsAfter)).toEqual([[], ['ring 1: a'], []])
+})

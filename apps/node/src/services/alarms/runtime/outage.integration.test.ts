@@ -1,0 +1,90 @@
+import { expect, test } from 'vitest'
+import { startEdge, type TestEdge } from '../../../../test/edge-harness.ts'
+import { eventually, type Person, startNode } from '../../../../test/harness.ts'
+import { nextId } from '../../../../test/raw-client.ts'
+import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
+
+const openAt = async ({ node }: TestEdge, { token }: Person) =>
+  (await node.api(token).alarms.list.query()).alarms
+
+async function drained({ node }: TestEdge, { token }: Person): Promise<void> {
+  await eventually('the outbox is empty', async () => {
+    const client = await node.raw()
+    const { home } = await client.authenticate(token)
+    await client.close()
+    return home?.isConnected && home.waiting === 0
+  })
+}
+
+test('a site repeats and escalates during an outage, and each step is stored once afterwards', async () => {
+  await using core = await startNode()
+  const { anna, chief, channel, targets } = await escalatingChannel(core)
+  await using edge = await startEdge(core)
+  const [atAnna, atChief] = [await edge.node.connect(anna), await edge.node.connect(chief)]
+  const ack = { withinMs: 3000, from: 'any' } as const
+  await core.owner.api.messages.post.mutate({ channel, text: 'Crane 1 overload', ack })
+  const alarm = await nextAlarm(atAnna, ({ text }) => text === 'Crane 1 overload')
+  edge.line.cut()
+
+  expect(await nextRing(atAnna)).toMatchObject({ id: alarm.id, remainingMs: 0 })
+  for (const target of targets)
+    expect(await nextAlarm(atChief, (each) => each.channel === target)).toMatchObject({ mine: 'waiting' })
+  await expect.poll(() => messageCounts(core, chief, targets)).toEqual([1, 1])
+  perform(atAnna, 'acknowledge', alarm)
+  await nextAlarm(atAnna, ({ mine, closed }) => mine === 'acknowledged' && closed !== null)
+  expect(await openAt(edge, chief)).toEqual([])
+
+  edge.line.repair()
+  await drained(edge, anna)
+  expect(await messageCounts(core, chief, targets)).toEqual([1, 1])
+  expect((await core.owner.api.alarms.list.query()).alarms).toEqual([])
+  expect(edge.node.log).not.toContain('rejected')
+})
+
+test('alarms are raised, escalated and answered wholly during an outage, across a restart of the edge node', async () => {
+  await using core = await startNode()
+  const { anna, ben, chief, channel, targets } = await escalatingChannel(core)
+  await using edge = await startEdge(core)
+  const [sender, recipient] = [await edge.node.connect(anna), await edge.node.connect(ben)]
+  await edge.node.connect(chief)
+  edge.line.cut()
+  await sender.next('notice', ({ code }) => code === 'home')
+  const send = (body: string, fields: object) =>
+    sender.send({ t: 'send', channel, id: nextId(), body, ...fields })
+  const ack = { withinMs: 3_600_000, from: 'any' }
+  send('Door open', { ack, alarmKey: 'door' })
+  send('Door still open', { ack, alarmKey: 'door' })
+  expect(await nextAlarm(sender, ({ grouped }) => grouped === 1)).toMatchObject({ seq: 0, text: 'Door open' })
+  send('Door closed', { alarmKey: 'door', allClear: true })
+  await nextAlarm(recipient, ({ closed }) => closed?.reason === 'all-clear')
+  send('False alarm', { ack })
+  const mistake = await nextAlarm(sender, ({ text }) => text === 'False alarm')
+  perform(sender, 'remind', mistake)
+  expect(await nextRing(recipient)).toMatchObject({ id: mistake.id })
+  perform(sender, 'cancelAlarm', mistake)
+  await nextAlarm(recipient, ({ closed }) => closed?.reason === 'cancelled')
+  send('Gas leak', { ack: { ...ack, withinMs: 2000 } })
+  await nextAlarm(recipient, ({ text }) => text === 'Gas leak')
+
+  await edge.node.restart()
+  await expect.poll(() => openAt(edge, chief)).toHaveLength(2)
+  expect(await openAt(edge, ben)).toMatchObject([{ text: 'Gas leak', seq: 0, step: 2, remainingMs: 0 }])
+  const returned = await edge.node.connect(ben)
+  const leak = await nextRing(returned)
+  perform(returned, 'acknowledge', leak)
+  await nextAlarm(returned, ({ closed }) => closed?.reason === 'acknowledged')
+  const { recipients } = await edge.node
+    .api(anna.token)
+    .alarms.recipients.query({ channel, from: leak.from, id: leak.id })
+  expect(recipients.filter(({ acknowledged }) => acknowledged)).toMatchObject([{ personId: ben.id }])
+
+  edge.line.repair()
+  await drained(edge, anna)
+  expect(await messageCounts(core, chief, targets)).toEqual([1, 1])
+  expect((await ben.api.alarms.list.query({ channel, state: 'all' })).alarms).toMatchObject([
+    { text: 'Gas leak', step: 2, takenBy: { person: ben.id }, closed: { reason: 'acknowledged' } },
+    { text: 'False alarm', closed: { reason: 'cancelled' } },
+    { text: 'Door open', grouped: 1, closed: { reason: 'all-clear' } },
+  ])
+  for (const person of [ben, chief]) await expect.poll(() => openAt(edge, person)).toEqual([])
+})

@@ -1,0 +1,149 @@
+import type {
+  AlarmPolicyApi,
+  AlarmPolicySet,
+  AlarmPolicyView,
+  AlarmTemplateView,
+  EscalationTarget,
+  TargetProblem,
+} from '@holdfast/api/contract/alarm-policy'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { allowed } from '@holdfast/api/contract/policy'
+import type { Part } from '../../../../data/part.ts'
+import type { Proposer } from '../../../../log/proposer.ts'
+import { newId } from '../../../../platform/random.ts'
+import {
+  alarmPolicyOf,
+  alarmPolicyVersion,
+  alarmSenderId,
+  demandPolicyManager,
+} from '../../../../state/alarm-policy.ts'
+import { callerActor } from '../../../../state/commands.ts'
+import { may, mayRead } from '../../../../state/conversation.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
+
+const senderName = 'holdfast-alarms'
+
+/** Escalation steps and alarm templates. See DESIGN.md. */
+export class AlarmPolicyService implements Part, AlarmPolicyApi {
+  readonly name = 'alarm-policy'
+  readonly service = 'channels'
+  readonly api = { alarmPolicy: this }
+  readonly #directory: Directory
+  readonly #proposer: Proposer
+
+  constructor(options: { directory: Directory; proposer: Proposer }) {
+    this.#directory = options.directory
+    this.#proposer = options.proposer
+  }
+
+  async get({ channel }: { channel: string }, caller: Caller): Promise<AlarmPolicyView> {
+    const directory = this.#directory
+    const me = this.#person(caller)
+    const { id } = demandPolicyManager(directory.findChannel(channel), me)
+    const { senderId, steps, templates } = alarmPolicyOf(directory, id)
+    const sender = directory.people.get(senderId ?? '')
+    return {
+      channel: id,
+      version: alarmPolicyVersion(directory, id),
+      steps: steps.map(({ afterMs, people, channels }) => ({
+        afterMs,
+        targets: [
+          ...people.map((person) => this.#personTarget(person)),
+          ...channels.map((target) => this.#channelTarget(target, me, sender)),
+        ],
+      })),
+      isSenderDisabled: sender !== undefined && sender.status !== 'active',
+      templates,
+    }
+  }
+
+  async set(value: AlarmPolicySet, caller: Caller): Promise<AlarmPolicyView> {
+    const directory = this.#directory
+    const me = this.#person(caller)
+    const { id: channel } = demandPolicyManager(directory.findChannel(value.channel), me)
+    const kept = alarmPolicyOf(directory, channel).steps.flatMap(({ channels }) => channels)
+    const steps = value.steps?.map(({ afterMs, people, channels }) => ({
+      afterMs,
+      people: people.map((person) => this.#personId(person)),
+      channels: channels.map((target) => (kept.includes(target) ? target : this.#ownChannelId(target, me))),
+    }))
+    const id = newId('p')
+    const isTaken = alarmSenderId(directory) !== null || directory.personNamed(senderName) !== undefined
+    const newSender = { id, name: isTaken ? `${senderName}-${id.slice(-5)}` : senderName }
+    await this.#proposer.propose('alarmPolicy.set', callerActor(caller), {
+      ...value,
+      channel,
+      steps,
+      newSender,
+    })
+    return this.get({ channel }, caller)
+  }
+
+  async templates(caller: Caller): Promise<{ templates: AlarmTemplateView[] }> {
+    const me = this.#person(caller)
+    const templates = [...this.#directory.channelsOf(me.no)].flatMap((channel) => {
+      const own = alarmPolicyOf(this.#directory, channel.id).templates
+      if (own.length === 0 || !may('send', channel, me)) return []
+      const recipients = this.#activePeopleIn(channel).filter(({ no }) => no !== me.no).length
+      return own.map((each) => ({
+        ...each,
+        channel: channel.id,
+        channelName: channel.name ?? '',
+        recipients,
+      }))
+    })
+    return { templates: templates.sort((a, b) => a.channelName.localeCompare(b.channelName)) }
+  }
+
+  #personTarget(id: string): EscalationTarget {
+    const person = this.#directory.people.get(id)
+    if (person === undefined || person.status === 'erased')
+      return { kind: 'person', id, name: null, displayName: null, problem: 'erased' }
+    const { name, displayName, status, role } = person
+    const problem = status === 'suspended' ? status : allowed('frame.sync', role) ? null : 'no-access'
+    return { kind: 'person', id, name, displayName, problem }
+  }
+
+  #channelTarget(id: string, me: PersonRecord, sender: PersonRecord | undefined): EscalationTarget {
+    const channel = this.#directory.channels.get(id)
+    if (channel === undefined || !mayRead(channel, me.no))
+      return { kind: 'channel', id, name: null, displayName: null, problem: null }
+    const { name } = channel
+    return { kind: 'channel', id, name, displayName: name, problem: this.#problemOf(channel, sender) }
+  }
+
+  #problemOf(channel: ChannelRecord, sender: PersonRecord | undefined): TargetProblem | null {
+    if (channel.archivedAt !== null) return 'archived'
+    return sender?.status === 'active' && !may('send', channel, sender) ? 'sender-removed' : null
+  }
+
+  #activePeopleIn({ members }: ChannelRecord): PersonRecord[] {
+    return [...members.keys()]
+      .flatMap((no) => this.#directory.peopleByNo.get(no) ?? [])
+      .filter(({ kind, status }) => kind === 'person' && status === 'active')
+  }
+
+  #personId(reference: string): string {
+    const person = this.#directory.findPerson(reference)
+    if (person === undefined) throw new HoldfastError('not-found', `There is no person ${reference}.`)
+    return person.id
+  }
+
+  /** The error does not reveal whether the channel exists. */
+  #ownChannelId(reference: string, me: PersonRecord): string {
+    const channel = this.#directory.findChannel(reference)
+    if (channel === undefined || !mayRead(channel, me.no))
+      throw new HoldfastError('not-found', `There is no channel ${reference}, or you are not in it.`)
+    if (may('send', channel, me)) return channel.id
+    const reason = channel.archivedAt === null ? 'you may not post in it' : 'it is archived'
+    throw new HoldfastError('forbidden', `Cannot escalate to ${channel.name ?? reference}: ${reason}.`)
+  }
+
+  #person(caller: Caller): PersonRecord {
+    const person = this.#directory.people.get(caller.personId)
+    if (person === undefined)
+      throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
+    return person
+  }
+}

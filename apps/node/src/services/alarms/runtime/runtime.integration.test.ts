@@ -1,0 +1,103 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { startCluster } from '../../../../test/cluster-harness.ts'
+import { eventually, startNode } from '../../../../test/harness.ts'
+import { Daemon } from '../../../../test/node-process.ts'
+import { services } from '../../../config/config.ts'
+import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
+
+test('a single node keeps an alarm over a restart, repeats it, and posts each step once', async () => {
+  await using node = await startNode()
+  const { anna, chief, channel, targets } = await escalatingChannel(node)
+  const { api } = node.owner
+  const remainingMs = async () => (await api.alarms.list.query({ channel })).alarms.at(-1)?.remainingMs ?? 0
+  await api.messages.post.mutate({ channel, text: 'Drill', ack: { withinMs: 3_600_000, from: 'any' } })
+  await expect.poll(remainingMs).toBeLessThan(3_598_000)
+  await api.messages.post.mutate({ channel, text: 'Pump 2 stopped', ack: { withinMs: 3000, from: 'any' } })
+  const before = await remainingMs()
+  await node.restart()
+  expect(await remainingMs()).toBeLessThanOrEqual(before)
+
+  const [atAnna, atChief] = [await node.connect(anna), await node.connect(chief)]
+  expect(await nextRing(atAnna)).toMatchObject({ channel, mine: 'waiting' })
+  await expect.poll(() => messageCounts(node, chief, targets)).toEqual([1, 1])
+  const escalation = await nextRing(atChief)
+  expect(escalation.text).toMatch(/^Unacknowledged alarm .*step 1\): Pump 2 stopped$/)
+  perform(atChief, 'acknowledge', escalation)
+  expect(await nextAlarm(atAnna, ({ closed }) => closed !== null)).toMatchObject({
+    text: 'Pump 2 stopped',
+    step: 2,
+    takenBy: { person: chief.id },
+  })
+  expect((await chief.api.alarms.list.query()).alarms).toEqual([])
+})
+
+test('a storm of 100 alarms a second is grouped, and acknowledgements cause a linear number of frames', async () => {
+  await using node = await startNode()
+  const people = await Promise.all(Array.from({ length: 8 }, (_, i) => node.newPerson({ name: `user${i}` })))
+  const channel = await node.newChannel(people)
+  const sender = await node.connect(node.owner)
+  const clients = await Promise.all(people.map((person) => node.connect(person)))
+  const ack = { withinMs: 3_600_000, from: 'all' }
+  const sent: Promise<unknown>[] = []
+  for (let i = 0; i < 200; i++) {
+    sent.push(sender.say(channel, `Sensor ${i}`, { ack }))
+    await sleep(10)
+  }
+  await Promise.all(sent)
+  const newest = await nextAlarm(sender, ({ grouped }) => grouped === 180)
+  perform(sender, 'remind', newest)
+  for (const client of clients) await nextRing(client)
+  for (const [i, client] of clients.entries()) {
+    perform(client, 'acknowledge', newest)
+    await nextAlarm(sender, ({ acknowledged }) => acknowledged === i + 1)
+  }
+  for (const client of clients) {
+    await nextAlarm(client, ({ closed }) => closed !== null)
+    await client.ping()
+    // 20 alarms opened; 1 was taken, answered by this user, and closed.
+    expect(client.all('alarm').filter(({ ring }) => !ring).length).toBeLessThanOrEqual(23)
+  }
+})
+
+test('each step is posted once when the leader is killed before the deadline', async () => {
+  await using cluster = await startCluster(3)
+  const { anna, chief, channel, targets } = await escalatingChannel(cluster.first)
+  const leader = await eventually('a node leads', async () => {
+    const { members } = await cluster.view(cluster.first)
+    return cluster.nodes.find((_, i) => members.some(({ name, leader }) => leader && name === `node${i + 1}`))
+  })
+  const others = cluster.nodes.filter((node) => node !== leader)
+  await cluster.settled()
+  const clients = await Promise.all(others.map((node) => node.connect(anna)))
+  const ack = { withinMs: 3000, from: 'any' } as const
+  await cluster.api(leader).messages.post.mutate({ channel, text: 'Fire in hall 2', ack })
+  await leader.kill('SIGKILL')
+  for (const client of clients) {
+    await nextAlarm(client, ({ step }) => step === 2)
+    await nextRing(client)
+  }
+  await leader.startAgain()
+  await cluster.settled()
+  await nextRing(await leader.connect(anna))
+  for (const node of cluster.nodes) expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
+})
+
+test('a worker process rings its connections, and the log process escalates', async () => {
+  await using node = await startNode({
+    env: { HOLDFAST_SERVICES: services.filter((name) => name !== 'messaging').join() },
+  })
+  const worker = new Daemon(node.dataDir, ['--port', '0'], { env: { HOLDFAST_SERVICES: 'messaging' } })
+  await using _worker = { [Symbol.asyncDispose]: async () => void (await worker.end('SIGKILL')) }
+  await worker.started()
+  const { anna, chief, channel, targets } = await escalatingChannel(node)
+  const client = await node.connect(anna)
+  await node.owner.api.messages.post.mutate({
+    channel,
+    text: 'Flooding',
+    ack: { withinMs: 1000, from: 'any' },
+  })
+  await nextAlarm(client, ({ step }) => step === 2)
+  await nextRing(client)
+  expect(await messageCounts(node, chief, targets)).toEqual([1, 1])
+})

@@ -1,0 +1,293 @@
+import type { Caller, Origin } from '@holdfast/api/contract/calls'
+import type {
+  Admission,
+  CarriedOut,
+  ClusterAdd,
+  ClusterAddress,
+  ClusterAdmit,
+  ClusterApi,
+  ClusterInvite,
+  ClusterRecover,
+  ClusterRecoverAsRoot,
+  ClusterRemove,
+  ClusterView,
+  RecoveryPlan,
+} from '@holdfast/api/contract/cluster'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Pace } from '@holdfast/api/contract/overview'
+import type { ClusterNode } from '../../../cluster/cluster-node.ts'
+import { encodeJoinCode } from '../../../cluster/join/join-code.ts'
+import { beginAgain } from '../../../cluster/join/rejoin.ts'
+import { sealCode } from '../../../cluster/join/sealed-code.ts'
+import { hurryCall } from '../../../cluster/key-rotation/rotation.ts'
+import { leaderOperation } from '../../../cluster/leader-operation.ts'
+import { codeMembers } from '../../../cluster/membership/client-addresses.ts'
+import { Members } from '../../../cluster/membership/members.ts'
+import { clusterView, whyNotInvited } from '../../../cluster/membership/view.ts'
+import { rejoinCall } from '../../../cluster/raft-safety/raft-check.ts'
+import { type PendingRecovery, writePendingRecovery } from '../../../cluster/recovery/pending-recovery.ts'
+import { recoveryPlan } from '../../../cluster/recovery/recovery.ts'
+import { nextGeneration } from '../../../data/membership.ts'
+import type { PeerCall } from '../../../peer/peer-server.ts'
+import { httpsUrl } from '../../../platform/addresses.ts'
+import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import { fingerprint } from '../../../trust/certificates.ts'
+import { refuseEdge } from '../../../trust/edge-mark.ts'
+import { notRoot, takeProof } from '../../../trust/local-proof.ts'
+import { everySecond } from './live.ts'
+import { Newcomer, type NewcomerOptions, reached } from './newcomer.ts'
+
+/** Life of the invitation that a found node gets with the offer. */
+const offerMinutes = 10
+/** An operation at the leader, with the seconds that etcd may need for a new member. */
+const forwardMs = 40_000
+/** Time for another leader to become known here, and how often that is checked. */
+const handOverMs = 10_000
+const leaderAgainMs = 100
+/** Time for a removal that the leader has applied to be applied here. */
+const outMs = 5000
+
+export interface MemberClusterOptions extends NewcomerOptions {
+  cluster: ClusterNode
+  startedAt: number
+  /** How long messages take, and why. */
+  pace: () => Pace
+}
+
+/** What the API, the command line and the Cluster page do with the cluster of this node. */
+export class MemberCluster extends Newcomer<MemberClusterOptions> implements ClusterApi {
+  constructor(options: MemberClusterOptions) {
+    super(options)
+    const { core, cluster } = options
+    const members = new Members(core, cluster)
+    const operations: Record<string, PeerCall> = {
+      'cluster.invite': (payload) => {
+        const { minutes, actor } = payload as { minutes: number; actor: Actor }
+        return members.invite(minutes, actor)
+      },
+      'cluster.admit': (payload) => {
+        const { value, remote } = payload as { value: ClusterAdmit; remote: string }
+        return members.admit(value, remote)
+      },
+      'cluster.handOver': async () => {
+        await members.handOver()
+        return null
+      },
+      'cluster.remove': async (payload) => {
+        const { nodeId, stolen, actor } = payload as { nodeId: string; stolen?: boolean; actor: Actor }
+        await members.remove(nodeId, actor, stolen)
+        return null
+      },
+      [rejoinCall]: (_, from) => members.rejoin(from.nodeId),
+      'cluster.setAddress': async (payload) => {
+        const { nodeId, address, actor } = payload as { nodeId: string; address: string; actor: Actor }
+        await members.setAddress(nodeId, address, actor)
+        return null
+      },
+    }
+    for (const [op, operation] of Object.entries(operations))
+      cluster.calls[op] = (payload, from) =>
+        leaderOperation(core.folder.identity.nodeName, async () => operation(payload, from))
+  }
+
+  status(): Promise<ClusterView> {
+    const { core, cluster, startedAt, pace } = this.o
+    return Promise.resolve({ ...clusterView(core, cluster, startedAt), pace: pace() })
+  }
+
+  live(signal: AbortSignal): AsyncGenerator<ClusterView> {
+    return everySecond(() => this.status(), signal)
+  }
+
+  create(): Promise<never> {
+    return Promise.reject(new HoldfastError('conflict', 'This node already belongs to a cluster.'))
+  }
+
+  async invite(
+    { minutes }: ClusterInvite,
+    caller: Caller,
+  ): Promise<{ id: string; code: string; expiresAt: number; by: CarriedOut }> {
+    const { secret, id, expiresAt, by } = await this.newInvitation(minutes, callerActor(caller))
+    return { id, code: this.joinCode(secret), expiresAt, by }
+  }
+
+  async revokeInvitation({ id }: { id: string }, caller: Caller): Promise<void> {
+    await this.o.core.proposer.propose('invitation.revoke', callerActor(caller), { id })
+  }
+
+  async admit(value: ClusterAdmit, origin: Origin): Promise<Admission> {
+    // A wrong code is refused from memory: guessing writes nothing into the log.
+    const whyNot = whyNotInvited(this.o.core, value)
+    if (whyNot !== null) throw new HoldfastError('wrong-code', whyNot)
+    const { result } = await this.atLeader('cluster.admit', { value, remote: origin.remote })
+    return result as Admission
+  }
+
+  async add(value: ClusterAdd, caller: Caller): Promise<{ nodeName: string; by: CarriedOut }> {
+    const { core } = this.o
+    const origin = httpsUrl(value.address, value.port)
+    // The client of the API is for nodes that meet others for the first time.
+    const { createNodeFetch, fetchUntrustedCa } = await import('@holdfast/api/client/node')
+    const { createApi } = await import('@holdfast/api/client/api')
+    const ca = await reached(fetchUntrustedCa(origin))
+    using fetch = createNodeFetch({ ca, checkNode: refuseEdge })
+    const stranger = createApi({ urls: [origin], fetch })
+    if ((await stranger.setup.state.query()).setUp)
+      throw new HoldfastError(
+        'already-set-up',
+        `The node at ${origin} is already set up and cannot be added.`,
+      )
+    const { id, secret, by } = await this.newInvitation(offerMinutes, callerActor(caller))
+    try {
+      const sealed = await sealCode(this.joinCode(secret), value.setupCode, fingerprint(ca).hex)
+      const { proof } = await stranger.cluster.offer.mutate({
+        facility: core.directory.setting('facility', ''),
+        nodeName: value.nodeName,
+        nonce: sealed.nonce,
+        sealedCode: sealed.sealedCode,
+      })
+      if (!sealed.accepted(proof))
+        throw new HoldfastError(
+          'wrong-code',
+          `${origin} did not accept the set-up code. The node was not added.`,
+        )
+    } catch (error) {
+      // Nobody may use the invitation later. If the node has used it already, it is a member.
+      await this.revokeInvitation({ id }, caller).catch(() => {})
+      throw error
+    }
+    return { nodeName: value.nodeName, by }
+  }
+
+  async remove({ nodeId, stolen }: ClusterRemove, caller: Caller): Promise<CarriedOut> {
+    const { cluster } = this.o
+    await this.leadByAnother(nodeId)
+    const leader = cluster.leader()
+    try {
+      return (await this.atLeader('cluster.remove', { nodeId, stolen, actor: callerActor(caller) })).by
+    } catch (error) {
+      // A node that leaves is cut off before it is answered, as soon as the leader has applied that it is out.
+      if (leader === null || nodeId !== cluster.nodeId || !(await this.isOut())) throw error
+      return { nodeId: leader.id, nodeName: leader.name, forwarded: true }
+    }
+  }
+
+  /** Whether this node applies within a moment that it is a member no more. */
+  private async isOut(): Promise<boolean> {
+    const { clock, directory, folder } = this.o.core
+    const until = clock.monotonic() + outMs
+    while (directory.nodes.has(folder.identity.nodeId) && clock.monotonic() < until)
+      await new Promise((resolve) => setTimeout(resolve, leaderAgainMs))
+    return !directory.nodes.has(folder.identity.nodeId)
+  }
+
+  async renewKeys(_: Caller): Promise<CarriedOut> {
+    return (await this.atLeader(hurryCall, null)).by
+  }
+
+  async setAddress({ address }: ClusterAddress, caller: Caller): Promise<CarriedOut> {
+    const { core, cluster, restart } = this.o
+    const { nodeId } = cluster
+    const { by } = await this.atLeader('cluster.setAddress', { nodeId, address, actor: callerActor(caller) })
+    core.folder.membership.update({ address })
+    restart("the node's address changed")
+    return by
+  }
+
+  recoveryPlan(): Promise<RecoveryPlan> {
+    return recoveryPlan(this.o.core, this.o.cluster)
+  }
+
+  async recover(value: ClusterRecover, caller: Caller): Promise<{ index: number }> {
+    const { index } = await this.carryOut(value, callerActor(caller))
+    return { index }
+  }
+
+  async recoverAsRoot({ proof, decided }: ClusterRecoverAsRoot): Promise<RecoveryPlan> {
+    const { folder } = this.o.core
+    if (!takeProof(folder.path, proof)) throw notRoot()
+    if (decided === undefined) return this.recoveryPlan()
+    return this.carryOut(decided, { ...systemActor, name: `root on ${folder.identity.nodeName}` })
+  }
+
+  private async carryOut(value: ClusterRecover, actor: Actor): Promise<RecoveryPlan> {
+    const { core, cluster, config, restart } = this.o
+    const plan = await recoveryPlan(core, cluster)
+    if (!plan.possible) throw new HoldfastError('conflict', plan.reason)
+    if (value.confirm !== core.directory.setting('facility', ''))
+      throw new HoldfastError('bad-request', 'The facility name does not match. Nothing was changed.')
+    if (value.index !== plan.index)
+      throw new HoldfastError('conflict', 'The state of this node has changed. Review the plan again.')
+    const generation = nextGeneration(cluster.generation)
+    const pending: PendingRecovery = {
+      generation,
+      index: plan.index,
+      knownLoss: plan.knownLoss,
+      actor,
+    }
+    writePendingRecovery(core, pending)
+    if (cluster.check.loss === null) core.folder.membership.update({ generation, forceNew: true, peers: [] })
+    else beginAgain(core.folder, cluster.places, { generation, raftPort: config.raftPort })
+    restart('the node continues alone after quorum loss')
+    return plan
+  }
+
+  /** The leader that is to be taken out hands over first. */
+  private async leadByAnother(nodeId: string): Promise<void> {
+    const { core, cluster } = this.o
+    const { clock } = core
+    if (cluster.leader()?.id !== nodeId) return
+    await this.atLeader('cluster.handOver', null)
+    const until = clock.monotonic() + handOverMs
+    while ((cluster.leader()?.id ?? nodeId) === nodeId && clock.monotonic() < until)
+      await new Promise((resolve) => setTimeout(resolve, leaderAgainMs))
+  }
+
+  private async newInvitation(minutes: number, actor: Actor) {
+    const { result, by } = await this.atLeader('cluster.invite', { minutes, actor })
+    // The new node asks here first, and is refused if this node does not know the code yet. The invitation is made in any case.
+    if (by.forwarded) await this.o.cluster.log.readIndex().catch(() => {})
+    const { id, secret, expiresAt } = result as { id: string; secret: string; expiresAt: number }
+    return { id, secret, expiresAt, by }
+  }
+
+  private joinCode(secret: string): string {
+    const { directory, folder } = this.o.core
+    const members = codeMembers(directory, folder.identity.nodeId)
+    return encodeJoinCode({ members, caFingerprint: folder.caFingerprint.hex, secret })
+  }
+
+  /** Carries an operation out at the leader, wherever that is. */
+  private async atLeader(op: string, payload: unknown): Promise<{ result: unknown; by: CarriedOut }> {
+    const { core, cluster } = this.o
+    const leader = cluster.leader()
+    if (leader === null)
+      throw new HoldfastError(
+        'no-quorum',
+        cluster.log.reason ?? 'The cluster has no leader now; try again in a moment.',
+        {
+          retryAfterMs: 1000,
+        },
+      )
+    const by = { nodeId: leader.id, nodeName: leader.name, forwarded: leader.id !== cluster.nodeId }
+    if (!by.forwarded) {
+      const from = { nodeId: cluster.nodeId, name: core.folder.identity.nodeName }
+      return {
+        result: await leaderOperation(leader.name, async () => cluster.calls[op]?.(payload, from)),
+        by,
+      }
+    }
+    const { address, peerPort, peerKey } = leader
+    if (address === null || peerPort === null)
+      throw new HoldfastError(
+        'no-quorum',
+        `The address of ${leader.name} is not known yet; try again in a moment.`,
+        { retryAfterMs: 1000 },
+      )
+    using client = cluster.clientOf({ nodeId: leader.id, address, peerPort, peerKey })
+    const result = await leaderOperation(leader.name, () =>
+      client.call(op, payload, { timeoutMs: forwardMs }),
+    )
+    return { result, by }
+  }
+}

@@ -1,0 +1,78 @@
+import { rmSync } from 'node:fs'
+import type { Caller } from '@holdfast/api/contract/calls'
+import type { ClusterApi, ClusterCreate, ClusterView } from '@holdfast/api/contract/cluster'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { singleView } from '../../../cluster/membership/view.ts'
+import { nextGeneration } from '../../../data/membership.ts'
+import { httpsUrl, ownAddress, raftUrl } from '../../../platform/addresses.ts'
+import { callerActor } from '../../../state/commands.ts'
+import { createInterconnect } from '../../../trust/interconnect.ts'
+import { everySecond } from './live.ts'
+import { Newcomer, type NewcomerOptions } from './newcomer.ts'
+
+export interface SingleClusterOptions extends NewcomerOptions {
+  startedAt: number
+}
+
+const alone = () =>
+  Promise.reject(new HoldfastError('conflict', 'This is a single node. Create a cluster first.'))
+
+/** What the API does about clusters on a node that is alone: it founds one, or joins one. */
+export class SingleCluster extends Newcomer<SingleClusterOptions> implements ClusterApi {
+  readonly invite = alone
+  readonly revokeInvitation = alone
+  readonly admit = alone
+  readonly add = alone
+  readonly remove = alone
+  readonly renewKeys = alone
+  readonly setAddress = alone
+  readonly recoveryPlan = alone
+  readonly recover = alone
+  readonly recoverAsRoot = alone
+
+  status(): Promise<ClusterView> {
+    const { core, config, startedAt, httpsPort } = this.o
+    const url = httpsUrl(config.clusterAddress ?? 'localhost', httpsPort())
+    return Promise.resolve(singleView(core, startedAt, url))
+  }
+
+  live(signal: AbortSignal): AsyncGenerator<ClusterView> {
+    return everySecond(() => this.status(), signal)
+  }
+
+  /** @throws HoldfastError `conflict` when the node has no address, or no etcd */
+  async create(value: ClusterCreate, caller: Caller): Promise<{ address: string }> {
+    const { core, config, restart } = this.o
+    const { folder, clock, directory } = core
+    // Before anything is changed: a cluster without its program would not start.
+    const { findEtcd } = await import('../../../log/etcd/etcd-binary.ts')
+    try {
+      findEtcd(config.etcdPath)
+    } catch (cause) {
+      throw new HoldfastError('conflict', (cause as Error).message, { cause })
+    }
+    const address = ownAddress(value.address, config.clusterAddress)
+    const generation = nextGeneration(null)
+    const { nodeId } = folder.identity
+    await createInterconnect(folder.path, {
+      facility: directory.setting('facility', ''),
+      nodeName: nodeId,
+      ...folder.names(),
+      nowMs: clock.now(),
+    })
+    rmSync(folder.etcdFolder, { recursive: true, force: true })
+    await core.proposer.propose('cluster.created', callerActor(caller), { generation, node: nodeId })
+    folder.membership.write({
+      generation,
+      address,
+      initialCluster: `${nodeId}=${raftUrl(address, config.raftPort)}`,
+      initialState: 'new',
+      forceNew: false,
+      peers: [],
+      fencedBecause: null,
+      joinedAt: clock.now(),
+    })
+    restart('the node becomes the first member of a cluster')
+    return { address }
+  }
+}

@@ -1,0 +1,118 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { NodesApi, NodeTarget, RestartInput, RestartPlan } from '@holdfast/api/contract/nodes'
+import { quorumOf } from '@holdfast/api/contract/quorum'
+import * as z from 'zod'
+import { ConfigError } from '../../../config/errors.ts'
+import type { Part } from '../../../data/part.ts'
+import type { Standing } from '../../../data/standing.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import type { Logger } from '../../../platform/logger.ts'
+import { addressesOf } from '../../../platform/networks.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { Directory } from '../../../state/directory.ts'
+import type { NodeCalls, NodeOperation, NodeRef } from './node-calls.ts'
+
+interface Options {
+  nodeCalls: NodeCalls
+  directory: Pick<Directory, 'edges'>
+  standing: Pick<Standing, 'voters'>
+  proposer: Pick<Proposer, 'propose'>
+  logger: Logger
+}
+
+/** The process that runs the role. */
+export interface Restartable {
+  /** Stops the node after the current call is answered, and starts it again. */
+  restart: (reason: string) => void
+  /** @throws ConfigError when the settings for the next start are invalid */
+  checkSettings?: () => Promise<unknown>
+}
+
+const noInput = z.object({})
+const planSchema = z.object({ startedAt: z.number(), warning: z.string().max(500).nullable() })
+
+/** Restarts the Holdfast service of a chosen node. */
+export class NodeRestart implements Part, NodesApi {
+  readonly name = 'restart'
+  readonly api = { nodes: this }
+  readonly #o: Options
+  readonly #plan: NodeOperation<object, Omit<RestartPlan, 'node'>>
+  readonly #restart: NodeOperation<object, null>
+
+  constructor(options: Options, { restart, checkSettings }: Restartable) {
+    this.#o = options
+    const startedAt = Date.now()
+    this.#plan = options.nodeCalls.define<object, Omit<RestartPlan, 'node'>>(
+      'restart.plan',
+      noInput,
+      async () => {
+        await checkSettings?.().catch(refuseInvalidSettings)
+        return { startedAt, warning: quorumWarning(options.standing.voters()) }
+      },
+    )
+    this.#restart = options.nodeCalls.define<object, null>('restart', noInput, () => {
+      restart('an administrator requested a restart')
+      return null
+    })
+  }
+
+  edgeOf(remote: string): string | null {
+    const [, , name] = addressesOf(remote)
+    const edge = [...this.#o.directory.edges.values()].find((each) => each.name === name)
+    return edge === undefined || edge.isGateway ? null : edge.id
+  }
+
+  async restartPlan(target: NodeTarget): Promise<RestartPlan> {
+    const { id, name } = this.#o.nodeCalls.find(target.node)
+    return { node: name, ...planSchema.parse(await this.#plan(id, {})) }
+  }
+
+  async restart({ force = false, ...target }: RestartInput, caller: Caller): Promise<RestartPlan> {
+    const node = this.#o.nodeCalls.find(target.node)
+    const plan = await this.restartPlan({ node: node.id })
+    if (plan.warning !== null && !force)
+      throw new HoldfastError('conflict', `${plan.warning} Use --force to restart ${node.name} anyway.`)
+    try {
+      await this.#audit(node, force, caller)
+    } catch (error) {
+      // A restart may be the remedy for a lost quorum, so it must not depend on one.
+      if (!force || !(error instanceof HoldfastError) || error.code !== 'no-quorum') throw error
+      this.#o.logger.warn(
+        { node: node.name, by: caller.personId },
+        'restarting a node without an audit event, because there is no quorum',
+      )
+    }
+    await this.#restart(node.id, {})
+    return plan
+  }
+
+  async #audit({ id, name }: NodeRef, force: boolean, caller: Caller): Promise<void> {
+    const { proposer } = this.#o
+    const actor = callerActor(caller)
+    try {
+      await proposer.propose('node.restart', actor, { node: id, name, force })
+    } catch (error) {
+      if (!(error instanceof HoldfastError) || error.code !== 'conflict') throw error
+      // A member runs a version without that command.
+      await proposer.propose('settings.node', actor, { node: id, settings: { restart: true, force } })
+    }
+  }
+}
+
+/** The effect of a voter's restart on its cluster; null: the others keep the quorum, or there are none. */
+export function quorumWarning(cluster: { voters: number; healthy: number } | null): string | null {
+  if (cluster === null || cluster.voters < 2) return null
+  const { voters, healthy } = cluster
+  const quorum = quorumOf(voters)
+  if (healthy > quorum) return null
+  const count = `${healthy} of ${voters} voting nodes are online, and the quorum is ${quorum}.`
+  return healthy === quorum
+    ? `${count} The cluster is read-only while this node restarts.`
+    : `${count} Without a quorum, the restart cannot be recorded in the audit log.`
+}
+
+function refuseInvalidSettings(error: unknown): never {
+  if (!(error instanceof ConfigError)) throw error
+  throw new HoldfastError('conflict', `The node would not start again. ${error.message}`)
+}

@@ -1,0 +1,27 @@
+import type { Host } from '../../../data/host.ts'
+import type { Part } from '../../../data/part.ts'
+import { utc } from './clock-alert.ts'
+
+const lookEveryMs = 5000
+
+/** An edge node goes by the time of home. Its own clock still counts after a start without a line, and for home's certificate. */
+export function edgeClock({ clock, alerts, logger }: Pick<Host, 'clock' | 'alerts' | 'logger'>): Part {
+  let timer: NodeJS.Timeout | undefined
+  let isOff = false
+  const look = () => {
+    const wasOff = isOff
+    isOff = clock.offMs !== 0
+    if (!isOff) return alerts.clear('clock')
+    const message = `This machine's clock shows ${utc(clock.read)}, but the facility's time is ${utc(clock.now())}. Set the clock if it is wrong. If it is off by 1 year or more, the link to the core may fail.`
+    alerts.raise('warning', 'clock', message)
+    // While the line is there, people are shown the alerts of home.
+    if (!wasOff) logger.warn(message)
+  }
+  return {
+    name: 'time',
+    start: () => {
+      timer = setInterval(look, lookEveryMs)
+    },
+    stop: () => clearInterval(timer),
+  }
+}

@@ -1,0 +1,46 @@
+import { expect, onTestFinished, test } from 'vitest'
+import type { Log } from '../../../log/log.ts'
+import { systemClock } from '../../../platform/clock.ts'
+import type { EdgeRecord } from '../../../state/directory.ts'
+import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { Presence } from './presence.ts'
+import type { PresenceMessage } from './presence-peers.ts'
+
+const [personId, deviceId] = [idOf('p', 2), idOf('d', 1)]
+const chat = { personId, deviceId: null, client: 'chat', away: false, openedAt: 0 }
+const pager = { ...chat, deviceId, client: 'ntfy', pager: true } as const
+
+function presenceOn({ machine: { directory } }: TestMachine): Presence {
+  const log = { propose: () => {} } as unknown as Log
+  const presence = new Presence({ directory, log, clock: systemClock, site: 'main' })
+  onTestFinished(() => presence.stop())
+  return presence
+}
+
+test('a pager makes its owner reachable, but neither online nor seen', () => {
+  using machine = new TestMachine().setUp().populate()
+  const presence = presenceOn(machine)
+  expect(presence.reachOf(personId)).toBeNull()
+  presence.connected(pager)
+  expect(presence.list().find(({ person }) => person === personId)).toMatchObject({
+    state: 'offline',
+    lastSeenAt: null,
+  })
+  expect([presence.ofDevice({ id: deviceId, personId }), presence.onlineCount]).toEqual(['online', 0])
+  presence.connected(chat)
+  expect(presence.reachOf(personId)).toBe('pager')
+  presence.disconnected(pager)
+  expect(presence.reachOf(personId)).toBe('chat')
+})
+
+test.each([
+  ['0.2.0', null],
+  ['0.3.0', 'pager'],
+])('an edge node of version %s sees the owner of a pager as offline, with the reach %s', (version, reach) => {
+  using machine = new TestMachine().setUp().populate()
+  const [core, site] = [presenceOn(machine), presenceOn(machine)]
+  machine.machine.directory.edges.set('e_1', { id: 'e_1', version } as EdgeRecord)
+  core.connected(pager)
+  core.follow('e_1', (message: PresenceMessage) => site.heard('core', message))
+  expect([site.of(personId), site.reachOf(personId)]).toEqual(['offline', reach])
+})

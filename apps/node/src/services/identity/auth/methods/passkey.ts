@@ -1,0 +1,35 @@
+import type { Origin } from '@holdfast/api/contract/calls'
+import type { PasskeyProof } from '@holdfast/api/contract/factors'
+import { unknownPasskey } from '../../../../state/apply/auth.ts'
+import type { PersonRecord } from '../../../../state/directory.ts'
+import type { FactorsService } from '../../factors/factors.ts'
+import { wrongCredentials } from './wrong-credentials.ts'
+
+export interface PasskeyOptions {
+  factors: Pick<FactorsService, 'prove' | 'ownerOf'>
+}
+
+/** Checks a passkey that is used without a name or password. */
+export class PasskeyMethod {
+  readonly #o: PasskeyOptions
+
+  constructor(options: PasskeyOptions) {
+    this.#o = options
+  }
+
+  /** The passkey's unverified owner, whom the audit event names if verification fails. */
+  claimedOwner(proof: PasskeyProof): Promise<PersonRecord | undefined> {
+    return this.#o.factors.ownerOf(proof)
+  }
+
+  /** @throws HoldfastError `wrong-credentials` */
+  async identify(
+    proof: PasskeyProof,
+    claimed: PersonRecord | undefined,
+    origin: Origin,
+  ): Promise<PersonRecord> {
+    if (claimed?.status !== 'active' || !(await this.#o.factors.prove(claimed, proof, origin)))
+      throw wrongCredentials(unknownPasskey)
+    return claimed
+  }
+}

@@ -1,0 +1,75 @@
+import { pagerPlatform } from '@holdfast/api/contract/pager-link'
+import * as z from 'zod'
+import type { Authority } from '../../../../data/authority.ts'
+import type { EdgeLog } from '../../../../edge/edge-log.ts'
+import { compareVersions, isVersion } from '../../../../platform/versions.ts'
+import { facilitySettings } from '../../../../state/facility-settings.ts'
+import { allNodesKnow, followedSetting } from '../../../../state/present-rules.ts'
+import { hashToken } from '../../../../trust/tokens.ts'
+import type { NodeCalls } from '../../../cluster/nodes/node-calls.ts'
+import { digestOf, maxUsers, type Report, reportOperation } from './report.ts'
+
+export interface SignedIn {
+  personId: string
+  /** As it was typed. */
+  name: string
+  password: string
+  /** Absent: a browser has it in its cookie, and presents it at once. */
+  token: string | undefined
+}
+
+const usersSql = `SELECT no, passwordHash NOT NULL, coalesce(approved, 0), factorOverdue FROM person
+  LEFT JOIN (SELECT personId, sum(status = 'approved') AS approved FROM device WHERE platform <> '${pagerPlatform}' GROUP BY 1) ON personId = id
+  WHERE kind = 'person' AND status = 'active' AND (passwordHash NOT NULL OR approved NOT NULL OR id IN (SELECT personId FROM session))
+  ORDER BY no LIMIT ${maxUsers}`
+
+/**
+ * Prepares an edge node's users for an outage, and reports their state to the core.
+ * @returns the function to call when the core has accepted a password that came through this node
+ */
+export function edgeSignIns(
+  { directory, passwords, db }: Pick<Authority, 'directory' | 'passwords' | 'db'>,
+  log: Pick<EdgeLog, 'find' | 'offline' | 'readIndex'>,
+  nodeCalls: NodeCalls,
+): (signedIn: SignedIn) => Promise<void> {
+  const caching = new Set<Promise<unknown>>()
+  const leaseHours = () => facilitySettings(directory).offlineSignInHours
+  /** A core before 0.3.0 applies an offline session's writes with the account's own role. A single node's record has no version. */
+  const coreLimitsStaff = () => {
+    const followed = String(
+      db.prepare("SELECT value ->> '$' FROM setting WHERE key = ?").pluck().get(followedSetting),
+    )
+    return (
+      isVersion(followed) && compareVersions(followed, '0.3.0-0') >= 0 && allNodesKnow(directory, '0.3.0')
+    )
+  }
+
+  nodeCalls.define(reportOperation, z.object({ known: z.string().max(64) }), async ({ known }) => {
+    // The request may overtake the change that prompted it.
+    await Promise.all([log.readIndex(), ...caching])
+    const report: Report = {
+      leaseHours: leaseHours(),
+      users: db.prepare(usersSql).raw().all() as Report['users'],
+    }
+    return digestOf(report) === known ? null : report
+  })
+
+  return async ({ personId, name, password, token }) => {
+    // The link may fail before the session is first used.
+    if (token !== undefined) await log.find(hashToken(token), null)
+    if (leaseHours() === 0) return
+    const cache = async () => {
+      // A directory sign-in can create or change the account, and a change that arrived later would drop the cached password.
+      if (token === undefined) await log.readIndex().catch(() => {})
+      if (directory.people.get(personId)?.role !== 'member' && !coreLimitsStaff()) return
+      const hash = await passwords.hash(password, personId)
+      const isAlias = directory.personNamed(name)?.id !== personId
+      await log.offline.cachePassword({ personId, hash, ...(isAlias && { loginName: name }) })
+    }
+    const cached = cache()
+      // The report then shows that the password is missing.
+      .catch(() => {})
+      .finally(() => caching.delete(cached))
+    caching.add(cached)
+  }
+}

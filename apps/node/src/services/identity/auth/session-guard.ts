@@ -1,0 +1,417 @@
+import { deviceRequired, mustChangePassword, proofMs } from '@holdfast/api/contract/access'
+import type { Caller, Origin } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { factorRequired } from '@holdfast/api/contract/factors'
+import type { Home } from '../../../data/standing.ts'
+import type { FacilityTime } from '../../../log/facility-time.ts'
+import { addressesOf, Networks } from '../../../platform/networks.ts'
+import { alarmSenderId } from '../../../state/alarm-policy.ts'
+import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { offlineLeaseMs } from '../../../state/facility-settings.ts'
+import { factorDue } from '../../../state/factor-demand.ts'
+import { newestToken } from '../../../state/newest-token.ts'
+import { sessionLife } from '../../../state/session-life.ts'
+import type { DpopExpectation, DpopVerifier } from '../../../trust/dpop.ts'
+import { hashToken, isSessionToken, looksLikeProgramToken, verifierOf } from '../../../trust/tokens.ts'
+import type { SecurityEvents } from '../../audit/security-events.ts'
+import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
+import type { ProofsHere } from './proofs-here.ts'
+import type { SessionUse } from './session-use.ts'
+import type { UntrackedSessions } from './untracked-sessions.ts'
+
+export interface HttpCredentials {
+  token: string
+  /** The browser's cookie brought it; the HTTP edge has checked the page's origin. */
+  viaCookie: boolean
+  proof: string | null
+  method: string
+  path: string
+}
+
+export interface SocketCredentials {
+  token: string
+  proof: string | null
+  /** The nonce of the hello frame. */
+  nonce: string
+  remote: string
+}
+
+/** What an edge node shows of a client that has connected there. */
+export interface EdgeCredentials {
+  /** SHA-256 of the token, hex: only who had the token knows it. */
+  tokenHash: string
+  /** Of a session that is bound to a device: what the client answered to the edge's nonce, however long ago. */
+  proof: string | null
+  nonce: string
+  remote: string
+}
+
+interface ExpectedProof extends Pick<DpopExpectation, 'method' | 'path' | 'nonce' | 'maxAgeMs'> {
+  tokenHash: string
+}
+
+/** Somebody's connection, as it was admitted. */
+export interface OpenConnection
+  extends Pick<
+    Caller,
+    'sessionId' | 'personId' | 'deviceId' | 'role' | 'deviceMissing' | 'factorDue' | 'mustChange'
+  > {
+  /** It carries talk, which needs the proof of a device where policy demands one. */
+  talks?: boolean
+}
+
+export interface Verdict {
+  error: HoldfastError
+  /** The session is good: the client may come back at once, and finds what it may do now. */
+  mayReturn: boolean
+}
+
+const clientPath = '/client/v1'
+/** A node that is not up to date by then decides with what it has. */
+const catchUpMs = 1500
+
+/**
+ * Decides whether credentials are good, from memory, on every request. A session that is bound to a device is good only
+ * with a proof of that device's key: a copied token alone is worth nothing, neither in a header nor in a cookie. (A program
+ * can forge the Origin header that protects cookies in a browser.) A browser's own session is bound to no device.
+ */
+export class SessionGuard {
+  private readonly directory: Directory
+  private readonly dpop: DpopVerifier
+  private readonly security: Pick<SecurityEvents, 'refused'>
+  private readonly clock: Pick<FacilityTime, 'isOver' | 'now'>
+  private readonly catchUp: () => Promise<void>
+  private readonly restoredAt: () => number | null
+  private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
+  private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
+  private readonly proofs: Pick<ProofsHere, 'has'> | undefined
+  private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
+  private catchingUp: Promise<boolean> | null = null
+
+  constructor(options: {
+    directory: Directory
+    dpop: DpopVerifier
+    security: Pick<SecurityEvents, 'refused'>
+    clock: Pick<FacilityTime, 'isOver' | 'now'>
+    /** Resolves when this node knows what every node had acknowledged before the call. */
+    catchUp?: () => Promise<void>
+    /** When this node began with a backup, ms since 1970; null: it did not. */
+    restoredAt?: () => number | null
+    /** Told of every session that is shown, and on which device. */
+    use?: Pick<SessionUse, 'used' | 'shown'>
+    untracked?: Pick<UntrackedSessions, 'lifeOf'> | null
+    /** Proofs that could not be stored. */
+    proofs?: Pick<ProofsHere, 'has'>
+    /** Of an edge node: home, which has the sessions. */
+    home?: Pick<Home, 'find' | 'offline' | 'proven'> | null
+  }) {
+    this.home = options.home ?? null
+    this.use = options.use
+    this.untracked = options.untracked ?? null
+    this.proofs = options.proofs
+    this.catchUp = options.catchUp ?? (() => Promise.resolve())
+    this.restoredAt = options.restoredAt ?? (() => null)
+    this.directory = options.directory
+    this.dpop = options.dpop
+    this.security = options.security
+    this.clock = options.clock
+  }
+
+  /** @throws HoldfastError `session-ended`, `proof-invalid`, `device-revoked` */
+  async authenticate(credentials: HttpCredentials, origin: Pick<Origin, 'remote'>): Promise<Caller> {
+    const session = await this.sessionOf(credentials.token, origin.remote)
+    const { token, method, path, proof } = credentials
+    let { deviceId } = session
+    if (deviceId !== null)
+      await this.demandProof(session, origin.remote, proof, { tokenHash: hashToken(token), method, path })
+    else if (proof !== null) deviceId = await this.shownDevice(session, proof, { method, path })
+    const caller = this.caller(session, origin.remote, deviceId)
+    if (caller.can !== undefined && this.home !== null) {
+      const personNo = this.directory.people.get(caller.personId)?.no ?? 0
+      this.home.proven({ personNo, tokenHash: hashToken(token), proof: null, nonce: '' }, null)
+    }
+    return caller
+  }
+
+  /** Whether an edge node may post a device's alarms, or escalations, as this program. Neither has a secret that it could present. */
+  admitsAlarms({ id, can, status }: PersonRecord): boolean {
+    if (id === alarmSenderId(this.directory)) return status === 'active'
+    if (status !== 'active' || !can?.includes('device')) return false
+    const token = newestToken(this.directory.sessions, id, this.clock.now())
+    if (token !== undefined) this.use?.used(token)
+    return token !== undefined
+  }
+
+  /**
+   * For the client protocol. A session without a device, such as a browser's, may add a proof to show the device the browser is.
+   * @throws HoldfastError as `authenticate`, and `device-required` when policy demands an approved device
+   */
+  async authenticateSocket({ token, proof, nonce, remote }: SocketCredentials): Promise<Caller> {
+    const session = await this.sessionOf(token, remote)
+    const caller = await this.admit(session, { proof, remote, nonce })
+    const personNo = this.directory.people.get(caller.personId)?.no ?? 0
+    this.home?.proven({ personNo, tokenHash: hashToken(token), proof, nonce }, caller.deviceId)
+    return caller
+  }
+
+  /**
+   * For an edge node that speaks for somebody: what their client proved there is proven here again.
+   * @throws HoldfastError as `authenticateSocket`
+   */
+  async authenticateAtEdge({ tokenHash, ...shown }: EdgeCredentials): Promise<Caller> {
+    return await this.admit(await this.find(tokenHash), { ...shown, maxAgeMs: Number.POSITIVE_INFINITY })
+  }
+
+  /**
+   * For an edge node at which somebody signed in while its line was cut, in a session that home does not know: their device stands for
+   * them, for as long as that is possible.
+   * @throws HoldfastError `proof-invalid`, `device-revoked`, `session-ended`
+   */
+  async deviceAtEdge({
+    isOfEntry = false,
+    ...shown
+  }: {
+    proof: string
+    nonce: string
+    /** It signs one entry, and is good however long that waits. */
+    isOfEntry?: boolean
+  }): Promise<DeviceRecord> {
+    const { proof, nonce } = shown
+    const [method, maxAgeMs] = isOfEntry
+      ? ['POST', Number.POSITIVE_INFINITY]
+      : ['GET', offlineLeaseMs(this.directory)]
+    const expected = { nonce, method, path: clientPath, maxAgeMs }
+    const { thumbprint, at } = await this.dpop.verify(proof, expected)
+    const device = this.directory.devicesByThumbprint.get(thumbprint)
+    if (device?.status !== 'approved')
+      throw new HoldfastError('device-revoked', 'This device is not approved.')
+    const person = this.directory.people.get(device.personId)
+    // Somebody who was suspended or got another password since has to show again who they are.
+    if (person?.status !== 'active' || person.updatedAt > at)
+      throw new HoldfastError('session-ended', 'This account has changed; sign in again.')
+    return device
+  }
+
+  private async admit(
+    session: SessionRecord,
+    { proof, remote, ...about }: { proof: string | null; remote: string; nonce: string; maxAgeMs?: number },
+  ): Promise<Caller> {
+    const expected = { ...about, method: 'GET', path: clientPath }
+    let { deviceId } = session
+    if (deviceId !== null)
+      await this.demandProof(session, remote, proof, { ...expected, tokenHash: session.tokenHash })
+    else if (proof !== null) deviceId = await this.shownDevice(session, proof, expected)
+    demandDevice(this.directory, { personId: session.personId, deviceId })
+    const caller = this.caller(session, remote, deviceId)
+    if (caller.mustChange) throw mustChangePassword()
+    if (caller.factorDue?.isOver) throw factorRequired()
+    return caller
+  }
+
+  /**
+   * The one judgement of what is open, made in the turn of every commit that changed a session, person, device or the
+   * policy. Null: it goes on.
+   */
+  judge(open: OpenConnection): Verdict | null {
+    const ended = this.whyEnded(open)
+    if (ended) return { error: ended, mayReturn: false }
+    const { directory } = this
+    const session = directory.sessions.get(open.sessionId)
+    if (session === undefined) return null
+    if (
+      open.talks
+        ? lacksProof(directory, open)
+        : !open.deviceMissing && lacksDevice(directory, session, open.deviceId)
+    )
+      return { error: deviceRequired(), mayReturn: !open.talks }
+    const person = directory.people.get(session.personId)
+    if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
+      return { error: factorRequired(), mayReturn: !open.talks }
+    if (person === undefined || (this.home?.offline.has(session.id) ? 'member' : person.role) !== open.role)
+      return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
+    if (person.mustChange && !open.mustChange) return { error: mustChangePassword(), mayReturn: true }
+    return null
+  }
+
+  /** Why nobody may use a session on a device any more, or null while session, person and device are good. */
+  private whyEnded({
+    sessionId,
+    personId,
+    deviceId,
+  }: Pick<Caller, 'sessionId' | 'personId' | 'deviceId'>): HoldfastError | null {
+    const session = this.directory.sessions.get(sessionId)
+    const person = this.directory.people.get(personId)
+    const device = deviceId === null ? null : this.directory.devices.get(deviceId)
+    if (device === undefined || device?.status === 'revoked')
+      return new HoldfastError('device-revoked', 'This device was revoked.')
+    const life = session && (this.untracked?.lifeOf(session) ?? sessionLife(this.directory, session))
+    if (life === undefined || this.clock.isOver(life))
+      return (person?.can ?? null) === null
+        ? new HoldfastError('session-ended', 'This session has ended; sign in again.')
+        : unknownToken()
+    if (person?.status !== 'active') return new HoldfastError('session-ended', 'This account is suspended.')
+    return null
+  }
+
+  /** A session that another node has just opened may not be known here yet, so the newest is waited for before refusing. */
+  private async sessionOf(token: string, remote: string): Promise<SessionRecord> {
+    const unknown = () => (looksLikeProgramToken(token) ? unknownToken() : unknownSession(this.restoredAt()))
+    if (!isSessionToken(token)) throw unknown()
+    return await this.find(hashToken(token), unknown, remote)
+  }
+
+  /**
+   * The live session of a token, by its hash.
+   * @param remote whose budget it uses at an edge node when home has to be asked
+   * @throws HoldfastError
+   */
+  async find(
+    tokenHash: string,
+    unknown = () => unknownSession(this.restoredAt()),
+    remote = '',
+  ): Promise<SessionRecord> {
+    const { sessionsByHash } = this.directory
+    const find = () =>
+      sessionsByHash.get(tokenHash) ?? (this.home ? sessionsByHash.get(verifierOf(tokenHash)) : undefined)
+    let session = find()
+    if (session === undefined) {
+      const certain = await (this.home?.find(tokenHash, remote) ?? this.newest())
+      session = find()
+      if (session === undefined && !certain)
+        throw new HoldfastError(
+          'no-quorum',
+          this.home
+            ? 'The link to the core is down, so this site cannot verify your session or token. Sign in here again; a program must wait for the link.'
+            : 'This node cannot reach the other nodes to verify your session. Try another node.',
+          { retryAfterMs: 1000 },
+        )
+    }
+    if (session === undefined) throw unknown()
+    const ended = this.whyEnded({ ...session, sessionId: session.id })
+    if (ended) throw ended
+    return session
+  }
+
+  /** Whether this node is up to date now. Callers share one request to the log, and wait for its answer within bounds. */
+  newest(): Promise<boolean> {
+    this.catchingUp ??= Promise.race([
+      this.catchUp().then(
+        () => true,
+        () => false,
+      ),
+      new Promise<boolean>((resolve) => setTimeout(resolve, catchUpMs, false).unref()),
+    ]).finally(() => {
+      this.catchingUp = null
+    })
+    return this.catchingUp
+  }
+
+  /** The approved device whose key a session without one shows; null while the device waits for its approval. */
+  private async shownDevice(
+    session: SessionRecord,
+    proof: string,
+    expected: Omit<ExpectedProof, 'tokenHash'>,
+  ): Promise<string | null> {
+    const { thumbprint } = await this.dpop.verify(proof, expected)
+    const device = this.directory.devicesByThumbprint.get(thumbprint)
+    if (device === undefined || device.personId !== session.personId)
+      throw new HoldfastError(
+        'proof-invalid',
+        'This key does not belong to any of your devices. Enrol this device first.',
+      )
+    if (device.status === 'revoked')
+      throw new HoldfastError('device-revoked', `The device ${device.name} was revoked.`)
+    this.use?.shown(session, device.id)
+    return device.status === 'approved' ? device.id : null
+  }
+
+  /** A token without its device's proof is what a thief has: it is refused, and the audit log says so. */
+  private async demandProof(
+    session: SessionRecord,
+    remote: string,
+    proof: string | null,
+    expected: ExpectedProof,
+  ): Promise<void> {
+    try {
+      await this.checkProof(session.deviceId ?? '', proof, expected)
+    } catch (error) {
+      const name = this.directory.people.get(session.personId)?.name ?? ''
+      const why = error instanceof Error ? error.message : String(error)
+      this.security.refused({ id: session.personId, name, remote }, 'proof', why)
+      throw error
+    }
+  }
+
+  private async checkProof(deviceId: string, proof: string | null, expected: ExpectedProof): Promise<void> {
+    if (proof === null)
+      throw new HoldfastError(
+        'proof-invalid',
+        'This session is bound to a device. Each request needs a DPoP proof from that device.',
+      )
+    const { thumbprint } = await this.dpop.verify(proof, expected)
+    const device = this.directory.devices.get(deviceId)
+    if (device === undefined || device.thumbprint !== thumbprint)
+      throw new HoldfastError(
+        'proof-invalid',
+        "The DPoP proof was not signed with this device's enrolled key.",
+      )
+    if (device.status !== 'approved')
+      throw new HoldfastError('device-revoked', `The device ${device.name} is ${device.status}.`)
+  }
+
+  /** A token that is used where it should not be has been copied: the audit log says so. */
+  demandNetwork({ id, name, networks }: PersonRecord, remote: string): void {
+    if (networks.length === 0) return
+    // An edge node hands on what it has refused, for the audit log: so what it says of its client has to fit, too.
+    const [known, told = known] = addressesOf(remote)
+    const allowed = new Networks(networks)
+    if (allowed.has(known) && allowed.has(told)) return
+    const why = `This token is not good from ${remote}.`
+    this.security.refused({ id, name, remote }, 'token', why)
+    throw new HoldfastError('forbidden', `This token is not allowed from ${remote}.`)
+  }
+
+  private caller(session: SessionRecord, remote: string, deviceId: string | null): Caller {
+    // It may have ended while the proof was verified.
+    const ended = this.whyEnded({ personId: session.personId, sessionId: session.id, deviceId })
+    if (ended) throw ended
+    const person = this.directory.people.get(session.personId)
+    if (person === undefined)
+      throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
+    this.demandNetwork(person, remote)
+    this.use?.used(session)
+    const due = factorDue(this.directory, person, this.home !== null)
+    const { can } = person
+    const isOffline = this.home?.offline.has(session.id) === true
+    const isProven =
+      can === null &&
+      !isOffline &&
+      (this.clock.now() - (session.provenAt ?? session.createdAt) < proofMs || this.proofs?.has(session.id))
+    return {
+      sessionId: session.id,
+      personId: person.id,
+      name: person.name,
+      displayName: person.displayName,
+      // Neither the core nor a second factor has vouched for an offline session.
+      ...(isOffline ? { role: 'member', accountRole: person.role } : { role: person.role }),
+      ...(can !== null && { can }),
+      deviceId,
+      remote,
+      ...(isProven && { isProven }),
+      ...(person.mustChange && { mustChange: true as const }),
+      ...(lacksDevice(this.directory, session, deviceId) && { deviceMissing: true as const }),
+      ...(due && { factorDue: due }),
+    }
+  }
+}
+
+const unknownToken = () =>
+  new HoldfastError('session-ended', 'This token is invalid: it is revoked, expired or incomplete.')
+
+function unknownSession(restoredAt: number | null): HoldfastError {
+  const restored =
+    restoredAt === null
+      ? ''
+      : ` A backup was restored on ${new Date(restoredAt).toISOString().slice(0, 10)}, which ended all earlier sessions.`
+  return new HoldfastError('session-ended', `This session has ended; sign in again.${restored}`)
+}

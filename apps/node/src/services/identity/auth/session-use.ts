@@ -1,0 +1,115 @@
+import type { Part } from '../../../data/part.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Logger } from '../../../platform/logger.ts'
+import { wasShownOn } from '../../../state/apply/places.ts'
+import { systemActor } from '../../../state/commands.ts'
+import type { Directory, SessionRecord } from '../../../state/directory.ts'
+import { isToken } from '../../../state/session-life.ts'
+import type { UntrackedSessions } from './untracked-sessions.ts'
+
+/** How often the use of sessions is written down, and how exactly: they end after days without any. */
+const writeEveryMs = 10 * 60_000
+const exactToMs = 3600_000
+/** Retry interval for untracked sessions while the cluster has no quorum or has a node with 0.1.0. */
+const trackAgainMs = 5_000
+/** Sessions in one command. */
+const maxSessions = 1000
+
+export interface SessionUseOptions {
+  directory: Directory
+  proposer: Proposer
+  clock: Clock
+  logger: Logger
+  /** Ids of the sessions that have connections now. */
+  open: () => Iterable<string>
+  /** Null at an edge node, which gets `usedAt` from the core. */
+  untracked: Pick<UntrackedSessions, 'ids'> | null
+}
+
+/** Remembers which sessions are in use, and on which devices they were shown. */
+export class SessionUse implements Part {
+  readonly name = 'session-use'
+  readonly #o: SessionUseOptions
+  readonly #used = new Set<string>()
+  /** What was told the log a short while ago: SESSION DEVICE, or a token alone. */
+  readonly #told = new Set<string>()
+  #timer: NodeJS.Timeout | null = null
+  #trackTimer: NodeJS.Timeout | undefined
+
+  constructor(options: SessionUseOptions) {
+    this.#o = options
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => void this.write(), writeEveryMs)
+    void this.track()
+  }
+
+  stop(): void {
+    if (this.#timer) clearInterval(this.#timer)
+    this.#timer = null
+    clearTimeout(this.#trackTimer)
+  }
+
+  /** Starts the idle time of the sessions from 0.1.0, and retries until the log has it. */
+  async track(): Promise<void> {
+    const ids = this.#o.untracked?.ids() ?? []
+    if (ids.length === 0) return
+    await this.#record(ids)
+    if (this.#timer !== null) this.#trackTimer = setTimeout(() => void this.track(), trackAgainMs)
+  }
+
+  /** The first use of a token is written down at once, so that who made it sees that it works. */
+  used(session: SessionRecord): void {
+    const { id, usedAt } = session
+    this.#used.add(id)
+    if (usedAt > 0 || !isToken(this.#o.directory, session) || this.#told.has(id)) return
+    this.#told.add(id)
+    this.#propose(
+      this.#o.proposer.propose('session.used', systemActor, { ids: [id] }),
+      'first use of a token',
+    )
+  }
+
+  /** The session brought a proof of the device's key: it ends with the device. */
+  shown(session: SessionRecord, deviceId: string): void {
+    const told = `${session.id} ${deviceId}`
+    if (wasShownOn(session, deviceId) || this.#told.has(told)) return
+    this.#told.add(told)
+    const person = this.#o.directory.people.get(session.personId)
+    const actor = { id: session.personId, name: person?.name ?? '', remote: session.remote }
+    this.#propose(
+      this.#o.proposer.propose('session.shown', actor, { id: session.id, device: deviceId }),
+      'use of a session on a device',
+    )
+  }
+
+  async write(): Promise<void> {
+    const { directory, clock, open } = this.#o
+    for (const id of open()) this.#used.add(id)
+    const before = clock.now() - exactToMs
+    const ids = [...this.#used].filter((id) => {
+      const session = directory.sessions.get(id)
+      return session !== undefined && Math.max(session.createdAt, session.usedAt) < before
+    })
+    this.#used.clear()
+    this.#told.clear()
+    // A clock that was ahead at the migration makes later sessions look untracked, too.
+    await this.#record([...new Set([...ids, ...(this.#o.untracked?.ids() ?? [])])])
+  }
+
+  async #record(ids: string[]): Promise<void> {
+    const { proposer } = this.#o
+    for (let i = 0; i < ids.length; i += maxSessions)
+      await this.#propose(
+        proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) }),
+        'session activity',
+      )
+  }
+
+  /** Without a majority, or while a node is older, it is written down the next time. */
+  async #propose(proposed: Promise<unknown>, what: string): Promise<void> {
+    await proposed.catch((error: Error) => this.#o.logger.debug({ err: error }, `could not record ${what}`))
+  }
+}

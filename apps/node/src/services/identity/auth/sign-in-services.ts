@@ -1,0 +1,105 @@
+import type { Services } from '@holdfast/api/contract/services'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part } from '../../../data/part.ts'
+import type { Home } from '../../../data/standing.ts'
+import { beganAt } from '../../../state/branches.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
+import { DpopVerifier } from '../../../trust/dpop.ts'
+import { keptAuthorities } from '../../../trust/files.ts'
+import { SecurityEvents } from '../../audit/security-events.ts'
+import { FactorsService } from '../factors/factors.ts'
+import { passkeyNames } from '../factors/passkey-names.ts'
+import { Passkeys } from '../factors/passkeys.ts'
+import { Terminals } from '../factors/terminals.ts'
+import { ldapSource } from '../ldap/ldap-source.ts'
+import { Attempts } from './attempts.ts'
+import { AuthService } from './auth.ts'
+import { ProofsHere } from './proofs-here.ts'
+import { SessionGuard } from './session-guard.ts'
+import { SessionUse } from './session-use.ts'
+import { UntrackedSessions } from './untracked-sessions.ts'
+
+interface SignInOptions {
+  home: Home | null
+  /** Ids of the sessions that have connections now. */
+  openSessions: () => Iterable<string>
+}
+
+/** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
+export function signInServices(core: Authority, { home, openSessions }: SignInOptions) {
+  const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
+  const dpop = new DpopVerifier(
+    machineClock,
+    (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
+  )
+  const security = new SecurityEvents({ proposer, logger, clock })
+  const untracked = home === null ? new UntrackedSessions({ directory, db }) : null
+  const use = new SessionUse({
+    directory,
+    proposer,
+    clock,
+    logger,
+    open: openSessions,
+    untracked,
+  })
+  const proofs = new ProofsHere(clock)
+  const sessions = new SessionGuard({
+    use,
+    untracked,
+    proofs,
+    directory,
+    dpop,
+    security,
+    clock,
+    catchUp: () => log.readIndex(),
+    home,
+    restoredAt: () => beganAt(db, folder.identity.nodeId),
+  })
+  const newest = () => sessions.newest()
+  const passkeys = new Passkeys({
+    clock,
+    names: (remote) => passkeyNames(core, remote),
+    facility: () => directory.setting('facility', ''),
+  })
+  const factors = new FactorsService({
+    directory,
+    db,
+    proposer,
+    clock,
+    authorities: () => keptAuthorities(folder.path),
+    passkeys,
+    newest,
+  })
+  const attempts = new Attempts(
+    clock,
+    () => facilitySettings(directory).lockoutAttempts,
+    (typed) => directory.personNamed(typed)?.name,
+  )
+  const auth = new AuthService({
+    directory,
+    db,
+    proposer,
+    attempts,
+    ldap: ldapSource(core),
+    passwords,
+    dpop,
+    clock,
+    logger,
+    factors,
+    proofs,
+    newest,
+    home,
+  })
+  const terminals = new Terminals({ clock, factors, host: (remote) => passkeys.host(remote) })
+  return { dpop, security, use, sessions, newest, factors, attempts, auth, terminals }
+}
+
+export const signInPart = ({
+  auth,
+  factors,
+  terminals,
+}: Pick<Services, 'auth' | 'factors' | 'terminals'>): Part => ({
+  name: 'sign-in',
+  service: 'auth',
+  api: { auth, factors, terminals },
+})

@@ -1,0 +1,35 @@
+import { hostOf } from '@holdfast/api/contract/domain'
+import { domainNames } from '../../../data/own-names.ts'
+import type { StateView } from '../../../data/state-view.ts'
+import { knownNames } from '../../../state/ca-change.ts'
+
+/**
+ * Host names under which browsers reach this node without a warning, also through edge nodes and relays; the best first.
+ * @param remote only those whose passkeys count when they come from this address. What is shown on the page of an edge node counts
+ * within its line alone: so the session is known to be its, and ends when it is lost.
+ */
+export function passkeyNames(
+  { folder, directory, clock }: Pick<StateView, 'folder' | 'directory' | 'clock'>,
+  remote?: string,
+): string[] {
+  const { domain, ca, isOverlap } = knownNames(directory, clock.now())
+  const { nodeName } = folder.identity
+  const former = isOverlap && ca ? domainNames(ca.formerDomain, nodeName) : []
+  const inDomain = [...domainNames(domain, nodeName).toReversed(), ...former]
+  const { hostnames } = folder.names()
+  // Gateways have its public names only.
+  const edges = [...directory.edges.values()]
+  const hasGateways = edges.some(({ isGateway }) => isGateway)
+  // By the name that an owner gave each, not by those that it claims; one that is removed has none.
+  const through = remote === undefined ? undefined : directory.edgeOf(remote)
+  const joined = edges
+    .filter(({ key }) => key !== null)
+    .filter(({ id, isRelay }) => remote === undefined || isRelay || id === through?.id)
+  const ofEdges = [domain, isOverlap ? ca?.formerDomain : null].flatMap((each) =>
+    each == null ? [] : joined.map(({ name }) => hostOf(name, each)),
+  )
+  const ofHome = hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
+  // People at a site may reach nothing but their edge node.
+  const ofSite = through?.isGateway === false && domain !== null ? [hostOf(through.name, domain)] : []
+  return [...ofSite, ...ofHome, ...ofEdges]
+}

@@ -1,0 +1,154 @@
+/**
+ * Syncs accounts with the directory. The leader runs the schedule; a requested sync runs on the node that receives the call. Every
+ * change is checked again when it is applied, so overlapping syncs on 2 nodes duplicate nothing.
+ */
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { LdapConfig, LdapDraft } from '@holdfast/api/contract/ldap'
+import type {
+  LdapSyncApi,
+  LdapSyncPreview,
+  LdapSyncPreviewInput,
+  LdapSyncReport,
+  LdapSyncRun,
+  LdapSyncStatus,
+} from '@holdfast/api/contract/ldap-sync'
+import type { Authority } from '../../../data/authority.ts'
+import type { Standing } from '../../../data/standing.ts'
+import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import { ldapConfigOf, ldapConfigVersion, ldapSettingKey } from '../../../state/identities/ldap-settings.ts'
+import {
+  type LdapSyncAttempt,
+  type LdapSyncState,
+  ldapSyncStateOf,
+  neverSynced,
+} from '../../../state/identities/ldap-sync-state.ts'
+import { applyAccountChanges, type ProvisionOptions } from '../identities/provision.ts'
+import { LdapError } from '../ldap/ldap-error.ts'
+import type { LdapSource } from '../ldap/ldap-source.ts'
+import { activeSubjects, planSync, type SyncPlan } from './sync-plan.ts'
+import { reportOf } from './sync-report.ts'
+import { isDue, nextSyncAt, type Schedule, updateAlerts } from './sync-schedule.ts'
+
+export interface LdapSyncOptions extends ProvisionOptions, Pick<Authority, 'alerts' | 'clock'> {
+  source: Pick<LdapSource, 'snapshot'>
+  standing: Pick<Standing, 'leads'>
+}
+
+const maxFailureLength = 2000
+
+export class LdapSync implements LdapSyncApi {
+  readonly #o: LdapSyncOptions
+  #running: Promise<unknown> | null = null
+  /** Monotonic time at which this node last began a scheduled sync. */
+  #scheduledAt = Number.NEGATIVE_INFINITY
+
+  constructor(options: LdapSyncOptions) {
+    this.#o = options
+  }
+
+  async status(): Promise<LdapSyncStatus> {
+    const schedule = this.#schedule()
+    const state = this.#state()
+    return {
+      isConfigured: schedule !== null,
+      isRunning: this.#running !== null,
+      accounts: activeSubjects(this.#o.directory).size,
+      last: state.last,
+      nextAt: schedule && nextSyncAt(state, schedule),
+      hold: state.hold,
+      failure: state.failure,
+    }
+  }
+
+  async preview({ config = this.#config(), bindPassword }: LdapSyncPreviewInput): Promise<LdapSyncPreview> {
+    return reportOf(await this.#plan({ config, ...(bindPassword !== undefined && { bindPassword }) }))
+  }
+
+  run({ confirm }: LdapSyncRun, caller: Caller): Promise<LdapSyncReport> {
+    return this.#runAlone(callerActor(caller), confirm)
+  }
+
+  /** Runs the scheduled sync if this node is the leader and the sync is due. */
+  async tick(): Promise<void> {
+    const { clock, standing } = this.#o
+    this.#updateAlerts()
+    const schedule = standing.leads() && this.#running === null ? this.#schedule() : null
+    const time = { now: clock.now(), sinceOwnAttemptMs: clock.monotonic() - this.#scheduledAt }
+    if (schedule === null || !isDue(this.#state(), schedule, time)) return
+    this.#scheduledAt = clock.monotonic()
+    await this.#runAlone(systemActor)
+  }
+
+  #updateAlerts(): void {
+    updateAlerts(this.#o.alerts, this.#o.standing.leads() ? this.#state() : neverSynced)
+  }
+
+  async #runAlone(actor: Actor, confirm?: string): Promise<LdapSyncReport> {
+    while (this.#running !== null) await this.#running
+    const result = this.#sync(actor, confirm).finally(() => {
+      this.#running = null
+      this.#updateAlerts()
+    })
+    this.#running = result.catch(() => {})
+    return await result
+  }
+
+  async #sync(actor: Actor, confirm: string | undefined): Promise<LdapSyncReport> {
+    const { clock, directory, proposer } = this.#o
+    const startedAt = clock.monotonic()
+    const elapsedMs = () => Math.round(clock.monotonic() - startedAt)
+    const record = (attempt: LdapSyncAttempt) => proposer.propose('ldap.recordSync', actor, attempt)
+    const version = ldapConfigVersion(directory)
+    const isCurrent = () => ldapConfigVersion(directory) === version
+    const plan = await this.#plan({ config: this.#config() }).catch(async (error: unknown) => {
+      if (error instanceof LdapError && isCurrent())
+        await record({ outcome: 'failed', message: error.message.slice(0, maxFailureLength) })
+      throw error
+    })
+    if (!isCurrent())
+      throw new HoldfastError(
+        'conflict',
+        'The directory settings changed during the sync, so nothing was changed. Run the sync again.',
+      )
+    const { hold } = plan
+    if (hold !== null && hold.confirmation !== confirm) {
+      await record({ outcome: 'held', hold })
+      return { ...reportOf(plan), outcome: 'held', durationMs: elapsedMs() }
+    }
+    const changes = plan.steps.flatMap(({ change }) => change ?? [])
+    const report = reportOf(plan, await applyAccountChanges(this.#o, 'ldap', changes, actor))
+    const { directoryUsers, counts } = report
+    const durationMs = elapsedMs()
+    await record({ outcome: 'applied', durationMs, directoryUsers, counts, isConfirmed: hold !== null })
+    return { ...report, hold: null, outcome: 'applied', durationMs }
+  }
+
+  /** @throws LdapError if the directory's answer is missing, empty or partial */
+  async #plan(draft: LdapDraft): Promise<SyncPlan> {
+    const previouslyActive = activeSubjects(this.#o.directory)
+    const { users } = await this.#o.source.snapshot(draft)
+    return await planSync(this.#o, { config: draft.config, users, previouslyActive })
+  }
+
+  #config(): LdapConfig {
+    const config = ldapConfigOf(this.#o.directory)
+    if (config === null) throw new HoldfastError('not-found', 'No directory is connected.')
+    return config
+  }
+
+  #state(): LdapSyncState {
+    const { directory } = this.#o
+    return ldapConfigOf(directory) === null ? neverSynced : ldapSyncStateOf(directory)
+  }
+
+  #schedule(): Schedule | null {
+    const config = ldapConfigOf(this.#o.directory)
+    if (config === null) return null
+    const savedAt = this.#o.db
+      .prepare('SELECT updatedAt FROM setting WHERE key = ?')
+      .pluck()
+      .get(ldapSettingKey)
+    return { syncMinutes: config.syncMinutes, configuredAt: Number(savedAt) }
+  }
+}

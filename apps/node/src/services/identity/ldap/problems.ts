@@ -1,0 +1,155 @@
+/** Explains network errors and LDAP result codes. */
+import { quote } from '../../../trust/certificate-problem.ts'
+import { type LdapError, ldapError } from './ldap-error.ts'
+
+export type Phase = 'connect' | 'starttls' | 'handshake' | 'request'
+
+export interface LdapResult {
+  status: number
+  errorMessage: string
+}
+
+/** RFC 4511, appendix A. */
+export const resultCodes = {
+  success: 0,
+  timeLimitExceeded: 3,
+  sizeLimitExceeded: 4,
+  strongerAuthRequired: 8,
+  referral: 10,
+  adminLimitExceeded: 11,
+  confidentialityRequired: 13,
+  constraintViolation: 19,
+  noSuchObject: 32,
+  invalidDnSyntax: 34,
+  inappropriateAuthentication: 48,
+  invalidCredentials: 49,
+  insufficientAccessRights: 50,
+  unwillingToPerform: 53,
+} as const
+
+const isOneOf = ({ status }: LdapResult, ...names: (keyof typeof resultCodes)[]): boolean =>
+  names.some((name) => resultCodes[name] === status)
+
+const detail = ({ status, errorMessage }: LdapResult): string =>
+  [`LDAP result ${status}`, quote(errorMessage.replaceAll('\0', '')).trim()].filter(Boolean).join(': ')
+
+const portAdvice = 'Use ldaps:// for a TLS port (usually 636) and ldap:// for a StartTLS port (usually 389).'
+
+export function timeoutError(phase: Phase, url: string, timeoutMs: number): LdapError {
+  const within = `within ${timeoutMs / 1000} s`
+  const message = {
+    connect: `${url} did not respond ${within}. Check the address and the firewall rules.`,
+    starttls: `${url} accepted the connection, but did not answer StartTLS ${within}. ${portAdvice}`,
+    handshake: `${url} accepted the connection, but did not answer the TLS handshake ${within}. ${portAdvice}`,
+    request: `${url} did not answer a request ${within}. Check the server’s load and the network.`,
+  }[phase]
+  return ldapError('timeout', message)
+}
+
+export function closedError(phase: Phase, url: string): LdapError {
+  if (phase === 'request')
+    return ldapError(
+      'closed',
+      `${url} closed the connection before its answer was complete. Check the server’s log.`,
+    )
+  const step = phase === 'starttls' ? 'answer StartTLS' : 'complete the TLS handshake'
+  return ldapError(
+    'not-tls',
+    `${url} did not ${step}. ${portAdvice} Check that the server has a certificate.`,
+  )
+}
+
+export function socketError(
+  phase: Phase,
+  url: string,
+  { code = '', message, reason }: NodeJS.ErrnoException & { reason?: string },
+): LdapError {
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
+    return ldapError(
+      'name',
+      `The host name of ${url} does not resolve. Check the name and the node’s DNS settings.`,
+    )
+  if (code === 'ECONNREFUSED')
+    return ldapError(
+      'refused',
+      `${url} refused the connection. Check the port and that the server is running.`,
+    )
+  if (phase === 'connect')
+    return ldapError(
+      'unreachable',
+      `${url} is unreachable (${code || quote(message)}). Check the address and the route.`,
+    )
+  if (!/ALERT|UNSUPPORTED_PROTOCOL/.test(code)) return closedError(phase, url)
+  return ldapError(
+    'tls',
+    `TLS with ${url} failed: ${quote(reason ?? message)}. The server must offer TLS 1.2 or later and must not require a client certificate.`,
+  )
+}
+
+export const startTlsError = (url: string, result: LdapResult): LdapError =>
+  ldapError(
+    'tls-required',
+    `${url} refused StartTLS (${detail(result)}). Holdfast sends passwords only over TLS. Install a certificate on the server.`,
+  )
+
+/** Whether the server rejected the account or its password, as opposed to failing. */
+export const isBindRefusal = (result: LdapResult): boolean =>
+  isOneOf(
+    result,
+    'invalidCredentials',
+    'inappropriateAuthentication',
+    'insufficientAccessRights',
+    'constraintViolation',
+    'unwillingToPerform',
+  )
+
+const activeDirectoryStates = {
+  '532': 'password-expired',
+  '773': 'password-expired',
+  '533': 'disabled',
+  '701': 'disabled',
+  '775': 'locked',
+} as const
+
+/** Active Directory puts the reason for a refused bind into the diagnostic message, as a Windows error number. */
+export function accountState({
+  errorMessage,
+}: LdapResult): 'password-expired' | 'disabled' | 'locked' | null {
+  const number = /\bdata (532|773|533|701|775)\b/.exec(errorMessage)?.[1]
+  return number === undefined ? null : activeDirectoryStates[number as keyof typeof activeDirectoryStates]
+}
+
+export function bindError(url: string, bindDn: string, result: LdapResult): LdapError {
+  if (isOneOf(result, 'strongerAuthRequired', 'confidentialityRequired'))
+    return ldapError(
+      'tls-required',
+      `${url} requires stronger protection than a password over this TLS connection (${detail(result)}). Allow simple binds over TLS on the server.`,
+    )
+  if (isOneOf(result, 'invalidDnSyntax'))
+    return ldapError('bind', `${url} does not accept ${bindDn} as a bind DN. Enter the account’s full DN.`)
+  if (!isBindRefusal(result)) return serverError(url, result)
+  const advice = {
+    'password-expired': 'Its password has expired. Set a new one in the directory and here.',
+    disabled: 'The account is disabled or has expired.',
+    locked: 'The account is locked.',
+    wrong: 'Check the bind DN and the bind password.',
+  }[accountState(result) ?? 'wrong']
+  return ldapError('bind', `${url} rejected the bind account ${bindDn}. ${advice}`)
+}
+
+export function searchError(url: string, base: string, result: LdapResult): LdapError {
+  if (isOneOf(result, 'noSuchObject', 'invalidDnSyntax', 'referral'))
+    return ldapError(
+      'base-not-found',
+      `${base} does not exist on ${url}, or the bind account may not read it. Check the DN.`,
+    )
+  if (isOneOf(result, 'sizeLimitExceeded', 'adminLimitExceeded', 'timeLimitExceeded'))
+    return ldapError(
+      'partial',
+      `${url} returned only part of ${base} (${detail(result)}). Raise the server’s size and time limits for the bind account.`,
+    )
+  return serverError(url, result)
+}
+
+export const serverError = (url: string, result: LdapResult): LdapError =>
+  ldapError('server', `${url} reported an error (${detail(result)}). Check the server’s log.`)

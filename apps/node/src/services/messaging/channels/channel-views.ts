@@ -1,0 +1,261 @@
+import type { ChannelFacts, ChannelView } from '@holdfast/api/contract/channels'
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
+import { searchText } from '@holdfast/api/contract/name-text'
+import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
+import type Database from 'better-sqlite3'
+import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
+import { firstReadable, may, mayRead } from '../../../state/conversation.ts'
+import { defaultChannelIds } from '../../../state/default-channels.ts'
+import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { notImportedSql } from '../../../state/imports/imported.ts'
+import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
+import { MentionRows } from '../../../state/mention-rows.ts'
+import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
+import { LastMessages } from './last-messages.ts'
+
+interface MarkRow {
+  channelNo: number
+  delivered: number
+  read: number
+}
+
+interface NewerRow {
+  entries: number
+  messages: number
+}
+/** Entries that may still be looked at. */
+interface Scan {
+  left: number
+  /** The same for messages with mentions, which are counted apart. */
+  mentionsLeft?: number
+  /** The person's groups, once they were needed. */
+  groups?: string[]
+}
+
+/**
+ * Entries looked at to count the unread messages of one channel, and of all channels of one person; a query that finds
+ * few costs as much as `queryEntries`.
+ */
+const unreadScan = {
+  channelEntries: 200,
+  channelMentions: 500,
+  personEntries: 5000,
+  queryEntries: 25,
+} as const
+
+/** How people see channels: live, in `ready` and `channel` frames, and through the API. */
+export class ChannelViews {
+  private readonly directory: Directory
+  private readonly db: Database.Database
+  private readonly ofPerson: Database.Statement
+  private readonly ofChannel: Database.Statement
+  private readonly groups: Database.Statement
+  private readonly newer: Database.Statement
+  private readonly lastMessages: LastMessages
+  private readonly pins: Database.Statement
+  private readonly preferences: Database.Statement<[string, string], { value: string }>
+  private readonly mentionRows: MentionRows
+
+  constructor(directory: Directory, db: Database.Database) {
+    this.directory = directory
+    this.db = db
+    this.lastMessages = new LastMessages(db)
+    this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')
+    this.ofChannel = db.prepare(
+      'SELECT channelNo, delivered, read FROM mark WHERE personNo = ? AND channelNo = ?',
+    )
+    this.newer = db.prepare(
+      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql}) AS messages
+       FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT ?)`,
+    )
+    this.mentionRows = new MentionRows(db)
+    this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()
+    this.preferences = db.prepare(preferenceSql)
+    this.groups = db.prepare('SELECT groupId FROM channel_group WHERE channelId = ?').pluck()
+  }
+
+  /** On which branch of the past the heads stand. */
+  branch(): string {
+    return currentBranch(this.db)
+  }
+
+  /** Whether all is still here that a client can have on that branch. */
+  keeps(branch: string): boolean {
+    return isWhole(this.db, branch)
+  }
+
+  /** @param branch of the places that the client has, when it is known */
+  all(person: PersonRecord, branch?: string): ChannelState[] {
+    const marks = new Map((this.ofPerson.all(person.no) as MarkRow[]).map((mark) => [mark.channelNo, mark]))
+    const scan = { left: unreadScan.personEntries }
+    const shared = branch === undefined ? null : sharedWith(this.db, branch)
+    return [...this.directory.channelsOf(person.no)].map((channel) => ({
+      ...this.state(channel, person, { mark: marks.get(channel.no), scan }),
+      ...(shared !== null && { shared: shared(channel.no) }),
+    }))
+  }
+
+  /** As `all`, with each channel's last message. */
+  allWithLast(person: PersonRecord, branch?: string): ChannelState[] {
+    const found = this.lastMessages.of([...this.directory.channelsOf(person.no)], person.no)
+    return this.all(person, branch).map((state) => {
+      const last = found.get(state.id)
+      return last === undefined ? state : { ...state, last }
+    })
+  }
+
+  one(channelId: string, personNo: number): ChannelState | null {
+    const channel = this.directory.channels.get(channelId)
+    const person = this.directory.peopleByNo.get(personNo)
+    if (!person || !channel || !mayRead(channel, personNo)) return null
+    const scan = { left: unreadScan.channelEntries }
+    return this.state(channel, person, { mark: this.mark(channel.no, personNo), scan })
+  }
+
+  /** The channel for the API. */
+  view(channel: ChannelRecord, person: PersonRecord): ChannelView {
+    const { lastAt, retentionDays, fileRetentionDays, createdAt, members } = channel
+    return {
+      ...channelFacts(channel, person),
+      title: this.title(channel, person.id),
+      lastAt: lastAt || null,
+      retentionDays,
+      fileRetentionDays,
+      memberCount: members.size,
+      joined: members.has(person.no),
+      ...(defaultChannelIds(this.directory).includes(channel.id) && { isDefault: true }),
+      createdAt,
+    }
+  }
+
+  /** The name; of a direct channel the other people's, and everybody's for a non-member. */
+  title(channel: ChannelRecord, forPersonId: string): string {
+    if (channel.kind !== 'direct') return channel.name ?? channel.id
+    if (isDirectGroup(channel))
+      return this.othersIn(channel, forPersonId)
+        .map(({ displayName }) => displayName)
+        .join(', ')
+    const ids = (channel.directKey ?? '').split(':')
+    const others = ids.filter((id) => id !== forPersonId)
+    const shown = ids.includes(forPersonId) ? [others[0] ?? forPersonId] : ids
+    return shown.map((id) => this.directory.people.get(id)?.displayName ?? id).join(' and ')
+  }
+
+  mark(channelNo: number, personNo: number): MarkRow | undefined {
+    return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
+  }
+
+  accountPreferences(personId: string): AccountPreferences {
+    return JSON.parse(this.preferences.get(personId, accountScope)?.value ?? '{}')
+  }
+
+  /** Ids of the groups whose people are in the channel. */
+  groupsOf(channelId: string): string[] {
+    return this.groups.all(channelId) as string[]
+  }
+
+  private state(
+    channel: ChannelRecord,
+    person: PersonRecord,
+    { mark, scan }: { mark: MarkRow | undefined; scan: Scan },
+  ): ChannelState {
+    const facts = channelFacts(channel, person)
+    const state: ChannelState = {
+      ...facts,
+      delivered: mark?.delivered ?? 0,
+      read: mark?.read ?? 0,
+      unread: this.unread(
+        { no: channel.no, head: channel.head, floor: facts.floor },
+        { personNo: person.no, read: mark?.read ?? 0, scan },
+      ),
+      mayPost: may('send', channel, person),
+    }
+    const mentions = state.unread > 0 ? this.unreadMentions(channel.no, state, person, scan) : []
+    if (mentions.length > 0) state.mentions = mentions
+    if (may('pin', channel, person)) state.mayPin = true
+    const pins = this.pins.all(
+      messageKey(channel.no, facts.floor - 1),
+      messageKey(channel.no + 1, 0),
+    ) as number[]
+    if (pins.length > 0) state.pins = pins.map(seqOf)
+    const preferences = this.preferences.get(person.id, channel.id)?.value ?? '{}'
+    if (preferences !== '{}') state.preferences = JSON.parse(preferences)
+    const peer = channel.kind === 'direct' ? this.peerOf(channel, person) : undefined
+    if (peer) state.peer = peer
+    if (isDirectGroup(channel)) state.peers = this.othersIn(channel, person.id)
+    if (isProvisional(channel.no)) state.provisional = true
+    return state
+  }
+
+  private unreadMentions(
+    channelNo: number,
+    { read, floor }: ChannelState,
+    { id }: PersonRecord,
+    scan: Scan,
+  ): number[] {
+    scan.groups ??= this.directory.groupIdsOf(id)
+    scan.mentionsLeft ??= unreadScan.personEntries
+    const rows = Math.min(unreadScan.channelMentions, Math.max(scan.mentionsLeft, unreadScan.queryEntries))
+    const { found, scanned } = this.mentionRows.find(
+      { id, groups: scan.groups },
+      { channelNo, after: Math.max(read, floor - 1), scan: rows },
+      limits.unreadMessages,
+    )
+    scan.mentionsLeft -= scanned
+    return found.map(({ key }) => seqOf(key)).reverse()
+  }
+
+  /** Messages of others after the read mark. What the scan does not reach counts as such: nothing unread is hidden. */
+  private unread(
+    channel: Pick<ChannelRecord, 'no' | 'floor' | 'head'>,
+    of: { personNo: number; read: number; scan: Scan },
+  ): number {
+    const read = Math.max(of.read, channel.floor - 1)
+    const newer = channel.head - read
+    if (newer <= 0) return 0
+    const limit = Math.min(unreadScan.channelEntries, of.scan.left)
+    const { entries, messages } =
+      limit > 0
+        ? (this.newer.get(
+            of.personNo,
+            messageKey(channel.no, read),
+            messageKey(channel.no, channel.head),
+            limit,
+          ) as NewerRow)
+        : { entries: 0, messages: 0 }
+    of.scan.left -= Math.max(entries, unreadScan.queryEntries)
+    const beyond = entries < limit ? 0 : newer - entries
+    return Math.min(limits.unreadMessages, messages + beyond)
+  }
+
+  private othersIn(channel: ChannelRecord, personId: string): NonNullable<ChannelState['peers']> {
+    return peopleIn(this.directory, channel)
+      .filter(({ id }) => id !== personId)
+      .map(({ id, name, displayName }) => ({ id, name, displayName }))
+  }
+
+  /** The other person of a direct channel; oneself in the channel with oneself. */
+  private peerOf(channel: ChannelRecord, self: PersonRecord): ChannelState['peer'] {
+    // Never one of the members: an older client would send that person's private messages to the whole group.
+    if (isDirectGroup(channel)) {
+      const names = this.othersIn(channel, self.id).map(({ name }) => name)
+      return { id: channel.id, name: names.join(',@'), displayName: this.title(channel, self.id) }
+    }
+    const person = this.directory.people.get(peerIdOf(channel.directKey ?? '', self.id))
+    return person && { id: person.id, name: person.name, displayName: person.displayName }
+  }
+}
+
+const channelFacts = (channel: ChannelRecord, person: PersonRecord): ChannelFacts => {
+  const { id, kind, topic, head, archivedAt } = channel
+  // An edge node that ran 0.2.0 may have stored a name for a group conversation.
+  const name = kind === 'direct' ? null : channel.name
+  const floor = firstReadable(channel, person.no)
+  return { id, name, kind, topic, head, floor, archived: archivedAt !== null }
+}
+
+/** Whether a search for channels finds this one; `text` is in lower case. */
+export const isFound = ({ title, topic }: ChannelView, text: string): boolean =>
+  searchText(title).includes(text) || searchText(topic).includes(text)

@@ -1,0 +1,272 @@
+import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
+import type {
+  ChannelCreate,
+  ChannelDefault,
+  ChannelDetail,
+  ChannelMemberRole,
+  ChannelMembers,
+  ChannelsQuery,
+  ChannelUpdate,
+  ChannelView,
+} from '@holdfast/api/contract/channels'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { searchText } from '@holdfast/api/contract/name-text'
+import { allowed } from '@holdfast/api/contract/policy'
+import type { Part } from '../../../data/part.ts'
+import type { Home } from '../../../data/standing.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { newId } from '../../../platform/random.ts'
+import { demandDirectSize } from '../../../state/apply/channels.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
+import { refuseLookAlike } from '../../../trust/look-alikes.ts'
+import { groupIds, personIds } from '../../identity/people/people.ts'
+import { type ChannelViews, isFound } from './channel-views.ts'
+import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
+
+/** Channels: who talks with whom, and for how long it is kept. */
+export class ChannelsService implements Part {
+  readonly name = 'channels'
+  readonly service = 'channels'
+  /** A grant is carried out in the process where it is used, and may set a retention. */
+  readonly isEverywhere = true
+  readonly api = { channels: this }
+  private readonly directory: Directory
+  private readonly proposer: Proposer
+  private readonly views: ChannelViews
+  private readonly isEdge: boolean
+
+  constructor(options: { directory: Directory; proposer: Proposer; views: ChannelViews; home: Home | null }) {
+    this.directory = options.directory
+    this.proposer = options.proposer
+    this.views = options.views
+    this.isEdge = options.home !== null
+  }
+
+  async list(query: ListQuery, caller: Caller): Promise<Page<ChannelView>> {
+    const me = this.person(caller)
+    return this.page(
+      query,
+      caller,
+      (c) => c.members.has(me.no) || (c.kind === 'open' && c.archivedAt === null),
+    )
+  }
+
+  async listAll(query: ChannelsQuery, caller: Caller): Promise<Page<ChannelView>> {
+    return this.page(
+      query,
+      caller,
+      (c) =>
+        c.kind !== 'direct' &&
+        (query.kind === undefined || c.kind === query.kind) &&
+        (query.archived === undefined || (c.archivedAt !== null) === query.archived),
+    )
+  }
+
+  async get({ id }: { id: string }, caller: Caller): Promise<ChannelDetail> {
+    const channel = this.visible(id, caller)
+    const members = [...channel.members].flatMap(([no, { role, via }]) => {
+      const person = this.directory.peopleByNo.get(no)
+      if (person === undefined) return []
+      const mark = this.views.mark(channel.no, no)
+      const viaName = via === null ? null : (this.directory.groups.get(via)?.name ?? via)
+      return [
+        {
+          id: person.id,
+          name: person.name,
+          displayName: person.displayName,
+          role,
+          via: viaName,
+          delivered: mark?.delivered ?? 0,
+          read: mark?.read ?? 0,
+        },
+      ]
+    })
+    const groups = this.views.groupsOf(id).flatMap((groupId) => {
+      const group = this.directory.groups.get(groupId)
+      return group ? [{ id: group.id, name: group.name }] : []
+    })
+    return {
+      ...this.view(channel, caller),
+      members: members.sort((a, b) => (a.name < b.name ? -1 : 1)),
+      groups,
+    }
+  }
+
+  async create(value: ChannelCreate, caller: Caller): Promise<ChannelView> {
+    await refuseLookAlike(value.name, this.directory.channels.values())
+    const id = newId('c')
+    const retentionDays =
+      value.retentionDays === undefined
+        ? facilitySettings(this.directory).defaultRetentionDays
+        : value.retentionDays
+    await this.proposer.propose('channel.create', callerActor(caller), {
+      ...value,
+      id,
+      directKey: null,
+      retentionDays,
+      members: this.newMembers(value.members),
+      groups: groupIds(this.directory, value.groups),
+    })
+    return this.view(this.find(id), caller)
+  }
+
+  async direct({ person }: { person: string }, caller: Caller): Promise<ChannelView> {
+    const [other] = personIds(this.directory, [person]) as [string]
+    const { directory, proposer } = this
+    if (this.isEdge) demandProvisional(directory, caller.personId, other)
+    const id = await openDirect({ directory, proposer }, callerActor(caller), other)
+    return this.view(this.find(id), caller)
+  }
+
+  async directGroup({ people }: { people: string[] }, caller: Caller): Promise<ChannelView> {
+    const { directory, proposer } = this
+    const others = [...new Set(personIds(directory, people))].filter((id) => id !== caller.personId)
+    if (others.length < 2) return this.direct({ person: others[0] ?? caller.personId }, caller)
+    demandDirectSize(others.length + 1)
+    const known = findDirectGroup(directory, this.person(caller), others)
+    if (known !== undefined) return this.view(known, caller)
+    if (this.isEdge)
+      throw new HoldfastError(
+        'conflict',
+        'The link to the core is down. A conversation of 3 or more people can be started when the link is restored.',
+      )
+    const id = await proposer.propose('channel.directGroup', callerActor(caller), {
+      id: newId('c'),
+      people: others,
+      retentionDays: facilitySettings(directory).defaultRetentionDays,
+    })
+    return this.view(this.find(id as string), caller)
+  }
+
+  async setDefault(value: ChannelDefault, caller: Caller): Promise<ChannelView> {
+    await this.proposer.propose('channel.setDefault', callerActor(caller), value)
+    return this.view(this.find(value.id), caller)
+  }
+
+  async update(value: ChannelUpdate, caller: Caller): Promise<ChannelView> {
+    if (value.name !== undefined)
+      await refuseLookAlike(value.name, this.directory.channels.values(), value.id)
+    await this.proposer.propose('channel.update', callerActor(caller), value)
+    return this.view(this.find(value.id), caller)
+  }
+
+  async archive({ id }: { id: string }, caller: Caller): Promise<void> {
+    await this.proposer.propose('channel.archive', callerActor(caller), { id, archived: true })
+  }
+
+  async unarchive({ id }: { id: string }, caller: Caller): Promise<void> {
+    await this.proposer.propose('channel.archive', callerActor(caller), { id, archived: false })
+  }
+
+  async addMembers(value: ChannelMembers, caller: Caller): Promise<ChannelDetail> {
+    await this.proposer.propose('channel.addMembers', callerActor(caller), {
+      ...this.membersPayload(value, caller),
+      members: this.newMembers(value.members),
+    })
+    return this.detailOrView(value.id, caller)
+  }
+
+  async removeMembers(value: ChannelMembers, caller: Caller): Promise<ChannelDetail> {
+    await this.proposer.propose(
+      'channel.removeMembers',
+      callerActor(caller),
+      this.membersPayload(value, caller),
+    )
+    return this.detailOrView(value.id, caller)
+  }
+
+  async setMemberRole({ id, person, role }: ChannelMemberRole, caller: Caller): Promise<ChannelDetail> {
+    this.visible(id, caller)
+    await this.proposer.propose('channel.setMemberRole', callerActor(caller), {
+      id,
+      person,
+      role,
+      byRole: managesAll(caller),
+    })
+    return this.detailOrView(id, caller)
+  }
+
+  async join({ id }: { id: string }, caller: Caller): Promise<ChannelView> {
+    await this.proposer.propose('channel.join', callerActor(caller), { id })
+    return this.view(this.find(id), caller)
+  }
+
+  async leave({ id }: { id: string }, caller: Caller): Promise<void> {
+    this.visible(id, caller)
+    await this.proposer.propose('channel.leave', callerActor(caller), { id })
+  }
+
+  /** The channel, if the caller is in it, it is open, or the caller's role manages all channels that are not direct. */
+  private visible(id: string, caller: Caller): ChannelRecord {
+    const channel = this.directory.channels.get(id)
+    const member = channel?.members.has(this.person(caller).no)
+    if (channel && (member || channel.kind === 'open' || (channel.kind !== 'direct' && managesAll(caller))))
+      return channel
+    throw new HoldfastError('not-found', 'There is no such channel, or you are not in it.')
+  }
+
+  /** Somebody who cannot sign in would be taken for somebody who reads what is written there. */
+  private newMembers(members: readonly string[]): string[] {
+    const ids = personIds(this.directory, members)
+    const away = ids.flatMap((id) => {
+      const person = this.directory.people.get(id)
+      return person?.status === 'suspended' ? [person.name] : []
+    })
+    if (away.length === 0) return ids
+    throw new HoldfastError('conflict', `Suspended people cannot be added to a channel: ${away.join(', ')}.`)
+  }
+
+  private membersPayload({ id, members, groups }: ChannelMembers, caller: Caller) {
+    this.visible(id, caller)
+    return {
+      id,
+      members: personIds(this.directory, members),
+      groups: groupIds(this.directory, groups),
+      byRole: managesAll(caller),
+    }
+  }
+
+  /** Managers who removed themselves get the channel once more, as they left it. */
+  private async detailOrView(id: string, caller: Caller): Promise<ChannelDetail> {
+    try {
+      return await this.get({ id }, caller)
+    } catch {
+      return { ...this.view(this.find(id), caller), members: [], groups: [] }
+    }
+  }
+
+  private page(
+    query: ListQuery,
+    caller: Caller,
+    matches: (channel: ChannelRecord) => boolean,
+  ): Page<ChannelView> {
+    const text = searchText(query.text ?? '')
+    const found = [...this.directory.channels.values()]
+      .filter(matches)
+      .map((channel) => this.view(channel, caller))
+      .filter((channel) => isFound(channel, text))
+      .sort((a, b) => (a.title < b.title ? -1 : 1))
+    return { rows: found.slice(query.offset, query.offset + query.limit), total: found.length }
+  }
+
+  private view(channel: ChannelRecord, caller: Caller): ChannelView {
+    return this.views.view(channel, this.person(caller))
+  }
+
+  private find(id: string): ChannelRecord {
+    const channel = this.directory.channels.get(id)
+    if (channel === undefined) throw new HoldfastError('not-found', 'There is no such channel.')
+    return channel
+  }
+
+  private person(caller: Caller): PersonRecord {
+    const person = this.directory.people.get(caller.personId)
+    if (person === undefined)
+      throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
+    return person
+  }
+}
+
+const managesAll = (caller: Caller): boolean => allowed('channels.listAll', caller.role)

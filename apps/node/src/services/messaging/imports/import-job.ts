@@ -1,0 +1,99 @@
+/** One run of an import: 1. stage the export · 2. people · 3. channels · 4. entries · 5. members and receipts. */
+import { setImmediate } from 'node:timers/promises'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Authority } from '../../../data/authority.ts'
+import { ensureDir } from '../../../platform/files.ts'
+import { finishChannels, importChannels } from './import-channels.ts'
+import { EntryImport } from './import-entries.ts'
+import { importPeople } from './import-people.ts'
+import type { ImportFolder } from './import-record.ts'
+import { ImportReport } from './import-report.ts'
+import { baselineOf, type ImportRun } from './import-run.ts'
+import { type ImportFiles, importWriter } from './import-writer.ts'
+import type { StageExport } from './staged-export.ts'
+
+const notesPerPage = 500
+
+export interface JobOptions extends Pick<Authority, 'clock' | 'db' | 'directory' | 'proposer'> {
+  stageExport: StageExport
+  files: ImportFiles
+  /** False if a worker process has the service `files`; only one process may write to the file store. */
+  storesFiles: boolean
+  /** @throws HoldfastError `disk-full` */
+  demandRoom: (bytes: number) => void
+}
+
+/** Keeps the record's view up to date while it works. A resumed run starts from the beginning and finds what is already stored. */
+export async function runImport(
+  options: JobOptions,
+  folder: ImportFolder,
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, db, directory } = options
+  const { record } = folder
+  const { view } = record
+  await ensureDir(folder.stagingFolder)
+  const staged = await options.stageExport({
+    file: folder.exportFile,
+    folder: folder.stagingFolder,
+    signal,
+    onProgress: ({ readBytes, totalBytes }) => {
+      view.progress = { done: readBytes, total: totalBytes }
+    },
+  })
+  using _ = { [Symbol.dispose]: () => staged.close() }
+  if (staged.totals.attachments > 0 && !options.storesFiles)
+    throw new HoldfastError(
+      'conflict',
+      'The export has attachments, and a worker process stores the files of this node. Run the service files in the main process during the import.',
+    )
+  const baseline = (view.dryRun ? null : record.baseline) ?? baselineOf(directory)
+  if (!view.dryRun) record.baseline = baseline
+  using report = new ImportReport(folder.reportFile)
+  warnOfDiskSpace(options, staged.totals.attachmentBytes, report)
+  const progress = { done: 0, total: staged.totals.entries }
+  view.state = view.dryRun ? 'planning' : 'importing'
+  Object.assign(view, {
+    progress,
+    counts: report.counts,
+    reportCounts: report.rowCounts,
+    warnings: report.warnings,
+  })
+  await folder.save()
+  const run: ImportRun = {
+    ...{ id: view.id, source: view.source, matchPeople: view.matchPeople },
+    ...{ staged, directory, db, baseline, report },
+    now: clock.now(),
+    writer: view.dryRun ? null : importWriter({ ...options, staged, signal, actor: record.actor }),
+    pause: () => setImmediate(undefined, { signal }),
+    onProgress: (entries) => {
+      progress.done = entries
+    },
+  }
+  const people = await importPeople(run)
+  const channels = await importChannels(run, people)
+  await new EntryImport(run, people, channels).run()
+  await finishChannels(run, people, channels)
+  await copyNotes(run)
+}
+
+/** Not an error, because an earlier run may have stored most of the attachments. */
+function warnOfDiskSpace({ demandRoom }: JobOptions, bytes: number, report: ImportReport): void {
+  try {
+    demandRoom(bytes)
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error
+    report.warnings.push(
+      `The attachments take ${Math.ceil(bytes / 1024 ** 2)} MB, which is more than the node can spare. The import stops when the disk is low, and can be resumed.`,
+    )
+  }
+}
+
+/** They come last, so that many of them cannot push the renamed people and channels out of the report. */
+async function copyNotes({ staged, report, pause }: ImportRun): Promise<void> {
+  for (let notes = staged.notes(0, notesPerPage); notes.length > 0; ) {
+    for (const { outcome, subject, reason, line } of notes) report.add(outcome, subject, reason, line)
+    await pause()
+    notes = staged.notes(notes.at(-1)?.position ?? Infinity, notesPerPage)
+  }
+}

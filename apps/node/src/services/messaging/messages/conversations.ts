@@ -1,0 +1,381 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { MessagePost } from '@holdfast/api/contract/messages'
+import { type Priority, priorities } from '@holdfast/api/contract/names'
+import {
+  kindNumber,
+  type OperationFrame,
+  type OperationName,
+  operations,
+  type QueuedTarget,
+  ruleOf,
+} from '@holdfast/api/contract/operations'
+import type Database from 'better-sqlite3'
+import type { Log, Settle } from '../../../log/log.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Metrics } from '../../../platform/metrics.ts'
+import type { ThreadAnswer } from '../../../reader/protocol.ts'
+import type { Reader } from '../../../reader/reader.ts'
+import {
+  admitAlarmOperation,
+  admitEscalation,
+  isAlarmOperation,
+  notAnAlarm,
+} from '../../../state/alarms/alarm-access.ts'
+import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
+import type { Stored } from '../../../state/apply/entries.ts'
+import { admit, type ConversationAction, firstReadable, mayRead } from '../../../state/conversation.ts'
+import type { ChannelRecord, Directory } from '../../../state/directory.ts'
+import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
+import {
+  messageDataOf,
+  type Operation,
+  operationOf,
+  operationText,
+  versionFor,
+} from '../../../state/operations/codec.ts'
+import {
+  admitAuthor,
+  admitTarget,
+  noSuchMessage,
+  type TargetRow,
+  targetSql,
+} from '../../../state/operations/target.ts'
+import { allNodesKnow } from '../../../state/present-rules.ts'
+import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
+import type { ChannelViews } from '../channels/channel-views.ts'
+import type { MarkCollector } from './mark-collector.ts'
+import { withMessageData } from './message-data.ts'
+
+/** A participant, for as long as their connection lasts; each protocol keeps its own. */
+export interface Participant {
+  readonly personNo: number
+  readonly personId: string
+  readonly sessionId?: string
+  /** Acts in an offline session, which has a member's rights whatever the account's role. */
+  readonly isOffline?: boolean
+  /** How far the person has read, by number of the channels that are written to from here. */
+  readonly ownRead: Map<number, number>
+  readonly closed: boolean
+  /** Number of the edge node through which they come; undefined: none. */
+  readonly edge: number | undefined
+  /** The lane of the log's fair queue, which keeps its commands in order; by default the person's own. */
+  readonly lane?: string | undefined
+}
+
+export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 'allClear'> {
+  /** Only for the alarm program. */
+  escalates?: MessageData['escalates']
+  channel: string
+  /** The sender's own id for it, under which it is stored once. */
+  id: string
+  body: string
+  priority?: Priority | undefined
+  /** Sequence of the entry that it answers. */
+  reply?: number | undefined
+  /** Ids of uploaded files that it carries. */
+  files?: readonly string[] | undefined
+  format?: 'markdown' | undefined
+  /** The queued message that it answers. */
+  queued?: QueuedTarget | undefined
+  /** When it was queued at an edge node. */
+  writtenAt?: number | undefined
+}
+
+/** Known only of an operation that was queued at an edge node. */
+export type QueueFacts = Pick<Operation, 'writtenAt' | 'seen'>
+
+/** Called once, when the entry is durable or refused; `at` is its time. */
+export type Settled = (error: HoldfastError | null, stored: Stored, at: number) => void
+
+export interface EntriesPage {
+  channel: string
+  /** JSON texts of the entries joined by commas, oldest first. */
+  text: string
+  floor: number
+  head: number
+  more: boolean
+}
+
+export interface PageRange {
+  before?: number | undefined
+  after?: number | undefined
+  limit: number
+  unreadUrgent?: boolean | undefined
+}
+
+export interface ConversationsOptions {
+  log: Log
+  reader: Reader
+  directory: Directory
+  db: Database.Database
+  views: ChannelViews
+  marks: MarkCollector
+  metrics: Metrics
+  budgets: Budgets
+  /** How many connections are told of what is written into a channel. */
+  audience: (channelNo: number) => number
+  clock: Clock
+  /** Ends when enough nodes have the files of a message. @throws HoldfastError when too few can get them */
+  spread: (files: readonly string[]) => Promise<void>
+  /** Why messages are refused just now, such as a full disk; null when they are not. */
+  refusal: () => HoldfastError | null
+  /** Whether this is an edge node whose link is down, so that its users can know no later entries than it has. */
+  isDisconnected?: () => boolean
+}
+
+/**
+ * What people do in conversations, for every protocol. Every method throws the refusal of
+ * state/conversation.ts; the state machine decides again when it applies.
+ */
+export class Conversations {
+  private readonly options: ConversationsOptions
+  private readonly alarms: AlarmRows
+  private readonly sent: Database.Statement
+  private readonly target: Database.Statement<[number], TargetRow>
+
+  constructor(options: ConversationsOptions) {
+    this.options = options
+    this.sent = options.db.prepare(
+      'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = ?',
+    )
+    this.alarms = AlarmRows.of(options.db)
+    this.target = options.db.prepare(targetSql)
+  }
+
+  /** The channel, if the person may do this in it. */
+  admit(action: ConversationAction, channelId: string, personNo: number): ChannelRecord {
+    const { channels, peopleByNo } = this.options.directory
+    return admit(action, channels.get(channelId), peopleByNo.get(personNo)).channel
+  }
+
+  /** The channel, if the person may read it. */
+  joined(channelId: string, personNo: number): ChannelRecord {
+    return this.admit('read', channelId, personNo)
+  }
+
+  /** Performs any operation. `settled` is called once, unless this throws. */
+  perform(by: Participant, frame: OperationFrame, settled: Settled, facts?: QueueFacts): void {
+    if (frame.t === 'send') this.send(by, facts ? { ...frame, ...facts } : frame, settled)
+    else {
+      const channelNo = this.options.directory.channels.get(frame.channel)?.no ?? 0
+      const operation = { ...operationOf(frame, channelNo, by.personNo), ...facts, edge: by.edge }
+      if (this.isAdmitted(by, operation, settled)) this.propose(by, operation, settled)
+    }
+  }
+
+  send(by: Participant, message: OutgoingMessage, settled: Settled): void {
+    const { directory, metrics, clock } = this.options
+    const { channel, id, body, reply, queued, files, writtenAt } = message
+    const priority = message.priority ?? (message.ack === undefined ? undefined : 'urgent')
+    const operation: Operation = {
+      name: 'send',
+      channelNo: directory.channels.get(channel)?.no ?? 0,
+      personNo: by.personNo,
+      clientId: id,
+      target: reply ?? null,
+      queued,
+      body,
+      priority: priority === undefined ? 0 : priorities.indexOf(priority),
+      files,
+      data: messageDataOf(message),
+      writtenAt,
+      edge: by.edge,
+    }
+    if (!this.isAdmitted(by, operation, settled)) return
+    const startedAt = clock.monotonic()
+    const propose = () =>
+      this.propose(by, operation, (error, stored, at) => {
+        if (error === null && !by.closed && !stored.pending) {
+          metrics.messageStored(clock.monotonic() - startedAt)
+          this.readOwn(by, operation.channelNo, stored.seq)
+        }
+        settled(error, stored, at)
+      })
+    if (files === undefined) propose()
+    else void this.afterSpread(files, propose, settled)
+  }
+
+  /**
+   * False: the operation was stored while it was still allowed, and is settled as a duplicate. A client that sends again after a
+   * lost connection must learn that its message is safe.
+   * @throws HoldfastError
+   */
+  private isAdmitted(by: Participant, operation: Operation, settled: Settled): boolean {
+    try {
+      this.check(operation, by)
+      return true
+    } catch (refusal) {
+      const { channelNo, personNo, clientId, name } = operation
+      const channelId = this.options.directory.channelsByNo.get(channelNo)?.id ?? ''
+      const sent = this.sentBefore(channelId, personNo, clientId, name)
+      if (sent === null) throw refusal
+      settled(null, { seq: sent.seq, duplicate: true }, sent.at)
+      return false
+    }
+  }
+
+  /** Refuses an operation that this node knows to be forbidden, so that an edge node never queues or shows it. */
+  private check(operation: Operation, { isOffline }: Participant): void {
+    const { directory, isDisconnected } = this.options
+    const { name, channelNo, personNo, target, queued } = operation
+    const rule = operations[name]
+    const person = directory.peopleByNo.get(personNo)
+    const acting = isOffline && person ? { ...person, role: 'member' as const } : person
+    const by = admit(rule.permission, directory.channelsByNo.get(channelNo), acting)
+    const since = versionFor(operation)
+    if (since !== operations.send.since && !allNodesKnow(directory, since))
+      throw new HoldfastError(
+        'conflict',
+        `This feature needs version ${since} on every core node; update them first.`,
+      )
+    admitEscalation(directory, operation)
+    if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)
+    if (queued !== undefined || target === null) return
+    if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
+    // A node may lag behind the client, and an edge node may lack old messages.
+    const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
+    // The state machine knows only the account's role, so an offline session is checked here in full.
+    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by)
+    if (row === undefined || !isAlarmOperation(name)) return
+    const alarm = this.alarms.ofMessage(channelNo, target)
+    if (alarm !== undefined) admitAlarmOperation(this.alarms, operation, alarm, by)
+    // An edge node lacks the state of old alarms.
+    else if (this.alarms.message(channelNo, target)?.data?.ack === undefined) throw notAnAlarm(target)
+  }
+
+  mark(
+    by: Participant,
+    { channel: id, delivered = 0, read = 0 }: { channel: string; delivered?: number; read?: number },
+  ): void {
+    const channel = this.joined(id, by.personNo)
+    const known = Math.min(read, channel.head)
+    this.options.marks.mark(channel.no, by.personNo, delivered, known)
+    by.ownRead.set(channel.no, Math.max(known, by.ownRead.get(channel.no) ?? 0))
+  }
+
+  async page(
+    personNo: number,
+    channelId: string,
+    { unreadUrgent, ...range }: PageRange,
+  ): Promise<EntriesPage> {
+    const asked = this.joined(channelId, personNo)
+    const from = firstReadable(asked, personNo)
+    // What is stored while the page is read is not in it: a head that counts it would tell the client that nothing is missing.
+    const { head } = asked
+    const { reader, directory, views } = this.options
+    const read = () => views.mark(asked.no, personNo)?.read ?? 0
+    const who = directory.peopleByNo.get(personNo)?.id ?? ''
+    const { text, newest, more } = await reader.askFor(who, 'page', {
+      channelNo: asked.no,
+      channelId,
+      from,
+      ...range,
+      ...(unreadUrgent === true && {
+        from: Math.max(from, read() + 1, head - limits.urgentScanEntries + 1),
+        urgentFor: personNo,
+      }),
+    })
+    // Membership may have ended while the page was read.
+    const channel = this.joined(channelId, personNo)
+    return {
+      channel: channelId,
+      text,
+      floor: firstReadable(channel, personNo),
+      head: Math.max(head, newest),
+      more,
+    }
+  }
+
+  /** A page of the thread that contains the entry `seq`. It reflects at least the channel's entries up to `head`. */
+  async thread(
+    personNo: number,
+    channelId: string,
+    range: Omit<PageRange, 'unreadUrgent'> & { seq: number },
+  ): Promise<ThreadAnswer & { head: number }> {
+    const { reader, directory } = this.options
+    const channel = this.joined(channelId, personNo)
+    const { no: channelNo, head } = channel
+    const question = { channelNo, channelId, from: firstReadable(channel, personNo), ...range }
+    const answer = await reader.askFor(directory.peopleByNo.get(personNo)?.id ?? '', 'thread', question)
+    // Membership may have ended while the page was read.
+    this.joined(channelId, personNo)
+    if (answer.rootText === null && answer.summary === null) throw noSuchMessage(range.seq)
+    return { ...answer, head }
+  }
+
+  /** A page of what came after the given sequences, channel by channel; those that the person is not in are left out. */
+  async *missed(personNo: number, since: Readonly<Record<string, number>>): AsyncGenerator<EntriesPage> {
+    const { channels } = this.options.directory
+    for (const [channelId, after] of Object.entries(since)) {
+      const channel = channels.get(channelId)
+      if (!channel || !mayRead(channel, personNo) || channel.head <= after) continue
+      try {
+        yield await this.page(personNo, channelId, { after, limit: limits.pageEntries })
+      } catch (error) {
+        // A person who left one channel while it was being read still gets the others.
+        if (!(error instanceof HoldfastError) || error.code !== 'not-member') throw error
+      }
+    }
+  }
+
+  /** Messages of the same connection that carry no files do not wait for this one. */
+  private async afterSpread(files: readonly string[], propose: () => void, settled: Settled): Promise<void> {
+    try {
+      await this.options.spread(files)
+      propose()
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
+      settled(error, { seq: 0 }, 0)
+    }
+  }
+
+  /** Where and when the operation with this id was stored in the channel; null when it was not. */
+  sentBefore(
+    channelId: string,
+    personNo: number,
+    id: string,
+    name: OperationName = 'send',
+  ): { seq: number; at: number } | null {
+    const row = this.sent.get(personNo, id, kindNumber(operations[name].kind)) as
+      | { key: number; at: number }
+      | undefined
+    const channelNo = this.options.directory.channels.get(channelId)?.no
+    return row !== undefined && channelNoOf(row.key) === channelNo
+      ? { seq: seqOf(row.key), at: row.at }
+      : null
+  }
+
+  private propose(by: Participant, operation: Operation, settled: Settled): void {
+    const refusal = this.options.refusal()
+    if (refusal) throw refusal
+    const { budgets, audience, log, directory } = this.options
+    const command = operationText(withMessageData(directory, operation))
+    budgets.spend('storedBytes', by.personId, command.length)
+    const recipients = ruleOf(operation.name).isPrivate ? 1 : audience(operation.channelNo)
+    budgets.spend('frames', by.personId, (command.length * recipients) / bytesPerFrame)
+    const settle: Settle = (error, value, at) => {
+      // A plain message's result is its sequence alone, and a refusal has none.
+      settled(
+        error,
+        typeof value === 'number' ? { seq: value } : ((value as Stored | null) ?? { seq: 0 }),
+        at,
+      )
+    }
+    log.propose(command, settle, by.lane ?? by.personId, by.sessionId)
+  }
+
+  /** A person who has read everything before their own message has read that one too: nobody's own words are unread. */
+  private readOwn({ personNo, ownRead }: Participant, channelNo: number, seq: number): void {
+    const { directory, views, marks } = this.options
+    // Nobody counts what a program has not read, and an alarm system posts a thousand a second.
+    if ((directory.peopleByNo.get(personNo)?.can ?? null) !== null) return
+    const known = ownRead.get(channelNo) ?? 0
+    // Another device may have read further, so the database is asked.
+    const read = known >= seq - 1 ? known : Math.max(known, views.mark(channelNo, personNo)?.read ?? 0)
+    if (read < seq - 1) return
+    ownRead.set(channelNo, Math.max(read, seq))
+    marks.mark(channelNo, personNo, seq, seq)
+  }
+}

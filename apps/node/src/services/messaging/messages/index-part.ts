@@ -1,0 +1,18 @@
+import type { Part } from '../../../data/part.ts'
+import type { StateView } from '../../../data/state-view.ts'
+
+/** The reader thread, and its search index, which is told when it is behind. */
+export function indexPart({ reader, disk }: Pick<StateView, 'reader' | 'disk'>): Part {
+  // The index would use the reserve, which is for signing in and for revoking.
+  disk.onChange((level) => reader.pauseIndex(level === 'full'))
+  return {
+    name: 'index',
+    start: () => reader.start(),
+    committed: {
+      entries: (all) => reader.entriesStored(all.reduce((sum, { count }) => sum + count, 0)),
+      messages: (all) => reader.entriesStored(all.length),
+      expired: (all) => reader.entriesStored(all.length),
+    },
+    stop: () => reader.stop(),
+  }
+}

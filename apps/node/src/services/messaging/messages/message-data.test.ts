@@ -1,0 +1,57 @@
+import { forwardBody } from '@holdfast/api/contract/forwarding'
+import { limits } from '@holdfast/api/contract/limits'
+import { expect, test } from 'vitest'
+import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { type Operation, operationText } from '../../../state/operations/codec.ts'
+import { followedSetting } from '../../../state/present-rules.ts'
+import { withMessageData } from './message-data.ts'
+
+const send = (body: string, data?: Operation['data']): Operation => ({
+  ...{ name: 'send', channelNo: 1, personNo: 2, clientId: 'x', target: null, priority: 0 },
+  ...{ body, data },
+})
+
+test('while the core runs 0.2.0, a message is sent as plain text in the command that it knows', () => {
+  using core = new TestMachine().setUp().populate()
+  const { directory } = core.machine
+  directory.settings.set(followedSetting, { value: '0.2.0', version: 1 })
+  const sent = withMessageData(directory, send('*@channel*', { format: 'markdown' }))
+  expect(operationText(sent)).toBe('[0,1,2,"x","*@channel*",0,null]')
+})
+
+test('the text of a device mentions nobody, that of another program does', () => {
+  using core = new TestMachine().setUp().populate()
+  const { directory } = core.machine
+  const mentionsBy = (can: string[]) => {
+    Object.assign(directory.peopleByNo.get(2) ?? {}, { can })
+    return withMessageData(directory, send('@channel')).data
+  }
+  expect(mentionsBy(['device'])).toBeUndefined()
+  expect(mentionsBy(['post'])).toEqual({ mentions: { channel: true } })
+})
+
+test('a message stores a limited number of names, whatever the size of its groups', () => {
+  using core = new TestMachine().setUp().populate()
+  const { directory } = core.machine
+  const members = new Set(Array.from({ length: 2000 }, (_, i) => idOf('p', i)))
+  const names = Array.from({ length: limits.messageMentions + 1 }, (_, i) => `team${i}`)
+  for (const [i, name] of names.entries())
+    directory.groups.set(idOf('g', i), { id: idOf('g', i), name, description: '', createdAt: 0, members })
+  expect(operationText(withMessageData(directory, send('@team1'))).length).toBeLessThan(200)
+  const { data } = withMessageData(directory, send(names.map((name) => `@${name}`).join(' ')))
+  expect(data?.mentions).toHaveProperty('groups.length', limits.messageMentions)
+})
+
+test('a forward mentions people only in its comment, also after an edit', () => {
+  using core = new TestMachine().setUp().populate()
+  const body = forwardBody({
+    comment: '@ben see this',
+    author: '@cara',
+    at: 0,
+    text: '@channel\n\n@cara @ops',
+  })
+  for (const name of ['send', 'edit'] as const)
+    expect(withMessageData(core.machine.directory, { ...send(body), name }).data).toEqual({
+      mentions: { people: [idOf('p', 3)], names: { ben: idOf('p', 3) } },
+    })
+})

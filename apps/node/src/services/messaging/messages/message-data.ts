@@ -1,0 +1,48 @@
+/** Completes the `data` of a message or an edit before it is proposed. */
+import { ownText } from '@holdfast/api/contract/forwarding'
+import { limits } from '@holdfast/api/contract/limits'
+import { channelMention, findMentions, type Mentions } from '@holdfast/api/contract/mentions'
+import { carriesMessageData, messageDataSince } from '@holdfast/api/contract/operations'
+import type { Directory } from '../../../state/directory.ts'
+import type { Operation } from '../../../state/operations/codec.ts'
+import { allNodesKnow } from '../../../state/present-rules.ts'
+
+/** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
+export function withMessageData(directory: Directory, operation: Operation): Operation {
+  const { name, body, data } = operation
+  if ((data === undefined && !body.includes('@')) || !carriesMessageData(name)) return operation
+  if (!allNodesKnow(directory, messageDataSince)) return { ...operation, data: undefined }
+  const mentions = resolveMentions(directory, operation)
+  return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
+}
+
+/** A group is stored by its ID, so the size of a message does not depend on the number of people that it addresses. */
+function resolveMentions(
+  directory: Directory,
+  { body, channelNo, personNo }: Operation,
+): Mentions | undefined {
+  // An alarm's text is not addressed to anybody: "root@channel" or "@reboot" may occur in any log line.
+  if (!body.includes('@') || directory.peopleByNo.get(personNo)?.can?.includes('device')) return undefined
+  const members = directory.channelsByNo.get(channelNo)?.members
+  let groupIds: Map<string, string> | undefined
+  const found = findMentions(ownText(body), (name) => {
+    if (name === channelMention) return channelMention
+    const person = directory.personNamed(name)
+    if (person !== undefined && members?.has(person.no)) return person.id
+    groupIds ??= new Map([...directory.groups.values()].map(({ name, id }) => [name, id]))
+    return groupIds.get(name)
+  })
+  if (found.length === 0) return undefined
+  const targets = new Map(found.map(({ name, target }) => [name, target]))
+  const isForChannel = targets.delete(channelMention)
+  const named = [...targets].slice(0, limits.messageMentions)
+  const ids = named.map(([, id]) => id)
+  const people = ids.filter((id) => directory.people.has(id))
+  const groups = ids.filter((id) => directory.groups.has(id))
+  return {
+    ...(people.length > 0 && { people }),
+    ...(groups.length > 0 && { groups }),
+    ...(isForChannel && { channel: true }),
+    ...(named.length > 0 && { names: Object.fromEntries(named) }),
+  }
+}

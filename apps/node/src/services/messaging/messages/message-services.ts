@@ -1,0 +1,46 @@
+import type { Authority } from '../../../data/authority.ts'
+import type { Home } from '../../../data/standing.ts'
+import { ChannelViews } from '../channels/channel-views.ts'
+import { Conversations, type ConversationsOptions } from './conversations.ts'
+import { MarkCollector } from './mark-collector.ts'
+import { MentionInbox } from './mention-inbox.ts'
+import { MessagesService } from './messages.ts'
+import { Searches } from './searches.ts'
+
+interface MessageOptions extends Pick<ConversationsOptions, 'budgets' | 'audience' | 'spread'> {
+  home: Home | null
+}
+
+/** Builds what every way of reading and writing messages goes through. */
+export function messageServices(core: Authority, { home, ...options }: MessageOptions) {
+  const { log, reader, directory, db, metrics, clock, proposer, disk } = core
+  const marks = new MarkCollector(log)
+  const views = new ChannelViews(directory, db)
+  const conversations = new Conversations({
+    ...options,
+    log,
+    reader,
+    directory,
+    db,
+    views,
+    marks,
+    metrics,
+    clock,
+    refusal: () => disk.refusal(),
+    isDisconnected: () => home?.state.isLive === false,
+  })
+  const { budgets } = options
+  const searches = new Searches(reader, budgets)
+  const messages = new MessagesService({
+    clock,
+    directory,
+    views,
+    conversations,
+    proposer,
+    db,
+    home,
+    searches,
+    inbox: new MentionInbox({ directory, reader, views, budgets, home }),
+  })
+  return { marks, views, conversations, messages }
+}

@@ -1,0 +1,336 @@
+import { messagePlainText } from '@holdfast/api/client/markdown/parse'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Entry } from '@holdfast/api/contract/frames'
+import { limits } from '@holdfast/api/contract/limits'
+import type {
+  ExportView,
+  MessagePin,
+  MessagePost,
+  MessageSettle,
+  MessagesExport,
+  MessagesMentions,
+  MessagesPage,
+  MessagesSearch,
+  MessagesThread,
+  PostedView,
+  QuietHoursInput,
+  SearchHit,
+  SetAsideView,
+  ThreadView,
+} from '@holdfast/api/contract/messages'
+import { priorities } from '@holdfast/api/contract/names'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
+import type Database from 'better-sqlite3'
+import type { Home } from '../../../data/standing.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { newId } from '../../../platform/random.ts'
+import { searchedText } from '../../../reader/search-terms.ts'
+import { hasAll, snippetOf, wantedIn } from '../../../reader/search-words.ts'
+import { firstSince } from '../../../state/agreed-time.ts'
+import type { Stored } from '../../../state/apply/entries.ts'
+import { timeAtSql } from '../../../state/apply/messages.ts'
+import { callerActor } from '../../../state/commands.ts'
+import { firstReadable } from '../../../state/conversation.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { withPlaceholders } from '../../../state/operations/placeholders.ts'
+import { demandDevice } from '../../identity/auth/device-policy.ts'
+import type { ChannelViews } from '../channels/channel-views.ts'
+import { addresseesOf, openDirect } from '../channels/direct-channels.ts'
+import type { Conversations, OutgoingMessage } from './conversations.ts'
+import type { MentionInbox } from './mention-inbox.ts'
+import { type SearchScope, searchScope } from './search-scope.ts'
+import type { Searches } from './searches.ts'
+
+interface MessagesOptions {
+  clock: Clock
+  directory: Directory
+  searches: Searches
+  inbox: MentionInbox
+  views: ChannelViews
+  conversations: Conversations
+  proposer: Proposer
+  db: Database.Database
+  /** Of an edge node, where messages wait that are in no index yet. */
+  home: Pick<Home, 'pending' | 'offline'> | null
+}
+
+interface SetAsideRow {
+  clientId: string
+  channelId: string
+  body: string
+  priority: number
+  at: number
+  node: string
+  reason: string | null
+  format: 'markdown' | null
+}
+interface Refused {
+  id: string
+  reason: string
+}
+
+/** Messages outside the client protocol: pages, search, marks, pins, and what was set aside. Only what the caller is a member of. */
+export class MessagesService {
+  private readonly options: MessagesOptions
+
+  constructor(options: MessagesOptions) {
+    this.options = options
+  }
+
+  async page(
+    { channel, kinds = [], ...range }: MessagesPage,
+    caller: Caller,
+  ): Promise<{ entries: Entry[]; floor: number; head: number; more: boolean }> {
+    const { conversations } = this.options
+    const id = this.channelId(channel)
+    const { text, floor, head, more } = await conversations.page(this.personNo(caller), id, range)
+    return { entries: JSON.parse(`[${withPlaceholders(text, kinds)}]`) as Entry[], floor, head, more }
+  }
+
+  async thread({ channel, ...range }: MessagesThread, caller: Caller): Promise<ThreadView> {
+    const { rootText, text, ...facts } = await this.options.conversations.thread(
+      this.personNo(caller),
+      this.channelId(channel),
+      range,
+    )
+    return { ...facts, root: JSON.parse(rootText ?? 'null'), replies: JSON.parse(`[${text}]`) }
+  }
+
+  async search(
+    value: MessagesSearch,
+    caller: Caller,
+  ): Promise<{ hits: SearchHit[]; more: boolean; lag: number }> {
+    const { directory, searches, views, conversations } = this.options
+    const me = this.personNo(caller)
+    const scope = searchScope(value, { directory, meNo: me, now: this.options.clock.now() })
+    if (value.channel !== undefined) {
+      const { id } = conversations.joined(this.channelId(value.channel), me)
+      scope.within = scope.within.filter((each) => each.id === id)
+    }
+    if (value.from !== undefined) {
+      const no = directory.people.get(value.from)?.no
+      scope.senderNos = no === undefined ? [] : (scope.senderNos ?? [no]).filter((each) => each === no)
+    }
+    const { within, ...filters } = scope
+    const { hits, more, lag } = await searches.find(
+      {
+        ...filters,
+        channels: within.map((each) => ({ no: each.no, id: each.id, from: firstReadable(each, me) })),
+        offset: value.offset,
+        limit: value.limit,
+      },
+      caller.personId,
+    )
+    const stored = hits.map(({ entry, snippet }) => ({ ...(JSON.parse(entry) as Entry), snippet }))
+    const waiting = value.offset > 0 ? [] : await this.queuedIn(scope, value.limit)
+    return {
+      more,
+      lag,
+      hits: [...waiting, ...stored].flatMap((hit) => {
+        const channel = directory.channels.get(hit.channel)
+        if (channel === undefined) return []
+        const channelTitle = views.title(channel, caller.personId)
+        return [{ ...hit, channelTitle, fromName: directory.people.get(hit.from)?.displayName ?? hit.from }]
+      }),
+    }
+  }
+
+  /** Matching messages that an edge node has queued, newest first. */
+  private async queuedIn(
+    { text, within, senderNos, hasFile, since = 0, until = Number.POSITIVE_INFINITY }: SearchScope,
+    limit: number,
+  ): Promise<Omit<SearchHit, 'channelTitle' | 'fromName'>[]> {
+    const wanted = wantedIn(text)
+    const all = text !== '' && wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
+    return all
+      .toReversed()
+      .flatMap(({ channelNo, personNo, clientId: id, at, name, body, data, views: files = [] }) => {
+        const channel = within.find(({ no }) => no === channelNo)?.id
+        const from = this.options.directory.peopleByNo.get(personNo)?.id ?? ''
+        if (channel === undefined || name !== 'send' || at < since || at >= until) return []
+        if (senderNos?.includes(personNo) === false || (hasFile && files.length === 0)) return []
+        const filesJson = files.length === 0 ? null : JSON.stringify(files)
+        if (!hasAll(searchedText(body, filesJson), wanted)) return []
+        const snippet = snippetOf(searchedText(messagePlainText({ body, data }), filesJson), wanted)
+        const hit = { channel, seq: 0, id, from, at, kind: 'text' as const, body }
+        return [{ ...hit, ...(files.length > 0 && { files }), snippet }]
+      })
+      .slice(0, limit)
+  }
+
+  async mentions(value: MessagesMentions, caller: Caller) {
+    return await this.options.inbox.list({ id: caller.personId, no: this.personNo(caller) }, value)
+  }
+
+  async sent({ channel, id }: { channel: string; id: string }, caller: Caller) {
+    return this.options.conversations.sentBefore(channel, this.personNo(caller), id)
+  }
+
+  async marks(
+    { channel: reference }: { channel: string },
+    caller: Caller,
+  ): Promise<{ person: string; name: string; delivered: number; read: number }[]> {
+    const { directory, views, conversations } = this.options
+    const channel = conversations.joined(this.channelId(reference), this.personNo(caller))
+    return [...channel.members.keys()].flatMap((no) => {
+      const person = directory.peopleByNo.get(no)
+      if (person === undefined) return []
+      const mark = views.mark(channel.no, no)
+      return [
+        {
+          person: person.id,
+          name: person.displayName,
+          delivered: mark?.delivered ?? 0,
+          read: mark?.read ?? 0,
+        },
+      ]
+    })
+  }
+
+  /** Resolves when the message is stored, or queued on an edge node's disk. */
+  async post(
+    { channel: reference, text: body, id = newId('m'), ...fields }: MessagePost,
+    caller: Caller,
+  ): Promise<PostedView> {
+    const channel = this.channelId(reference)
+    const { seq, at, duplicate, pending } = await this.send({ ...fields, channel, id, body }, caller)
+    return { channel, seq, id, at, ...(duplicate && { duplicate }), ...(pending && { pending: true }) }
+  }
+
+  async export({ channel: reference, from, to }: MessagesExport, caller: Caller): Promise<ExportView> {
+    if (isReversed({ from, to })) throw new HoldfastError('bad-request', reversedRangeText)
+    const { conversations, proposer, views, db } = this.options
+    const me = this.personNo(caller)
+    const channel = conversations.joined(this.channelId(reference), me)
+    await proposer.propose('message.export', callerActor(caller), {
+      channel: channel.id,
+      from: from ?? null,
+      to: to ?? null,
+    })
+    const timeAt = db.prepare(timeAtSql).pluck()
+    const since = (at: number) => firstSince(channel, at, (key) => timeAt.get(key) as number | undefined)
+    return {
+      channel: channel.id,
+      title: views.title(channel, caller.personId),
+      first: Math.max(firstReadable(channel, me), from === undefined ? 1 : since(from)),
+      last: to === undefined ? channel.head : since(to + 1) - 1,
+    }
+  }
+
+  async pin(value: MessagePin, caller: Caller): Promise<void> {
+    const { conversations, proposer, home } = this.options
+    conversations.admit('pin', value.channel, this.personNo(caller))
+    if (home === null) return void (await proposer.propose('message.pin', callerActor(caller), value))
+    // An edge node answers this call only during an outage.
+    if (home.offline.has(caller.sessionId))
+      throw new HoldfastError(
+        'forbidden',
+        'A session opened during an outage must sign its writes. Pin in the browser, or with "holdfast pin".',
+      )
+    await this.perform({ t: 'pin', id: newId('m'), ...value }, caller)
+  }
+
+  async setQuietHours(value: QuietHoursInput, caller: Caller): Promise<void> {
+    this.personNo(caller)
+    await this.options.proposer.propose('preference.setQuietHours', callerActor(caller), value)
+  }
+
+  async setAside(caller: Caller): Promise<SetAsideView[]> {
+    this.personNo(caller)
+    const { directory, views } = this.options
+    const addressee = addresseesOf(directory, caller.personId)
+    return this.rowsSetAside(caller).map(({ clientId: id, channelId, body, at, node, reason }) => {
+      const channel = directory.channels.get(channelId)
+      // They wrote into it, even if they are not in it any more.
+      const channelTitle =
+        channel === undefined
+          ? (addressee(channelId)?.displayName ?? null)
+          : views.title(channel, caller.personId)
+      return { id, channelTitle, body, at, node, reason }
+    })
+  }
+
+  async settle({ ids, post }: MessageSettle, caller: Caller): Promise<{ refused: Refused[] }> {
+    const wanted = new Set(ids)
+    const rows = this.rowsSetAside(caller).filter(({ clientId }) => wanted.has(clientId))
+    const refused: Refused[] = []
+    const settled: string[] = []
+    let problem: HoldfastError | null = null
+    const addressee = addresseesOf(this.options.directory, caller.personId)
+    for (const row of rows) {
+      // A short one must not go before a long one that has to wait.
+      if (post && problem?.code !== 'rate-limited') problem = await this.postAgain(row, caller, addressee)
+      if (problem === null) settled.push(row.clientId)
+      else refused.push({ id: row.clientId, reason: problem.message })
+    }
+    if (settled.length > 0)
+      await this.options.proposer.propose('message.settle', callerActor(caller), { ids: settled })
+    return { refused }
+  }
+
+  /** Under its own id, so that it is stored once, however often it is tried; null: it is stored. */
+  private async postAgain(
+    row: SetAsideRow,
+    caller: Caller,
+    addressee: ReturnType<typeof addresseesOf>,
+  ): Promise<HoldfastError | null> {
+    const { clientId: id, channelId, body, priority, format } = row
+    try {
+      const peer = this.options.directory.channels.has(channelId) ? undefined : addressee(channelId)
+      const channel = peer ? await openDirect(this.options, callerActor(caller), peer.id) : channelId
+      await this.send(
+        { channel, id, body, priority: priorities[priority], format: format ?? undefined },
+        caller,
+      )
+      return null
+    } catch (error) {
+      if (error instanceof HoldfastError) return error
+      throw error
+    }
+  }
+
+  private send(message: OutgoingMessage, caller: Caller): Promise<Stored & { at: number }> {
+    return this.perform({ ...message, t: 'send', files: message.files && [...message.files] }, caller)
+  }
+
+  private perform(frame: OperationFrame, caller: Caller): Promise<Stored & { at: number }> {
+    const by = {
+      personNo: this.personNo(caller),
+      personId: caller.personId,
+      sessionId: caller.sessionId,
+      ownRead: new Map<number, number>(),
+      closed: false,
+      edge: this.options.directory.edgeOf(caller.remote)?.no,
+    }
+    return new Promise((resolve, reject) => {
+      this.options.conversations.perform(by, frame, (error, stored, at) =>
+        error === null ? resolve({ ...stored, at }) : reject(error),
+      )
+    })
+  }
+
+  private rowsSetAside(caller: Caller): SetAsideRow[] {
+    const { db, directory } = this.options
+    const person = directory.people.get(caller.personId)
+    // They are closed with the other older messages, up to the newest password: it may have been set more than once.
+    const closedAt = person?.pastClosedAt == null ? -1 : person.updatedAt
+    return db
+      .prepare('SELECT * FROM set_aside WHERE personId = ? AND at > ? ORDER BY at LIMIT ?')
+      .all(caller.personId, closedAt, limits.listRows) as SetAsideRow[]
+  }
+
+  /** @param reference id or name */
+  private channelId(reference: string): string {
+    return this.options.directory.findChannel(reference)?.id ?? reference
+  }
+
+  /** The caller, whose device has to be one that may read messages. */
+  private personNo(caller: Caller): number {
+    const { directory } = this.options
+    demandDevice(directory, caller)
+    return directory.people.get(caller.personId)?.no ?? 0
+  }
+}

@@ -1,0 +1,124 @@
+import type Database from 'better-sqlite3'
+import type { Proposer } from '../../../log/proposer.ts'
+import type { Logger } from '../../../platform/logger.ts'
+import { certainTime, keptFrom } from '../../../state/agreed-time.ts'
+import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
+import { systemActor } from '../../../state/commands.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { scrubSince, unscrubbedPeople } from '../../../state/erased.ts'
+import { filesKeptFrom } from '../../../state/file-rules.ts'
+import { messageKey } from '../../../state/keys.ts'
+import { allNodesKnow } from '../../../state/present-rules.ts'
+import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
+
+const sweepEveryMs = 60_000
+
+/**
+ * Lets each channel forget messages and files that are older than its policy says, a bounded number of entries at a time, by the time that most
+ * nodes are certain of.
+ */
+export class Retention {
+  readonly name = 'retention'
+  private readonly directory: Directory
+  private readonly proposer: Proposer
+  private readonly logger: Logger
+  private readonly timeAt: Database.Statement
+  private readonly oldestWithFiles: Database.Statement
+  private readonly untracked: UntrackedSessions
+  private readonly leads: () => boolean
+  private timer: NodeJS.Timeout | null = null
+  private sweeping = false
+
+  constructor(options: {
+    directory: Directory
+    proposer: Proposer
+    db: Database.Database
+    logger: Logger
+    /** Whether this node does what one node does for all. */
+    leads?: () => boolean
+  }) {
+    this.leads = options.leads ?? (() => true)
+    this.directory = options.directory
+    this.proposer = options.proposer
+    this.logger = options.logger
+    this.untracked = new UntrackedSessions(options)
+    this.timeAt = options.db.prepare(timeAtSql).pluck()
+    this.oldestWithFiles = options.db
+      .prepare('SELECT at FROM message WHERE key = (SELECT min(key) FROM file_use WHERE key > ? AND key < ?)')
+      .pluck()
+  }
+
+  start(): void {
+    this.timer = setInterval(() => void this.scrubErased().then(() => this.sweep()), sweepEveryMs)
+    void this.scrubErased()
+  }
+
+  /** Removes the remaining names of people whom an older version erased. */
+  async scrubErased(): Promise<void> {
+    try {
+      if (
+        this.leads() &&
+        allNodesKnow(this.directory, scrubSince) &&
+        unscrubbedPeople(this.directory).length > 0
+      )
+        await this.proposer.propose('person.scrubErased', systemActor, {})
+    } catch (error) {
+      this.logger.warn(
+        { err: error },
+        'removing the names of erased people failed and is retried at the next sweep',
+      )
+    }
+  }
+
+  stop(): void {
+    if (this.timer) clearInterval(this.timer)
+  }
+
+  /** Expires what is due in every channel; one sweep at a time. */
+  async sweep(): Promise<void> {
+    const certain = certainTime(this.directory)
+    if (this.sweeping || !this.leads() || certain === null) return
+    this.sweeping = true
+    try {
+      for (const { id } of [...this.directory.channels.values()]) {
+        await this.expire(id, certain)
+        await this.expireFiles(id)
+      }
+      await this.sweepSessions(certain)
+    } catch (error) {
+      this.logger.warn({ err: error }, 'retention stopped early and continues at the next sweep')
+    } finally {
+      this.sweeping = false
+    }
+  }
+
+  private async expire(id: string, certain: number): Promise<void> {
+    for (;;) {
+      const channel = this.directory.channels.get(id)
+      if (!channel?.retentionDays) return
+      const floor = keptFrom(channel, certain, (key) => this.timeAt.get(key) as number | undefined)
+      if (floor <= channel.floor) return
+      const removed = await this.proposer.propose('channel.expire', systemActor, { id, floor })
+      if (removed === 0 || floor - channel.floor <= retentionRows) return
+    }
+  }
+
+  private async expireFiles(id: string): Promise<void> {
+    for (;;) {
+      const channel = this.directory.channels.get(id)
+      if (channel === undefined) return
+      const range = [messageKey(channel.no, 0), messageKey(channel.no + 1, 0)]
+      const oldestAt = this.oldestWithFiles.get(...range) as number | undefined
+      if (oldestAt === undefined || oldestAt >= filesKeptFrom(this.directory, channel)) return
+      await this.proposer.propose('file.expire', systemActor, { channel: id })
+    }
+  }
+
+  private async sweepSessions(certain: number): Promise<void> {
+    const ids = [...this.directory.sessions.values()]
+      .filter((session) => this.untracked.lifeOf(session).expiresAt <= certain)
+      .map((session) => session.id)
+    if (ids.length > 0)
+      await this.proposer.propose('session.sweep', systemActor, { ids: ids.slice(0, retentionRows) })
+  }
+}

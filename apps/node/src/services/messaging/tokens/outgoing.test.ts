@@ -1,0 +1,125 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { Alerts } from '../../../platform/alerts.ts'
+import { createLogger } from '../../../platform/logger.ts'
+import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { TestClock } from '../../../trust/clock-fixture.ts'
+import { maxRejections, Outgoing, type OutgoingOptions, pollMs } from './outgoing.ts'
+import { skippedAlertMs, stuckAfterMs } from './webhook-alerts.ts'
+
+/** A webhook with 2 waiting messages. Its receiver gives `answers` in order (0: no connection), and then 200. */
+function webhook(answers: number[], { leads = true, imported = '' } = {}) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
+  const machine = new TestMachine().setUp().populate()
+  const [id, channel] = [idOf('p', 9), idOf('c', 1)]
+  machine.control('token.create', {
+    ...{ id, name: 'pager', displayName: 'Pager', channels: [channel], can: ['read'], networks: [] },
+    ...{ pushTo: 'https://pager.internal/', token: { id: idOf('t', 1), hash: 'ab', lifeMs: null } },
+  })
+  const { directory } = machine.machine
+  const start = directory.channels.get(channel)?.head ?? 0
+  const entries = ['one', 'two'].map((body, n) => ({
+    kind: 'text',
+    seq: start + n + 1,
+    body,
+    data: { imported: body === imported },
+  }))
+  machine.apply(entries.map(({ body }) => [0, 1, 1, body, body, 0, null]))
+  const clock = new TestClock()
+  const alerts = new Alerts(clock)
+  const state = { leads, delivered: start, taken: [] as string[] }
+  const page = async (_person: number, _channel: string, { after = 0 }) => ({
+    ...{ channel, floor: 1, head: start + 2, more: false },
+    text: JSON.stringify(entries.filter(({ seq }) => seq > after)).slice(1, -1),
+  })
+  const outgoing = new Outgoing(
+    {
+      ...{ directory, clock, alerts, conversations: { page }, leads: () => state.leads },
+      marks: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
+      views: { mark: () => ({ delivered: state.delivered, read: 0 }) },
+      folder: { trust: { authority: { certificate: '' } } } as OutgoingOptions['folder'],
+      logger: createLogger({ level: 'silent' }),
+    },
+    () => ({
+      close: () => {},
+      post: async ({ body }) => {
+        const status = answers.shift() ?? 200
+        if (status === 0) throw new Error('connection refused')
+        if (status === 200) state.taken.push(JSON.parse(body).text)
+        return status
+      },
+    }),
+  )
+  onTestFinished(() => {
+    outgoing.stop()
+    vi.useRealTimers()
+    machine[Symbol.dispose]()
+  })
+  outgoing.start()
+  const pass = async (ms: number) => {
+    for (let passed = 0; passed < ms; passed += 10_000) {
+      clock.advance(10_000)
+      await vi.advanceTimersByTimeAsync(10_000)
+    }
+  }
+  return {
+    state,
+    pass,
+    clock,
+    machine,
+    id,
+    alerts: () => alerts.list().map(({ code, message }) => `${code}: ${message}`),
+  }
+}
+
+const times = (count: number, status: number) => Array<number>(count).fill(status)
+const hourMs = 3_600_000
+
+test.each([0, 302, 401, 403, 404, 408, 429, 500, 503])(
+  'an outage with status %i skips nothing',
+  async (status) => {
+    const { state, pass, alerts } = webhook([...times(30, status), ...times(maxRejections - 1, 400)])
+    await pass(hourMs)
+    expect(state.taken).toEqual(['one', 'two'])
+    expect(alerts()).toEqual([])
+  },
+)
+
+test('an imported message is not sent', async () => {
+  const { state, pass } = webhook([], { imported: 'one' })
+  await pass(pollMs)
+  expect(state.taken).toEqual(['two'])
+})
+
+test('a message that is rejected again and again is skipped, with an alert', async () => {
+  const { state, pass, alerts, clock } = webhook(times(maxRejections + 1, 422))
+  await pass(hourMs)
+  expect(state.taken).toEqual(['two'])
+  expect(alerts()).toEqual([expect.stringMatching(/^webhook-skipped: .*pager, message \d+ .* answered 422/)])
+  clock.advance(skippedAlertMs)
+  await pass(pollMs)
+  expect(alerts()).toEqual([])
+})
+
+test('the sender names the cause of a stall, until the token is revoked', async () => {
+  const { pass, alerts, machine, id } = webhook(times(100, 404))
+  await pass(stuckAfterMs / 2)
+  expect(alerts()).toEqual([])
+  await pass(stuckAfterMs)
+  expect(alerts()).toEqual([
+    expect.stringMatching(/^webhook-stuck: .*pager \(2 waiting; pager.internal answered 404\)/),
+  ])
+  machine.control('token.revoke', { program: id })
+  await pass(pollMs)
+  expect(alerts()).toEqual([])
+})
+
+test('a follower reports the stall, and sends the backlog after a failover without a new message', async () => {
+  const { state, pass, alerts } = webhook([], { leads: false })
+  await pass(2 * stuckAfterMs)
+  expect(state.taken).toEqual([])
+  expect(alerts()).toEqual([expect.stringContaining('pager (2 waiting)')])
+  state.leads = true
+  await pass(pollMs)
+  expect(state.taken).toEqual(['one', 'two'])
+  expect(alerts()).toEqual([])
+})

@@ -1,0 +1,79 @@
+/** The records that an edge node needs to accept a program's posts during an outage, even the first. See DESIGN.md. */
+import { columns, type WireRecord } from '../../../edge/link/protocol.ts'
+import { deviceRuleKey, deviceRuleOf, programOfDeviceRule } from '../../../state/device-rule.ts'
+import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { programOfSnmpUser, snmpUserKey, snmpUserOf } from '../../../state/snmp-user.ts'
+import { verifierOf } from '../../../trust/tokens.ts'
+import type { SnmpUsers } from './snmp-users.ts'
+
+export const isPostingProgram = ({ can }: Pick<PersonRecord, 'can'>): boolean =>
+  can?.some((ability) => ability === 'post' || ability === 'device') ?? false
+
+export interface SiteProgramsOptions {
+  edgeId: string
+  directory: Directory
+  snmpUsers?: Pick<SnmpUsers, 'forEdge'> | undefined
+  /** Whether the edge node replicates a channel and queues its messages. */
+  serves: (channel: ChannelRecord) => boolean
+}
+
+/** Selects these records for one link. */
+export class SitePrograms {
+  readonly #o: SiteProgramsOptions
+  /** Ids of the programs whose records are current on this link. */
+  readonly #sent = new Set<string>()
+
+  constructor(options: SiteProgramsOptions) {
+    this.#o = options
+  }
+
+  /** The records to send with a channel, whose programs may be new to the site. */
+  dueWith(channel: ChannelRecord): { kind: 'session' | 'setting'; id: string }[] {
+    const { directory } = this.#o
+    const added = new Set<string>()
+    for (const no of channel.members.keys()) {
+      const person = directory.peopleByNo.get(no)
+      if (person && isPostingProgram(person) && !this.#sent.has(person.id)) added.add(person.id)
+    }
+    if (added.size === 0) return []
+    for (const id of added) this.#sent.add(id)
+    const tokens = [...directory.sessions.values()].filter(({ personId }) => added.has(personId))
+    const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
+    const rules = [...added].map(deviceRuleKey).filter((key) => directory.settings.has(key))
+    return [
+      ...rules.map((id) => ({ kind: 'setting' as const, id })),
+      ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
+      ...withUser.map((id) => ({ kind: 'setting' as const, id: snmpUserKey(id) })),
+    ]
+  }
+
+  /** A token that was never presented at the site, with a verifier in place of its hash. */
+  token(session: SessionRecord): WireRecord[] {
+    if (!this.#postsAtSite(session.personId)) return []
+    // The edge node deletes sessions that do not name it when the link returns.
+    const row = { ...session, tokenHash: verifierOf(session.tokenHash), shownOn: `${this.#o.edgeId} ` }
+    return [['session', columns.session.map((name) => row[name])]]
+  }
+
+  /** A device's alarm rule, or the keys of its SNMPv3 user; null: this is another setting. */
+  setting(key: string): WireRecord[] | null {
+    const { directory, snmpUsers } = this.#o
+    const ruled = programOfDeviceRule(key)
+    const program = ruled ?? programOfSnmpUser(key)
+    if (program === null) return null
+    const value =
+      this.#postsAtSite(program) &&
+      (ruled === null ? snmpUsers?.forEdge(program) : deviceRuleOf(directory, program))
+    if (!value) return [['gone', 'setting', key]]
+    const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
+    return [['setting', columns.setting.map((name) => row[name])]]
+  }
+
+  #postsAtSite(personId: string): boolean {
+    const { directory, serves } = this.#o
+    const person = directory.people.get(personId)
+    if (person && isPostingProgram(person) && [...directory.channelsOf(person.no)].some(serves)) return true
+    this.#sent.delete(personId)
+    return false
+  }
+}

@@ -1,0 +1,189 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type {
+  NewToken,
+  ProgramView,
+  TokenCreate,
+  TokenRevoke,
+  TokenRotate,
+  TokenSetAlarmRule,
+  TokenSetPushCa,
+  TokenSetSnmpUser,
+  TokensApi,
+} from '@holdfast/api/contract/tokens'
+import type { Part } from '../../../data/part.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { newId } from '../../../platform/random.ts'
+import { callerActor } from '../../../state/commands.ts'
+import { deviceRuleOf } from '../../../state/device-rule.ts'
+import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { endless } from '../../../state/session-life.ts'
+import { snmpUserOf } from '../../../state/snmp-user.ts'
+import { refuseLookAlike } from '../../../trust/look-alikes.ts'
+import { newProgramToken } from '../../../trust/tokens.ts'
+import type { ChannelViews } from '../channels/channel-views.ts'
+import { parsePushCa } from './push-ca.ts'
+import type { SnmpUsers } from './snmp-users.ts'
+
+/** Programs and the tokens by which they come in. */
+export class TokensService implements Part, TokensApi {
+  readonly name = 'tokens'
+  readonly service = 'identity'
+  readonly api = { tokens: this }
+  readonly #directory: Directory
+  readonly #proposer: Proposer
+  readonly #views: ChannelViews
+  readonly #snmpUsers: SnmpUsers
+
+  constructor(options: {
+    directory: Directory
+    proposer: Proposer
+    views: ChannelViews
+    snmpUsers: SnmpUsers
+  }) {
+    this.#directory = options.directory
+    this.#proposer = options.proposer
+    this.#views = options.views
+    this.#snmpUsers = options.snmpUsers
+  }
+
+  list(): ProgramView[] {
+    return [...this.#directory.people.values()]
+      .flatMap((person) => (person.status === 'erased' ? [] : (this.#view(person) ?? [])))
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  async create(value: TokenCreate, caller: Caller): Promise<NewToken> {
+    const { name, displayName = name, can, networks, lifeMs, pushTo, alarmRule } = value
+    if (pushTo !== undefined && can.join() !== 'read')
+      throw new HoldfastError(
+        'bad-request',
+        'A program with an outgoing webhook may have only the read permission.',
+      )
+    if (can.includes('device') && networks.length === 0)
+      throw new HoldfastError(
+        'bad-request',
+        "Specify the device's addresses. Nodes identify a device by its address.",
+      )
+    const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
+    await refuseLookAlike(name, this.#directory.people.values())
+    const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
+    const id = newId('p')
+    const { token, hash } = newProgramToken()
+    const program = {
+      id,
+      name,
+      displayName,
+      networks,
+      pushTo,
+      channels: [...channels],
+      can: [...new Set(can)],
+      token: { id: newId('t'), hash, lifeMs },
+    }
+    const actor = callerActor(caller)
+    if (alarmRule) await this.#proposer.propose('token.createWithAlarmRule', actor, { ...program, alarmRule })
+    else if (pushTo === undefined || pushCa === null)
+      await this.#proposer.propose('token.create', actor, program)
+    else await this.#proposer.propose('token.createWithPushCa', actor, { ...program, pushTo, pushCa })
+    return { token, program: this.#program(id) }
+  }
+
+  async setPushCa(value: TokenSetPushCa, caller: Caller): Promise<ProgramView> {
+    const { id, pushTo } = this.#program(value.program)
+    const pushCa = value.pushCa === null ? null : parsePushCa(value.pushCa, pushTo)
+    await this.#proposer.propose('token.setPushCa', callerActor(caller), { program: id, pushCa })
+    return this.#program(id)
+  }
+
+  async rotate({ program, lifeMs, overlapMs }: TokenRotate, caller: Caller): Promise<NewToken> {
+    const { id } = this.#program(program)
+    const { token, hash } = newProgramToken()
+    await this.#proposer.propose('token.rotate', callerActor(caller), {
+      program: id,
+      token: { id: newId('t'), hash, lifeMs },
+      overlapMs,
+    })
+    return { token, program: this.#program(id) }
+  }
+
+  async revoke({ program, token }: TokenRevoke, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.revoke', callerActor(caller), { program: id, token })
+    return this.#program(id)
+  }
+
+  async setAlarmRule({ program, alarmRule }: TokenSetAlarmRule, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setAlarmRule', callerActor(caller), { program: id, alarmRule })
+    return this.#program(id)
+  }
+
+  async setSnmpUser({ program, user }: TokenSetSnmpUser, caller: Caller): Promise<ProgramView> {
+    const { id } = this.#program(program)
+    await this.#proposer.propose('token.setSnmpUser', callerActor(caller), {
+      program: id,
+      user: user && (await this.#snmpUsers.seal(id, user)),
+    })
+    return this.#program(id)
+  }
+
+  #channelId(reference: string): string {
+    const channel = this.#directory.findChannel(reference)
+    if (channel === undefined) throw new HoldfastError('not-found', `There is no channel ${reference}.`)
+    return channel.id
+  }
+
+  /** @param reference id or name */
+  #program(reference: string): ProgramView {
+    const person = this.#directory.findPerson(reference)
+    const program = person && this.#view(person)
+    if (program == null) throw new HoldfastError('not-found', `There is no program ${reference} with tokens.`)
+    return program
+  }
+
+  #view({
+    id,
+    no,
+    name,
+    displayName,
+    status,
+    can,
+    networks,
+    pushTo,
+    pushCa,
+  }: PersonRecord): ProgramView | null {
+    if (can === null) return null
+    const all = [...this.#directory.channelsOf(no)]
+    const waiting = all.reduce((sum, { no: channelNo, head }) => {
+      return pushTo === null ? 0 : sum + head - (this.#views.mark(channelNo, no)?.delivered ?? 0)
+    }, 0)
+    const channels = all.flatMap((channel) =>
+      channel.name === null ? [] : [{ id: channel.id, name: channel.name }],
+    )
+    const tokens = [...this.#directory.sessions.values()]
+      .filter(({ personId }) => personId === id)
+      .sort((a, b) => b.createdAt - a.createdAt)
+      .map(({ id: token, createdAt, expiresAt, usedAt }) => ({
+        id: token,
+        createdAt,
+        expiresAt: expiresAt === endless ? null : expiresAt,
+        usedAt: usedAt || null,
+      }))
+    const snmpUser = snmpUserOf(this.#directory, id)?.view ?? null
+    return {
+      id,
+      name,
+      displayName,
+      status,
+      can,
+      networks,
+      channels,
+      pushTo,
+      pushCa,
+      waiting,
+      snmpUser,
+      alarmRule: deviceRuleOf(this.#directory, id),
+      tokens,
+    }
+  }
+}

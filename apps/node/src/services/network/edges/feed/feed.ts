@@ -1,0 +1,290 @@
+import { priorities } from '@holdfast/api/contract/names'
+import { pagerPlatform } from '@holdfast/api/contract/pager-link'
+import type Database from 'better-sqlite3'
+import { encodeEntry, type ReplicatedEntry } from '../../../../edge/link/entry-codec.ts'
+import {
+  columns,
+  entryNameSql,
+  type ReplicatedKind,
+  type WireBranches,
+  type WireEntries,
+  type WireRecord,
+} from '../../../../edge/link/protocol.ts'
+import { channelLists } from '../../../../edge/replica/channel-lists.ts'
+import { groupMembersSql } from '../../../../edge/replica/group-members.ts'
+import { keptFrom } from '../../../../state/agreed-time.ts'
+import { alarmSenderKey, channelOfPolicyKey } from '../../../../state/alarm-policy.ts'
+import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import { sharedWith } from '../../../../state/branches.ts'
+import { caSetting } from '../../../../state/ca-change.ts'
+import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
+import { messageKey, seqOf } from '../../../../state/keys.ts'
+import type { MarkRow } from '../../../../state/mark-row.ts'
+import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
+
+/** Settings by which an edge serves its clients. Others are of no use there, or secret. */
+const openSettings: ReadonlySet<string> = new Set(['facility', 'domain', 'policy', caSetting, alarmSenderKey])
+/** So many are looked through: behind more, an urgent one is late anyhow. */
+const urgentWithin = 5000
+/** Records in the order in which an edge can store them. */
+const kinds = [
+  'setting',
+  'node',
+  'former_edge',
+  'person',
+  'profile',
+  'picture',
+  'group',
+  'device',
+  'session',
+  'channel',
+  'set_aside',
+  'preference',
+  'alarm_recipients',
+  'alarm',
+  'acknowledgement',
+] as const satisfies ReplicatedKind[]
+
+/** A record that changed; `messages` names rows of messages by their keys, `FIRST-LAST`. */
+export interface Change {
+  kind: ReplicatedKind | 'messages'
+  id: string
+}
+
+/** A place among the marks: when one moved last, and its row. */
+export interface MarkPlace {
+  index: number
+  row: number
+}
+
+/** Reads what edge nodes are sent, always as it is now: live, after a cut and for the first copy alike. */
+export class Feed {
+  readonly alarms: AlarmRows
+  readonly #db: Database.Database
+  readonly #directory: Directory
+  readonly #changed: Database.Statement
+  readonly #entries: Database.Statement
+  readonly #marks: Database.Statement
+  readonly #marksOf: Database.Statement
+  readonly #lists: ((channel: ChannelRecord) => unknown[])[]
+  readonly #at: Database.Statement
+  readonly #revision: Database.Statement
+  readonly #urgent: Database.Statement
+  readonly #rows: { [Kind in ReplicatedKind]: Database.Statement }
+
+  constructor(db: Database.Database, directory: Directory) {
+    this.alarms = AlarmRows.of(db)
+    this.#db = db
+    this.#directory = directory
+    this.#changed = db.prepare('SELECT kind, id FROM change WHERE "index" > ? AND "index" <= ?')
+    // An edit has no text of its own: it says what its target says now. Only the last does, or short ones would each come with a long text.
+    const ofTarget = (column: string) =>
+      `CASE WHEN m.kind = 1 THEN (SELECT t.${column} FROM message t WHERE t.key = m.key - m.key % 4294967296 + m.target AND (t.revision <= m.key % 4294967296 OR (t.body = '' AND t.files IS NULL))) ELSE m.${column} END AS ${column}`
+    this.#entries = db.prepare(
+      `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, ${ofTarget('data')}, ${ofTarget('body')}, ${ofTarget('files')}
+       FROM message m WHERE m.key > ? AND m.key <= ? ORDER BY m.key LIMIT ?`,
+    )
+    this.#marks = db
+      .prepare(
+        'SELECT channelNo, personNo, delivered, read, "index", rowid FROM mark WHERE ("index", rowid) > (?, ?) ORDER BY "index", rowid LIMIT ?',
+      )
+      .raw()
+    this.#marksOf = db
+      .prepare(
+        'SELECT channelNo, personNo, delivered, read FROM mark WHERE channelNo = ? AND personNo IN (SELECT value FROM json_each(?))',
+      )
+      .raw()
+    this.#lists = channelLists.map((list) => list.reader(db))
+    this.#at = db.prepare('SELECT at FROM message WHERE key = ?').pluck()
+    this.#revision = db.prepare('SELECT revision FROM message WHERE key = ?').pluck()
+    this.#urgent = db
+      .prepare(
+        'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? ORDER BY key DESC LIMIT 1',
+      )
+      .pluck()
+    const row = (kind: ReplicatedKind) =>
+      db
+        .prepare(
+          `SELECT ${columns[kind].map((name) => `"${name}"`).join(', ')} FROM "${kind}" WHERE ${hasKeySql(kind)}`,
+        )
+        .raw()
+    this.#rows = {
+      setting: row('setting'),
+      node: row('node'),
+      person: row('person'),
+      profile: row('profile'),
+      picture: row('picture'),
+      group: row('group'),
+      device: row('device'),
+      session: row('session'),
+      channel: row('channel'),
+      former_edge: row('former_edge'),
+      set_aside: row('set_aside'),
+      preference: row('preference'),
+      alarm_recipients: row('alarm_recipients'),
+      alarm: row('alarm'),
+      acknowledgement: row('acknowledgement'),
+    }
+  }
+
+  /** Whether it is known what changed since an index of a branch of the past. */
+  knowsSince(branch: string, index: number): boolean {
+    const from = this.#db.prepare('SELECT changesFrom FROM applied').pluck().get() as number
+    return index > 0 && index >= from && index <= this.#sharedIndex(branch)
+  }
+
+  /** Index up to which a branch is the same as the present one. */
+  #sharedIndex(branch: string): number {
+    const row = this.#db
+      .prepare('SELECT next."index" FROM branch b LEFT JOIN branch next ON next.no = b.no + 1 WHERE b.id = ?')
+      .raw()
+      .get(branch) as [number | null] | undefined
+    if (row === undefined) return -1
+    // The present branch has no next one.
+    return row[0] ?? Number.POSITIVE_INFINITY
+  }
+
+  /** What changed after one index, up to another. */
+  changes(after: number, until: number): Change[] {
+    const rows = this.#changed.all(after, until) as Change[]
+    return inOrder(rows.filter(({ kind }) => kind === 'messages' || kind in columns))
+  }
+
+  /**
+   * Known sessions that the writer thread has changed after `index`. The table keeps only a record's last change, so `changes`
+   * misses them, and an edge node that has just asked for one would get the answer first and refuse a valid token.
+   */
+  sessionsChangedAgain(index: number): Change[] {
+    const ahead = this.changes(index, Number.MAX_SAFE_INTEGER)
+    return ahead.filter(({ kind, id }) => kind === 'session' && this.#directory.sessions.has(id))
+  }
+
+  /** All records, and the entries that were changed: an edge may have them as they were. */
+  everything(): Change[] {
+    const { settings, nodes, people, channels } = this.#directory
+    const of = (kind: ReplicatedKind, ids: Iterable<string>) => [...ids].map((id) => ({ kind, id }))
+    return [
+      ...of('setting', settings.keys()),
+      ...of('node', nodes.keys()),
+      ...of('former_edge', this.#db.prepare('SELECT id FROM former_edge').pluck().all() as string[]),
+      ...of('person', people.keys()),
+      ...of('group', this.#directory.groups.keys()),
+      ...of('session', this.#directory.sessions.keys()),
+      ...of('channel', channels.keys()),
+      ...this.changes(-1, Number.MAX_SAFE_INTEGER).filter(({ kind }) => kind === 'messages'),
+    ]
+  }
+
+  /** Every record of a kind that memory does not hold. */
+  allOf(kind: 'profile' | 'picture'): Change[] {
+    return this.#db.prepare(`SELECT '${kind}' AS kind, id FROM ${kind}`).all() as Change[]
+  }
+
+  /** A user's undelivered messages or preferences. */
+  recordsOf(kind: 'set_aside' | 'preference', personId: string): Change[] {
+    const ids = this.#db
+      .prepare(`SELECT ${idSql(kind)} FROM ${kind} WHERE personId = ?`)
+      .pluck()
+      .all(personId) as string[]
+    return ids.map((id) => ({ kind, id }))
+  }
+
+  /** Ids of the users who have signed in at an edge node and have an approved device, so they can do so again during an outage. */
+  offlineUsersOf(edgeId: string): string[] {
+    return this.#db
+      .prepare(
+        `SELECT p.id FROM edge_person e JOIN person p ON p.id = e.personId WHERE e.edgeId = ? AND p.status = 'active'
+           AND p.id IN (SELECT personId FROM device WHERE status = 'approved' AND platform <> '${pagerPlatform}')`,
+      )
+      .pluck()
+      .all(edgeId) as string[]
+  }
+
+  /** A record as it is now, or that it is gone; null: it does not leave home. */
+  record(kind: ReplicatedKind, id: string): WireRecord | null {
+    if (kind === 'setting' && !openSettings.has(id) && channelOfPolicyKey(id) === null) return null
+    const values = this.#rows[kind].get(...keyOf(kind, id)) as unknown[] | undefined
+    if (values === undefined) return ['gone', kind, id]
+    if (kind === 'group') return [kind, values, this.#db.prepare(groupMembersSql).pluck().all(id) as number[]]
+    if (kind !== 'channel') return [kind, values]
+    const channel = this.#directory.channels.get(id)
+    if (channel === undefined) return null
+    return [kind, values, ...this.#lists.map((read) => read(channel))]
+  }
+
+  /** The oldest entries of a range, their times counted from `at`; without any, the place behind it. */
+  entries(
+    channelNo: number,
+    { after, until, limit, at }: { after: number; until: number; limit: number; at: number },
+  ): WireEntries {
+    const range = [messageKey(channelNo, after), messageKey(channelNo, until)]
+    const rows = this.#entries.all(...range, limit) as (ReplicatedEntry & { key: number })[]
+    const [first] = rows
+    return [channelNo, first ? seqOf(first.key) : until + 1, rows.map((row) => encodeEntry(row, at))]
+  }
+
+  /** The sequence of the last edit or deletion of the message with a key; 0: there is none. */
+  revisionOf(key: number): number {
+    return (this.#revision.get(key) as number | null | undefined) ?? 0
+  }
+
+  /** Undefined: there is no such entry. */
+  nameAt(channelNo: number, seq: number): string | undefined {
+    return this.#db.prepare<[number], string>(entryNameSql).pluck().get(messageKey(channelNo, seq))
+  }
+
+  /** The sequence of the last urgent message among the newest entries of a range; null: there is none. */
+  lastUrgent(channelNo: number, { after, until }: { after: number; until: number }): number | null {
+    const range = [Math.max(after, until - urgentWithin), until].map((seq) => messageKey(channelNo, seq))
+    const key = this.#urgent.get(...range, priorities.indexOf('urgent')) as number | undefined
+    return key === undefined ? null : seqOf(key)
+  }
+
+  /** The first sequence of a channel with an entry since a time. */
+  firstSince(channel: Pick<ChannelRecord, 'no' | 'floor' | 'head'>, since: number): number {
+    const at = (key: number) => this.#at.get(key) as number | undefined
+    return keptFrom({ ...channel, retentionDays: 0 }, since, at)
+  }
+
+  /** How far a channel is the same on a branch of the past and the present one; null: it is the present one. */
+  sharedWith(branch: string): ((channelNo: number) => number) | null {
+    return sharedWith(this.#db, branch)
+  }
+
+  /** The next marks in the order in which they moved, after a place in that order. */
+  marks({ index, row }: MarkPlace, limit: number): { marks: MarkRow[]; next: MarkPlace | null } {
+    const rows = this.#marks.all(index, row, limit) as [...MarkRow, number, number][]
+    const last = rows.at(-1)
+    return {
+      marks: rows.map(([channelNo, personNo, delivered, read]) => [channelNo, personNo, delivered, read]),
+      next: last === undefined || rows.length < limit ? null : { index: last[4], row: last[5] },
+    }
+  }
+
+  /** All marks of a channel's members. */
+  marksOf(channelNo: number): MarkRow[] {
+    const members = this.#directory.channelsByNo.get(channelNo)?.members.keys() ?? []
+    return this.#marksOf.all(channelNo, JSON.stringify([...members])) as MarkRow[]
+  }
+
+  /** Branches of the past after one that the edge has, with that one; all if it has none of them. */
+  branches(known: string): WireBranches {
+    const from =
+      (this.#db.prepare('SELECT no FROM branch WHERE id = ?').pluck().get(known) as number | undefined) ?? 0
+    return {
+      rows: this.#db
+        .prepare('SELECT no, id, at, entries, "index", isWhole FROM branch WHERE no >= ? ORDER BY no')
+        .raw()
+        .all(from) as WireBranches['rows'],
+      heads: this.#db
+        .prepare('SELECT channelNo, branchNo, head FROM branch_head WHERE branchNo >= ?')
+        .raw()
+        .all(from) as WireBranches['heads'],
+    }
+  }
+}
+
+const inOrder = (changes: Change[]): Change[] => {
+  const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))
+  return changes.toSorted((a, b) => rank(a) - rank(b))
+}

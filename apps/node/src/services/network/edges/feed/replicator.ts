@@ -1,0 +1,458 @@
+import type { LineClass } from '@holdfast/api/contract/edges'
+import { asPlaceholder } from '../../../../edge/link/entry-codec.ts'
+import {
+  type Answer,
+  columns,
+  type Place,
+  type StateFrame,
+  type WireEntries,
+  type WireRecord,
+} from '../../../../edge/link/protocol.ts'
+import type { Log } from '../../../../log/log.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import { alarmPolicyKey, channelOfPolicyKey } from '../../../../state/alarm-policy.ts'
+import { wasShownOn } from '../../../../state/apply/places.ts'
+import { isDirectGroup, peopleIn } from '../../../../state/direct-pairs.ts'
+import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
+import type { MovedMark } from '../../../../state/effects.ts'
+import { channelNoOf, seqOf } from '../../../../state/keys.ts'
+import type { MarkRow } from '../../../../state/mark-row.ts'
+import { keyOf } from '../../../../state/record-key.ts'
+import type { LostAtEdge } from '../../../messaging/messages/lost-entries.ts'
+import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/tokens/site-programs.ts'
+import { isInScope } from '../registry/scope.ts'
+import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
+import { ChannelCursors } from './channel-cursors.ts'
+import type { Change, Feed, MarkPlace } from './feed.ts'
+import { ProfileFeed } from './profile-feed.ts'
+
+/** In one frame: reading them stops everybody else at this node. */
+const mostRecords = 200
+const mostMarks = 1000
+/** What one takes on the line, compressed: about so many bytes, for frames that have little room. */
+const recordBytes = 60
+const markBytes = 5
+/** Text becomes smaller by this on the line. */
+const compression = 2
+const dayMs = 86_400_000
+
+/** What an answer is about, by channel and sequence: the edge gets it after that. `all`: after everything. */
+export type About = readonly [channelNo: number, seq: number] | 'all' | null
+
+export interface ReplicatorOptions {
+  edgeId: string
+  feed: Feed
+  log: Pick<Log, 'index'>
+  directory: Directory
+  clock: Pick<Clock, 'now'>
+  /** Version of this program: another one may have records of another kind. */
+  version: string
+  /** Whether the line has carried what it may in an hour: only urgent messages go on. */
+  isTextUsedUp: () => boolean
+  snmpUsers?: SiteProgramsOptions['snmpUsers']
+  /** The edge has entries that this state lacks. */
+  onLost?: (lost: LostAtEdge) => void
+}
+
+/**
+ * What one edge node lacks. It is read whenever a frame can leave, so changes gather on a slow line, and a live edge, one that
+ * was cut off and a new one are served alike.
+ */
+export class Replicator {
+  /** The edge node's heads when the link opened, by channel number. */
+  firstHeads: ReadonlyMap<number, number> = new Map()
+  readonly #o: ReplicatorOptions
+  /** The site's users, who have a session there or can sign in during an outage; and the people whose devices it has. */
+  readonly #people = new Set<string>()
+  readonly #met = new Set<string>()
+  readonly #entries: ChannelCursors
+  readonly #programs: SitePrograms
+  readonly #profiles: ProfileFeed
+  /** Null: the edge node is older than 0.3.0. */
+  #alarms: AlarmRecords | null = null
+  #takesAnyKind = false
+  #takesPreferences = false
+  #takesGroups = false
+  /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
+  readonly #dormant = new Map<number, number>()
+  /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
+  #looked = { at: 0, before: 0 }
+  #due: Change[] = []
+  #isRescoped = false
+  /** Index up to which `due` reaches. */
+  #until = 0
+  /** Index from which the edge goes on after a cut, and whether it has to be told a newer one. */
+  #since = 0
+  #owesIndex = false
+  /** Ranges of entries that changed although no newer one says so. */
+  readonly #again: string[] = []
+  readonly #marks = new Map<string, MarkRow>()
+  /** Where the marks go on that moved while the edge was away; null: it has them. */
+  #marksAfter: MarkPlace | null = null
+  /** Numbers of channels whose marks the edge lacks. */
+  #unmarked: number[] = []
+  #answers: { answer: Answer; about: About }[] = []
+  #first: Pick<StateFrame, 'all' | 'branches' | 'back' | 'edgeNo' | 'records'> = {}
+  #isLive = false
+
+  constructor(options: ReplicatorOptions) {
+    this.#o = options
+    const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
+    this.#programs = new SitePrograms({ ...options, serves })
+    this.#entries = new ChannelCursors(options)
+    this.#profiles = new ProfileFeed(options.feed)
+  }
+
+  /** Undefined once it was removed. */
+  get edge(): EdgeRecord | undefined {
+    return this.#o.directory.edges.get(this.#o.edgeId)
+  }
+
+  /** The edge says what it has. */
+  begin(place: Place): void {
+    const { feed, log, directory, edgeId, version, clock } = this.#o
+    const isKnown =
+      place.version === version && place.index <= log.index && feed.knowsSince(place.branch, place.index)
+    const since = isKnown ? place.index : -1
+    this.#until = log.index
+    this.#takesAnyKind = place.anyKind === true
+    const isNew = place.index === 0 && place.heads.length === 0
+    this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
+    this.#since = Math.max(0, since)
+    this.#due = isKnown ? feed.changes(since, log.index) : feed.everything()
+    this.#marksAfter = { index: since + 1, row: 0 }
+    const due = new Set(this.#due.map(({ id }) => id))
+    for (const session of directory.sessions.values()) {
+      if (!wasShownOn(session, edgeId)) continue
+      this.#people.add(session.personId)
+      if (!due.has(session.id)) this.#met.add(session.personId)
+    }
+    for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
+    this.#takesPreferences = place.hasPreferences !== undefined
+    // An edge node that was just updated has skipped the changes to them.
+    if (!isKnown || place.hasPreferences === false)
+      for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
+    this.#takesGroups = place.hasGroups !== undefined
+    if (isKnown && place.hasGroups === false)
+      for (const id of directory.groups.keys()) this.#due.push({ kind: 'group', id })
+    this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
+    this.#alarms = place.hasAlarms === undefined ? null : new AlarmRecords(feed, (no) => this.has(no))
+    if (!isKnown || place.hasAlarms === false)
+      for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
+    this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
+    // An edit that is still to come brings the text.
+    this.firstHeads = new Map(place.heads)
+    for (const key of place.stale ?? [])
+      if (feed.revisionOf(key) <= (this.firstHeads.get(channelNoOf(key)) ?? 0))
+        this.#again.push(`${key}-${key}`)
+  }
+
+  /** Channels may have come into the scope, or left it, although they have not changed. */
+  rescope(): void {
+    this.#isRescoped = true
+  }
+
+  #rescoped(): Change[] {
+    const due = new Set(this.#due.map(({ id }) => id))
+    return [...this.#o.directory.channels.values()]
+      .filter((each) => !due.has(each.id) && this.has(each.no) !== this.#isInScope(each))
+      .map(({ id }) => ({ kind: 'channel', id }))
+  }
+
+  /** Whether the edge gets a channel. */
+  has(channelNo: number): boolean {
+    return this.#entries.headOf(channelNo) !== undefined
+  }
+
+  /** Whether somebody has signed in at the edge. */
+  knows(personId: string): boolean {
+    return this.#people.has(personId)
+  }
+
+  /** How many entries the edge does not have yet. */
+  get lacks(): number {
+    return this.#entries.count
+  }
+
+  written(channelNo: number, mayBeUrgent = false): void {
+    this.#entries.written(channelNo, mayBeUrgent)
+    if (!mayBeUrgent) return
+    // It is new, also if a node whose clock is behind this one's has dated it.
+    const at = this.#o.directory.channelsByNo.get(channelNo)?.lastAt ?? Number.POSITIVE_INFINITY
+    this.#looked = { at: Math.min(this.#looked.at, at), before: Math.min(this.#looked.before, at) }
+  }
+
+  moved(marks: readonly MovedMark[]): void {
+    for (const { channelNo, personNo, delivered, read } of marks)
+      if (this.has(channelNo))
+        this.#marks.set(`${channelNo} ${personNo}`, [channelNo, personNo, delivered, read])
+  }
+
+  answer(answer: Answer, about: About): void {
+    this.#answers.push({ answer, about })
+  }
+
+  /** What is to be said now of a class, in about so many bytes; null: nothing. */
+  next(kind: LineClass, room: number): StateFrame | null {
+    if (kind === 'marks') return this.#moreMarks(room)
+    const { feed, log, clock } = this.#o
+    if (kind === 'files') return this.#morePictures()
+    if (kind === 'urgent' && !this.#entries.hasUrgent) return null
+    const at = clock.now()
+    if (this.#due.length === 0 && (this.#until < log.index || this.#isRescoped)) {
+      this.#due = [...feed.changes(this.#until, log.index), ...feed.sessionsChangedAgain(log.index)]
+      this.#until = log.index
+      this.#looked = { at, before: this.#looked.at }
+      // Behind the people who are in them.
+      if (this.#isRescoped) this.#due.push(...this.#rescoped())
+      this.#isRescoped = false
+    }
+    const frame: StateFrame = { t: 'state', at, ...this.#first }
+    this.#first = {}
+    const { records = [] } = frame
+    let [taken, left] = [0, room]
+    for (; taken < this.#due.length && records.length < mostRecords && left > 0; taken++) {
+      const { kind: of, id } = this.#due[taken] as Change
+      const found = of === 'messages' ? [] : this.#records(of, id)
+      if (of === 'messages') this.#again.push(id)
+      records.push(...found)
+      left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
+    }
+    this.#due.splice(0, taken)
+    if (records.length > 0) frame.records = records
+    // More that belongs together comes with the next frame.
+    if (this.#due.length > 0) return frame
+    const isHeld = this.#o.isTextUsedUp()
+    const changed = this.#again.splice(0).flatMap((range) => this.#changedEntries(range, at))
+    const isUrgent = kind === 'urgent' || isHeld
+    const entries = [...changed, ...this.#entries.take({ isUrgent, at, room: room * compression })]
+    if (entries.length > 0)
+      frame.entries = this.#takesAnyKind
+        ? entries
+        : entries.map(([no, first, list]) => [no, first, list.map(asPlaceholder)])
+    const answers = this.#readyAnswers(isHeld)
+    if (answers.length > 0) frame.answers = answers
+    if (!this.#isLive && (this.#entries.isCaughtUp || isHeld)) {
+      frame.live = true
+      this.#isLive = true
+    }
+    if (Object.keys(frame).length === 2) return null
+    // With something else they cost little.
+    if (this.#marks.size > 0 && this.edge?.line.hourlyKb.marks === null) frame.marks = this.#movedMarks()
+    return { ...frame, index: this.#wholeIndex() }
+  }
+
+  /** What the next line goes on from: while the edge lacks marks of before, it does not move. */
+  #wholeIndex(): number {
+    this.#owesIndex = this.#marksAfter !== null || this.#unmarked.length > 0
+    if (!this.#owesIndex) this.#since = this.#until
+    return this.#since
+  }
+
+  #morePictures(): StateFrame | null {
+    const record = this.#isLive && this.#due.length === 0 ? this.#profiles.nextPicture() : null
+    return record && { t: 'state', at: this.#o.clock.now(), records: [record], index: this.#wholeIndex() }
+  }
+
+  #moreMarks(room: number): StateFrame | null {
+    const marks = this.#marksOfBefore(Math.min(mostMarks, Math.ceil(room / markBytes)))
+    if (marks.length === 0) marks.push(...this.#movedMarks())
+    const frame: StateFrame = { t: 'state', at: this.#o.clock.now(), ...(marks.length > 0 && { marks }) }
+    if (this.#due.length > 0) return marks.length > 0 ? frame : null
+    return marks.length > 0 || this.#owesIndex ? { ...frame, index: this.#wholeIndex() } : null
+  }
+
+  #movedMarks(): MarkRow[] {
+    const marks = [...this.#marks.values()]
+    this.#marks.clear()
+    return marks
+  }
+
+  /** Those that moved while the edge was away, and of channels that are new there. */
+  #marksOfBefore(limit: number): MarkRow[] {
+    const { feed } = this.#o
+    while (this.#marksAfter !== null) {
+      const { marks, next } = feed.marks(this.#marksAfter, limit)
+      this.#marksAfter = next
+      const known = marks.filter(([channelNo]) => this.has(channelNo))
+      if (known.length > 0) return known
+    }
+    const marks: MarkRow[] = []
+    while (this.#unmarked.length > 0 && marks.length < limit)
+      marks.push(...feed.marksOf(this.#unmarked.shift() ?? 0))
+    return marks
+  }
+
+  /** An answer is heard after the entry that it is about, unless that has to wait for another hour. */
+  #readyAnswers(isHeld: boolean): Answer[] {
+    const isReady = ({ about }: { about: About }) =>
+      about === null ||
+      (about === 'all'
+        ? this.#entries.isCaughtUp
+        : isHeld || (this.#entries.headOf(about[0]) ?? Number.POSITIVE_INFINITY) >= about[1])
+    const ready = this.#answers.filter(isReady)
+    if (ready.length > 0) this.#answers = this.#answers.filter((each) => !isReady(each))
+    return ready.map(({ answer }) => answer)
+  }
+
+  #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
+    const { feed, directory, edgeId } = this.#o
+    if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
+    if (isAlarmKind(kind)) return this.#alarms?.records(kind, id) ?? []
+    if (kind === 'channel') {
+      const channel = directory.channels.get(id)
+      if (channel === undefined) return []
+      if (!this.#isInScope(channel)) return this.#leave(channel)
+      if (!this.has(channel.no)) this.#begin(channel)
+      this.#due.push(...this.#programs.dueWith(channel))
+    } else if (kind === 'setting') {
+      const snmpUser = this.#programs.setting(id)
+      if (snmpUser !== null) return snmpUser
+      const policyOf = directory.channels.get(channelOfPolicyKey(id) ?? '')
+      if (policyOf !== undefined && !this.#isInScope(policyOf)) return []
+    } else if (kind === 'device') {
+      const device = directory.devices.get(id)
+      // Of somebody who has signed out the edge may still have it, and would let them in with it while its line is cut.
+      if (device !== undefined && !this.#met.has(device.personId))
+        return device.status === 'revoked' ? [['gone', kind, id]] : []
+    } else if (kind === 'session') {
+      const session = directory.sessions.get(id)
+      if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
+      if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
+    } else if (kind === 'preference' && !this.#takesPreferences) return []
+    if (kind === 'group' && !this.#takesGroups) return []
+    const record = feed.record(kind, id)
+    if (record === null) return []
+    const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null
+    const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
+    if (record[0] === 'channel' && !this.#takesAnyKind) this.#nameGroup(id, record[1])
+    return isOthers && record[0] !== 'gone' ? [] : [record]
+  }
+
+  /** An edge node before 0.3.0 knows only pairs. It shows a group conversation by this name, and lists it by this key. */
+  #nameGroup(id: string, values: unknown[]): void {
+    const { directory } = this.#o
+    const channel = directory.channels.get(id)
+    if (channel === undefined || !isDirectGroup(channel)) return
+    const name = peopleIn(directory, channel)
+      .map((person) => person.name)
+      .join(',')
+    for (const column of ['name', 'directKey'] as const) values[columns.channel.indexOf(column)] = name
+  }
+
+  /**
+   * Somebody's first session at the edge: their devices, undelivered messages and preferences come with it, and the direct channels
+   * that are in scope now.
+   */
+  #meet(personId: string): void {
+    const { directory } = this.#o
+    this.#people.add(personId)
+    this.#met.add(personId)
+    for (const device of directory.devices.values())
+      if (device.personId === personId) this.#due.push({ kind: 'device', id: device.id })
+    for (const kind of ['set_aside', 'preference'] as const)
+      this.#due.push(...this.#o.feed.recordsOf(kind, personId))
+    for (const channel of directory.channelsOf(directory.people.get(personId)?.no ?? 0))
+      if (!this.has(channel.no) && this.#isInScope(channel))
+        this.#due.push({ kind: 'channel', id: channel.id })
+  }
+
+  /** Whatever its scope, an edge node gets the direct channels of the site's users. */
+  #isInScope(channel: ChannelRecord): boolean {
+    const { directory } = this.#o
+    const { edge } = this
+    if (edge === undefined) return false
+    const { kind, members } = channel
+    return (
+      isInScope(directory, edge, channel) ||
+      (kind === 'direct' &&
+        [...members.keys()].some((no) => this.#people.has(directory.peopleByNo.get(no)?.id ?? '')))
+    )
+  }
+
+  /** Nobody of the edge's groups is in the channel any more: there it has no members from then on. Direct ones stay as they are. */
+  #leave({ no, kind }: ChannelRecord): WireRecord[] {
+    return kind !== 'direct' && this.#entries.end(no) ? [['left', no]] : []
+  }
+
+  /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
+  #begin(channel: ChannelRecord): void {
+    const { feed, clock } = this.#o
+    const head = this.#dormant.get(channel.no)
+    this.#dormant.delete(channel.no)
+    this.#unmarked.push(channel.no)
+    const policy = alarmPolicyKey(channel.id)
+    if (this.#o.directory.settings.has(policy)) this.#due.push({ kind: 'setting', id: policy })
+    this.#copyAlarms(channel)
+    this.#entries.begin(channel.no, {
+      after: Math.max(this.#beforeDays(channel, clock.now()), head ?? 0),
+      urgentAfter: head ?? feed.firstSince(channel, this.#looked.before) - 1,
+    })
+  }
+
+  #copyAlarms(channel: ChannelRecord): void {
+    for (const change of this.#alarms?.allOf(channel.no, this.#beforeDays(channel) + 1) ?? [])
+      this.#due.push(change)
+  }
+
+  /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
+  #beforeDays(channel: ChannelRecord, at = this.edge?.createdAt ?? 0): number {
+    const days = this.edge?.days ?? null
+    const from = days === null ? channel.floor : this.#o.feed.firstSince(channel, at - days * dayMs)
+    return Math.max(0, Math.min(from, channel.head) - 1)
+  }
+
+  #changedEntries(range: string, at: number): WireEntries[] {
+    const [from = 0, to = 0] = range.split('-').map(Number)
+    const no = channelNoOf(from)
+    const until = Math.min(seqOf(to), this.#entries.headOf(no) ?? 0)
+    const channel = this.#o.directory.channelsByNo.get(no)
+    if (channel === undefined) return []
+    // The edge may have the last entry before its days.
+    const after = Math.max(seqOf(from), this.#beforeDays(channel)) - 1
+    if (after >= until) return []
+    const found = this.#o.feed.entries(no, { after, until, limit: until - after, at })
+    return found[2].length === 0 ? [] : [found]
+  }
+
+  /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
+  #pastOf(place: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
+    const { feed, directory } = this.#o
+    const { branch, heads, newest, left } = place
+    const shared = feed.sharedWith(branch)
+    const back: [number, number][] = []
+    const records: WireRecord[] = []
+    const lost: LostAtEdge['entries'] = {}
+    const outOfScope = new Set(left)
+    for (const [no, head] of heads) {
+      const channel = directory.channelsByNo.get(no)
+      const isOther = newest?.[0] === no && (feed.nameAt(no, newest[1]) ?? newest[2]) !== newest[2]
+      const known = Math.min(isOther ? Math.max(0, head - 1) : head, channel?.head ?? 0, shared?.(no) ?? head)
+      if (known < head) back.push([no, known])
+      if (channel === undefined || !this.#isInScope(channel)) {
+        if (channel?.kind !== 'direct') records.push(['left', no])
+        continue
+      }
+      // They go back with the entries.
+      if (known < head) {
+        this.#unmarked.push(no)
+        lost[channel.id] = [known + 1, head]
+      }
+      // An empty channel restarts its backfill, because the site's first entry may be later than the core's.
+      if (head === 0 || (outOfScope.has(no) && channel.members.size > 0)) this.#dormant.set(no, known)
+      else this.#entries.resume(no, known < channel.head ? Math.max(known, this.#beforeDays(channel)) : known)
+    }
+    if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
+    return {
+      ...(shared !== null && { branches: feed.branches(branch) }),
+      ...(back.length > 0 && { back, edgeNo: this.edge?.no ?? 0 }),
+      ...(records.length > 0 && { records }),
+    }
+  }
+}
+
+/** About what it takes on the line. */
+const sizeOf = (record: WireRecord): number =>
+  record[0] === 'set_aside'
+    ? recordBytes + String(record[1][columns.set_aside.indexOf('body')]).length / compression
+    : recordBytes

@@ -1,0 +1,141 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { OperationFrame } from '@holdfast/api/contract/operations'
+import { expect, test } from 'vitest'
+import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
+import { operationOf, operationText } from '../../../../state/operations/codec.ts'
+import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
+import type { Conversations, Settled } from '../../../messaging/messages/conversations.ts'
+import { ForwardedWrites } from './forwarded-writes.ts'
+
+// The fixture: anna is person 2, with device 1, and in channel 1.
+const [anna, device] = [idOf('p', 2), idOf('d', 1)]
+
+test.each([
+  ['a new password', 'person.setPassword', { passwordHash: 'y', mustChange: true, keepSession: null }],
+  ['a suspension', 'person.suspend', {}],
+])(
+  'regression: %s ends to speak for who signed in at a site that was cut off',
+  async (_, command, payload) => {
+    using machine = new TestMachine().setUp().populate()
+    const certificate = { pem: 'pem', serial: '01', expiresAt: 1e15 }
+    machine.control('device.approve', { id: device, certificate })
+    const { directory } = machine.machine
+    const sessions = {
+      find: () => Promise.reject(new HoldfastError('session-ended', 'Home does not know this session.')),
+      deviceAtEdge: async () => directory.devices.get(device),
+    }
+    const conversations = {
+      perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
+    }
+    const speakers = new ForwardedWrites({
+      ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },
+      sessions: sessions as unknown as SessionGuard,
+      conversations: conversations as unknown as Conversations,
+      clock: { now: () => 0 },
+      wasThere: () => false,
+      wasSetAside: () => false,
+      noteShown: async () => {},
+      endSession: async () => {},
+      openDirect: async () => {},
+      setAside: async () => {},
+    })
+    await speakers.show({ tokenHash: '', proof: 'proof', nonce: '' })
+    const changedAt = directory.people.get(anna)?.updatedAt ?? 0
+    const say = () =>
+      new Promise((resolve) => {
+        const settled: Settled = (error) => resolve(error?.code ?? 'stored')
+        void speakers.say([0, 1, 2, 'id', 'text', 0, null], {
+          writtenAt: null,
+          proof: 'signed',
+          writer: { person: anna, changedAt, channel: idOf('c', 1), session: 'of the site' },
+          settled,
+          isOpen: () => true,
+        })
+      })
+    expect(await say()).toBe('stored')
+    expect(machine.control(command, { id: anna, ...payload })).toEqual({ value: null })
+    speakers.revalidate()
+    expect(await say()).toBe('forbidden')
+  },
+)
+
+test('an edge node is not believed: no other command, no other channel, and nothing for who never signed in there', async () => {
+  using machine = new TestMachine().setUp().populate()
+  const sessions = {
+    find: async () => ({ id: idOf('s', 1), deviceId: null }),
+    authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
+    admitsAlarms: () => false,
+  }
+  const setAside: string[] = []
+  const speakers = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
+    ...{
+      has: (no) => no === 1,
+      clock: { now: () => 0 },
+      wasThere: () => false,
+      wasSetAside: () => false,
+      noteShown: async () => {},
+      endSession: async () => {},
+    },
+    sessions: sessions as unknown as SessionGuard,
+    conversations: { sentBefore: () => null } as unknown as Conversations,
+    openDirect: async () => {},
+    setAside: async ({ id }) => void setAside.push(id),
+  })
+  await speakers.show({ tokenHash: '', proof: null, nonce: '' })
+  const say = (command: unknown, session?: string | null) =>
+    new Promise((resolve, reject) => {
+      const writer =
+        session === undefined ? null : { person: idOf('p', 1), changedAt: 0, channel: idOf('c', 1), session }
+      const settled: Settled = (error) => resolve(error?.code)
+      speakers.say(command, { writtenAt: 1, proof: null, writer, settled, isOpen: () => true }).catch(reject)
+    })
+  expect(await say([4, 'person.suspend', { id: anna, name: 'anna', remote: '' }, { id: anna }])).toBe(
+    'bad-request',
+  )
+  expect(await say([0, 2, 2, 'elsewhere', 'text', 0, null])).toBe('not-member')
+  expect(await say([0, 1, 2, 'huge', 'x'.repeat(1_000_000), 0, null])).toBe('bad-request')
+  for (const session of [undefined, null, 'invented', idOf('s', 1)])
+    expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
+  expect(setAside).toEqual(['elsewhere'])
+})
+
+test("a pager's credential authorizes only acknowledgements, and only while the pager is approved", async () => {
+  using machine = new TestMachine().setUp().populate()
+  const { directory } = machine.machine
+  const pager = {
+    id: idOf('d', 9),
+    name: 'phone',
+    thumbprint: 'pager',
+    credentialHash: 'c',
+    isApproved: true,
+  }
+  machine.control('pager.add', { ...pager, session: idOf('s', 1) }, { id: anna, name: 'anna', remote: '' })
+  const conversations = {
+    perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
+  }
+  const speakers = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} }, clock: { now: () => 0 } },
+    sessions: { find: async () => directory.sessionsByHash.get('c') } as unknown as SessionGuard,
+    conversations: conversations as unknown as Conversations,
+    wasThere: () => true,
+    wasSetAside: () => false,
+    noteShown: async () => {},
+    endSession: async () => {},
+    openDirect: async () => {},
+    setAside: async () => {},
+  })
+  await speakers.show({ tokenHash: 'c', proof: null, nonce: '' })
+  const say = (frame: OperationFrame) =>
+    new Promise((resolve) => {
+      const settled: Settled = (error) => resolve(error?.code ?? 'stored')
+      const command = JSON.parse(operationText(operationOf(frame, 1, 2)))
+      void speakers.say(command, { writtenAt: null, proof: null, writer: null, settled, isOpen: () => true })
+    })
+  const target = { channel: idOf('c', 1), id: 'id', seq: 1 }
+  expect(await say({ t: 'acknowledge', ...target })).toBe('stored')
+  expect(await say({ t: 'delete', ...target })).toBe('unauthenticated')
+  machine.control('device.revoke', { id: pager.id, reason: '' })
+  speakers.revalidate()
+  expect(await say({ t: 'acknowledge', ...target })).toBe('unauthenticated')
+})

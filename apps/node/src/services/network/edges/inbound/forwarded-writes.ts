@@ -1,0 +1,439 @@
+import { writtenDigest } from '@holdfast/api/client/signed'
+import { refusalOf } from '@holdfast/api/contract/access'
+import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { operations } from '@holdfast/api/contract/operations'
+import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
+import type { Log } from '../../../../log/log.ts'
+import type { Clock } from '../../../../platform/clock.ts'
+import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
+import { asCommand } from '../../../../state/command-shape.ts'
+import { mayRead } from '../../../../state/conversation.ts'
+import { directChannelId, findDirect } from '../../../../state/direct-pairs.ts'
+import type {
+  ChannelRecord,
+  DeviceRecord,
+  Directory,
+  PersonRecord,
+  SessionRecord,
+} from '../../../../state/directory.ts'
+import { isProvisional } from '../../../../state/keys.ts'
+import type { MarkRow } from '../../../../state/mark-row.ts'
+import { deviceSession } from '../../../../state/newest-token.ts'
+import {
+  decodeOperation,
+  frameOf,
+  isOperationCommand,
+  type Operation,
+} from '../../../../state/operations/codec.ts'
+import { isPagerSession } from '../../../../state/pager-session.ts'
+import { allNodesKnow } from '../../../../state/present-rules.ts'
+import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
+import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
+import { isPostingProgram } from '../../../messaging/tokens/site-programs.ts'
+import { forwarded } from '../link/edge-frames.ts'
+
+/** Between two tries to propose an entry that is refused for now. */
+const againMs = 100
+/** An entry that can be neither stored nor set aside stays at its site, which says it again after so long. */
+const putOffMs = 3_600_000
+const dayMs = 86_400_000
+
+/** Whether home may take the same entry later: nothing of it is decided. */
+export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
+
+export interface ForwardedWritesOptions {
+  /** Number of the edge node. */
+  edge: number
+  remote: string
+  log: Pick<Log, 'admit'>
+  clock: Pick<Clock, 'now'>
+  directory: Directory
+  sessions: SessionGuard
+  conversations: Conversations
+  /** Whether the edge gets a channel. */
+  has: (channelNo: number) => boolean
+  /** A channel's head at the edge node when the link opened or the courier file was written. */
+  firstHead?: (channelNo: number) => number | undefined
+  /** Whether somebody has ever signed in at the edge. */
+  wasThere: (personId: string) => boolean
+  /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
+  isRemoved?: true
+  /** It keeps nothing, so its people have to be told of a full disk. */
+  isGateway?: boolean
+  /** Records that a session was shown at the edge, which gets the session then. */
+  noteShown: (sessionId: string) => Promise<void>
+  /** Ends a session of somebody who has signed out at the edge. */
+  endSession: (session: SessionRecord) => Promise<void>
+  /** Whether somebody has got back the entry with this id, whatever they did with it. */
+  wasSetAside: (personId: string, id: string) => boolean
+  /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
+  nameAt?: (channelNo: number, seq: number) => string | undefined
+  /** An entry is of somebody whom this state does not have, as after a restore. */
+  onUnknown?: () => void
+  /** Creates the direct channel that an edge node opened during an outage. @throws HoldfastError */
+  openDirect: (personId: string, peerId: string) => Promise<unknown>
+  /** Keeps a message that was refused for its sender. */
+  setAside: (message: LeftMessage) => Promise<void>
+}
+
+export interface WaitedEntry {
+  writtenAt: number | null
+  proof: string | null
+  writer: Writer | null
+}
+
+interface Saying {
+  settled: Settled
+  isOpen: () => boolean
+  meanwhile?: () => Promise<void>
+}
+
+interface Speaker {
+  participant: Participant
+  /** What was shown of them at the edge, and whether it still holds. */
+  proofs: Map<string, () => boolean>
+  /** Devices among these, of sessions that only the edge knows: they have signed each entry. */
+  devices: Set<string>
+  /** Sessions of pagers among these, which authorize only acknowledgements. */
+  pagers: Set<string>
+}
+
+/**
+ * For whom an edge node may speak. It is never believed: of each person it has to show what only their own client can have told it,
+ * and what they write passes the checks that a client here would meet.
+ */
+export class ForwardedWrites {
+  readonly #o: ForwardedWritesOptions
+  readonly #speakers = new Map<number, Speaker>()
+
+  constructor(options: ForwardedWritesOptions) {
+    this.#o = options
+  }
+
+  /** @throws HoldfastError why nobody can speak by what was shown */
+  async show({ tokenHash, proof, nonce }: Omit<SessionProof, 'personNo'>): Promise<void> {
+    const { sessions, noteShown, remote } = this.#o
+    let session: SessionRecord
+    try {
+      session = await sessions.find(tokenHash)
+    } catch (error) {
+      if (proof === null || !(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
+      this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
+      return
+    }
+    await noteShown(session.id)
+    if (isPagerSession(session)) return this.#believePager(session)
+    // The edge asks for the session first, to check the proof of its device.
+    if (session.deviceId !== null && proof === null) return
+    const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
+    const open = { ...caller, talks: true }
+    this.#believe(caller.personId, caller.sessionId, () => sessions.judge(open) === null)
+  }
+
+  /** Somebody has signed out at the edge while its line was cut: it knows the hash of their token from nobody else. */
+  async end(tokenHash: string): Promise<void> {
+    const session = this.#o.directory.sessionsByHash.get(tokenHash)
+    if (session !== undefined) await this.#o.endSession(session)
+  }
+
+  #believeDevice({ id, personId }: DeviceRecord): void {
+    const { people, devices } = this.#o.directory
+    const changedAt = people.get(personId)?.updatedAt
+    const isGood = () =>
+      devices.get(id)?.status === 'approved' && people.get(personId)?.updatedAt === changedAt
+    this.#believe(personId, id, isGood).devices.add(id)
+  }
+
+  #believePager({ id, personId, deviceId }: SessionRecord): void {
+    const { people, devices } = this.#o.directory
+    const isGood = () =>
+      devices.get(deviceId ?? '')?.status === 'approved' && people.get(personId)?.status === 'active'
+    if (isGood()) this.#believe(personId, id, isGood).pagers.add(id)
+  }
+
+  #believe(personId: string, by: string, isGood: () => boolean): Speaker {
+    const speaker = this.#speakerOf(personId)
+    speaker.proofs.set(by, isGood)
+    return speaker
+  }
+
+  #speakerOf(personId: string): Speaker {
+    const personNo = this.#o.directory.people.get(personId)?.no ?? 0
+    const { edge, isGateway } = this.#o
+    // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
+    const lane = isGateway ? undefined : `edge ${edge}`
+    const speaker = this.#speakers.get(personNo) ?? {
+      participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
+      proofs: new Map(),
+      devices: new Set(),
+      pagers: new Set(),
+    }
+    this.#speakers.set(personNo, speaker)
+    return speaker
+  }
+
+  /** Whether an entry that is refused so stays undecided. */
+  waitsFor(error: HoldfastError): boolean {
+    return this.#o.isGateway ? isTransient(error.code) : isForNow(error)
+  }
+
+  /** Ids of the sessions that are in use at the edge. */
+  *open(): Iterable<string> {
+    for (const { proofs } of this.#speakers.values()) yield* proofs.keys()
+  }
+
+  /** Ends to speak for people who may not any more. */
+  revalidate(): void {
+    for (const [no, { proofs }] of this.#speakers) {
+      for (const [id, isGood] of proofs) if (!isGood()) proofs.delete(id)
+      if (proofs.size === 0) this.#speakers.delete(no)
+    }
+  }
+
+  mark(marks: readonly MarkRow[]): void {
+    const { directory, conversations, has } = this.#o
+    for (const [channelNo, personNo, delivered, read] of marks) {
+      const speaker = this.#speakers.get(personNo)
+      const channel = directory.channelsByNo.get(channelNo)
+      if (speaker && channel && mayRead(channel, personNo) && has(channelNo))
+        conversations.mark(speaker.participant, { channel: channel.id, delivered, read })
+    }
+  }
+
+  /**
+   * Proposes what somebody wrote; `settled` is called once. Resolves when the next one may be proposed: while this one is refused only
+   * for now, it waits, so that nothing overtakes it.
+   * @param writtenAt when it has waited for the line, ms since 1970
+   * @param proof of the device of who wrote it
+   * @param isOpen whether the line is still there
+   * @param meanwhile does what need not wait for it
+   */
+  async say(value: unknown, { settled, isOpen, meanwhile, ...waited }: WaitedEntry & Saying): Promise<void> {
+    const command = asCommand(value)
+    if (command === null || !isOperationCommand(command))
+      return settled(
+        new HoldfastError('bad-request', 'An edge node may forward only operations in a conversation.'),
+        { seq: 0 },
+        0,
+      )
+    const operation = decodeOperation(command)
+    const refused = (error: HoldfastError) => this.#refuse(operation, { ...waited, settled }, error)
+    while (isOpen()) {
+      try {
+        const isOffline = await this.#demandWriter(operation, waited)
+        if (waited.writer?.refusal) throw new HoldfastError('forbidden', waited.writer.refusal)
+        await this.#createChannel(operation, waited.writer)
+        const decided = Promise.withResolvers<void>()
+        this.#propose(operation, { ...waited, isOffline }, (error, stored, at) => {
+          if (error === null || this.waitsFor(error)) settled(error, stored, at)
+          else void refused(error)
+          decided.resolve()
+        })
+        // A message with files enters the log only after they are replicated; the rest of the queue must not overtake it.
+        if (waited.writtenAt !== null && operation.files) await decided.promise
+        return
+      } catch (error) {
+        if (!(error instanceof HoldfastError)) throw error
+        if (!this.waitsFor(error)) return await refused(error)
+        await meanwhile?.()
+        await new Promise((resolve) => setTimeout(resolve, againMs))
+      }
+    }
+  }
+
+  /** The number of a queued write's verified author, in whose name its files are stored. @throws HoldfastError */
+  async authorOf(write: unknown): Promise<number> {
+    const [, value, writtenAt = null, proof = null, writer = null] = forwarded.safeParse(write).data ?? []
+    const command = asCommand(value)
+    if (command === null || !isOperationCommand(command))
+      throw new HoldfastError('bad-request', 'The message is not valid.')
+    const operation = decodeOperation(command)
+    await this.#demandWriter(operation, { writtenAt, proof, writer }).catch((error: HoldfastError) => {
+      throw error.code === 'conflict' ? new HoldfastError('forbidden', error.message) : error
+    })
+    if (!isProvisional(operation.channelNo) && !this.#o.has(operation.channelNo))
+      throw new HoldfastError('forbidden', 'This edge node does not serve this channel.')
+    if (!this.#speakers.has(operation.personNo)) throw notHeard()
+    return operation.personNo
+  }
+
+  /**
+   * An entry counts by the session in which it was written, not by another one of its person: that one may have been a thief's. A session that
+   * the edge opened by itself proves nothing but the device, which therefore signs each entry.
+   * @returns whether it was written in such an offline session
+   * @throws HoldfastError
+   */
+  async #demandWriter(operation: Operation, { proof, writer }: WaitedEntry): Promise<boolean> {
+    const { directory, sessions } = this.#o
+    const { channelNo, personNo } = operation
+    const person = directory.peopleByNo.get(personNo)
+    const pair = provisionalPair(channelNo, writer)
+    const channelId = pair ? directChannelId(...pair) : directory.channelsByNo.get(channelNo)?.id
+    if (
+      writer !== null &&
+      (writer.session === null ||
+        writer.person !== person?.id ||
+        !(writer.channel === channelId || (pair && writer.channel === findDirect(directory, ...pair)?.id)))
+    )
+      throw new HoldfastError(
+        'conflict',
+        "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
+      )
+    if (person === undefined || channelId === undefined) return false
+    const speaker = this.#speakers.get(personNo)
+    const session = writer?.session ?? null
+    const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
+    const authorizes = (id: string) =>
+      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || operation.name === 'acknowledge')
+    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
+    const isValid = isOpen || session === deviceSession
+    if (isValid && (isAlarm(operation, person) || isEscalation(operation)) && sessions.admitsAlarms(person)) {
+      this.#speakerOf(person.id)
+      return false
+    }
+    // The site has let them in by the password that it knew.
+    if (proof !== null && (writer === null || writer.changedAt === person.updatedAt)) {
+      const nonce = await writtenDigest(frameOf(operation, writer?.channel ?? channelId))
+      const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
+      if (device?.personId === person.id) {
+        this.#believeDevice(device)
+        return true
+      }
+    }
+    if (isOpen && person.can) sessions.demandNetwork(person, this.#o.remote)
+    if (isOpen) throw notHeard()
+    throw new HoldfastError(
+      'forbidden',
+      'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
+    )
+  }
+
+  /** The channel of a forwarded write. That of a provisional number is found by its pair. */
+  channelOf(channelNo: number, writer: Writer | null): ChannelRecord | undefined {
+    const { directory } = this.#o
+    const pair = provisionalPair(channelNo, writer)
+    return pair ? findDirect(directory, ...pair) : directory.channelsByNo.get(channelNo)
+  }
+
+  async #createChannel({ channelNo }: Operation, writer: Writer | null): Promise<void> {
+    const pair = provisionalPair(channelNo, writer)
+    if (pair && !this.#o.isRemoved && !this.channelOf(channelNo, writer)) await this.#o.openDirect(...pair)
+  }
+
+  async #isOpen(sessionId: string): Promise<boolean> {
+    const { directory, sessions } = this.#o
+    const session = directory.sessions.get(sessionId)
+    return session !== undefined && (await sessions.find(session.tokenHash).catch(() => null)) !== null
+  }
+
+  /** @throws HoldfastError */
+  #propose(
+    operation: Operation,
+    { writtenAt, writer, isOffline }: WaitedEntry & { isOffline: boolean },
+    settled: Settled,
+  ): void {
+    const { directory, conversations, log, clock, has, wasSetAside } = this.#o
+    const { personNo, clientId: id, target } = operation
+    const speaker = this.#speakers.get(personNo)
+    const person = directory.peopleByNo.get(personNo)
+    if (speaker === undefined || person === undefined) throw notHeard()
+    if (this.#o.isRemoved)
+      throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
+    if (writtenAt !== null && wasSetAside(person.id, id))
+      throw new HoldfastError('conflict', 'This message was already returned to its sender as undelivered.')
+    const channel = this.channelOf(operation.channelNo, writer)
+    if (channel === undefined || !(isProvisional(operation.channelNo) || has(channel.no)))
+      throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
+    const channelNo = channel.no
+    // It may have been stored and removed since, and nothing would show that it comes twice.
+    if (writtenAt !== null && clock.now() - writtenAt > (channel.retentionDays ?? Infinity) * dayMs)
+      throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
+    const isKept = target !== null && target >= channel.floor
+    if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
+      throw new HoldfastError(
+        'conflict',
+        'The core was rolled back to a state without the message that this one refers to.',
+      )
+    const frame = frameOf(operation, channel.id)
+    const refusal = refusalOf(`frame.${frame.t}`, {
+      role: person.role,
+      ...(person.can && { can: person.can }),
+    })
+    if (refusal !== null && !isAlarm(operation, person)) throw refusal
+    const participant = isOffline ? { ...speaker.participant, isOffline } : speaker.participant
+    log.admit(participant.lane ?? person.id)
+    if (writtenAt === null) conversations.perform(participant, frame, settled)
+    else {
+      const isChecked = operations[frame.t].revises && operation.queued === undefined
+      const seen = isChecked ? this.#seenBy(writer, channelNo) : undefined
+      conversations.perform(participant, frame, settled, { writtenAt, seen })
+    }
+  }
+
+  /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
+  #seenBy(writer: Writer | null, channelNo: number): number | undefined {
+    const { directory, firstHead, nameAt } = this.#o
+    if (!allNodesKnow(directory, '0.3.0')) return undefined
+    if (writer?.revision === undefined) return firstHead?.(channelNo)
+    const { seq, name } = writer.revision
+    // After a rollback, the sequence may belong to another entry.
+    return name === undefined || name === nameAt?.(channelNo, seq) ? seq : 0
+  }
+
+  /** What has waited for the line and is refused is kept for its sender: of an edit its text. */
+  async #refuse(
+    operation: Operation,
+    { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
+    refusal: HoldfastError,
+  ): Promise<void> {
+    const { directory, conversations, has, wasThere, setAside } = this.#o
+    const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
+    const { name, channelNo, personNo, clientId: id, target, body, priority, files, data } = operation
+    const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
+    if (from === undefined) this.#o.onUnknown?.()
+    if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
+    if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
+    if (!this.#speakers.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
+      return answer(notHeard())
+    const peer = writer?.peer
+    const byId = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)
+    const named = peer ? findDirect(directory, from.id, peer) : byId
+    // The derived id identifies the addressee without the channel.
+    const missing = peer ? directChannelId(from.id, peer) : ''
+    // The sender sees its name: an edge node must not learn by that which channels there are.
+    const channel = named && (has(named.no) || mayRead(named, from.no)) ? named.id : missing
+    // Only the answer may have been lost.
+    const sent = conversations.sentBefore(channel, from.no, id, name)
+    if (sent !== null) return settled(null, { seq: sent.seq, duplicate: true }, sent.at)
+    if (body === '') return answer(refusal)
+    const purpose = operations[name].revises
+      ? `It was to replace ${target ? `message ${target}` : 'a queued message'}. `
+      : ''
+    const text = { body, priority, reason: purpose + refusal.message + (files ? withoutFiles : '') }
+    try {
+      // Nothing is kept that no client could have sent.
+      frameOf(operation, named?.id ?? writer?.channel ?? '')
+    } catch {
+      return answer(refusal)
+    }
+    const format = data?.format === 'markdown' && ({ format: 'markdown' } as const)
+    answer(await setAside({ from: from.id, channel, id, at, ...text, ...format }).then(() => refusal, putOff))
+  }
+}
+
+const isEscalation = ({ name, data }: Operation): boolean => name === 'send' && data?.escalates !== undefined
+
+const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
+  name === 'send' && (can?.includes('device') ?? false)
+
+/** The ids of the author and the peer, if the edge node opened the channel during an outage. */
+const provisionalPair = (channelNo: number, writer: Writer | null): [string, string] | null =>
+  isProvisional(channelNo) && writer?.peer ? [writer.person, writer.peer] : null
+
+const withoutFiles = ' Only its text is kept; send its files again.'
+
+const putOff = ({ code, message }: HoldfastError) =>
+  new HoldfastError(code, message, { retryAfterMs: putOffMs })
+
+/** Who is not known has not said it: the edge keeps it until they sign in again. */
+const notHeard = () => new HoldfastError('unauthenticated', 'This session has ended; sign in again.')

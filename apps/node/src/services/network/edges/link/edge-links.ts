@@ -1,0 +1,342 @@
+import type { Duplex } from 'node:stream'
+import { type EdgeView, type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
+import { closeCodes } from '@holdfast/api/contract/frames'
+import type { Listeners } from '../../../../data/changes.ts'
+import type { Part } from '../../../../data/part.ts'
+import { LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
+import { LinkUsage } from '../../../../edge/link/link-usage.ts'
+import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
+import type { Log } from '../../../../log/log.ts'
+import { noChanges } from '../../../../log/settle.ts'
+import type { Alerts } from '../../../../platform/alerts.ts'
+import type { Logger } from '../../../../platform/logger.ts'
+import { throughEdge } from '../../../../platform/networks.ts'
+import { caChangeOf, caSetting } from '../../../../state/ca-change.ts'
+import { systemActor } from '../../../../state/commands.ts'
+import type { EdgeRecord } from '../../../../state/directory.ts'
+import type { DpopVerifier } from '../../../../trust/dpop.ts'
+import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
+import type { Presence } from '../../../devices/presence/presence.ts'
+import { presenceKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
+import type { Budgets } from '../../../messaging/budgets/budgets.ts'
+import type { Conversations } from '../../../messaging/messages/conversations.ts'
+import type { LostEntries } from '../../../messaging/messages/lost-entries.ts'
+import type { Loads } from '../../../operations/overview/loads.ts'
+import { topologyKind } from '../../topology/reports.ts'
+import type { Topology } from '../../topology/topology.ts'
+import { CourierSocket, carry } from '../courier/courier-socket.ts'
+import { returnQueueOfRemoved } from '../courier/removed-node.ts'
+import { Feed } from '../feed/feed.ts'
+import { Replicator, type ReplicatorOptions } from '../feed/replicator.ts'
+import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
+import { CloneWatch } from '../registry/clone-watch.ts'
+import { EdgeRegistry, type EdgeRegistryOptions } from '../registry/edge-registry.ts'
+import { edgeView } from '../registry/edge-view.ts'
+import { parseEdgeFrame, spoken } from './edge-frames.ts'
+import { EdgeLink, type EdgeSocket } from './edge-link.ts'
+import { told } from './ephemeral-messages.ts'
+import {
+  type AuthenticatedLink,
+  LinkHandshake,
+  notKnown,
+  notOurs,
+  placeSchema,
+  type Wire,
+} from './link-handshake.ts'
+import { leaveReadOnly, watchLink } from './link-watch.ts'
+import { RelayLinks } from './relay-links.ts'
+import type { TypingPeers } from './typing-peers.ts'
+
+/** Within the JSON of an entry; quotation marks of its text are escaped. */
+const urgentSign = '"priority":"urgent"'
+
+export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOptions, 'snmpUsers'> {
+  log: Log
+  dpop: DpopVerifier
+  conversations: Conversations
+  budgets: Pick<Budgets, 'hold' | 'note'>
+  presence: Presence
+  typing: TypingPeers
+  loads: Loads
+  edgeCalls: EdgeCalls
+  topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
+  alerts: Alerts
+  logger: Logger
+  version: string
+  /** Why this node takes no changes; null: it does. */
+  readOnly: () => string | null
+  /** Null in a cluster. */
+  lost: Pick<LostEntries, 'heardOfEdge'> | null
+  /** Answers what somebody at an edge node asks over its line. */
+  serve: (connection: Duplex, remote: string) => void
+  /** Null: the files service runs in another process. */
+  files: { serve(stream: Duplex, link: SiteLink): unknown } | null
+}
+
+/** This node's links to the edge nodes that follow it. */
+export class EdgeLinks implements Part {
+  readonly name = 'edges'
+  readonly registry: EdgeRegistry
+  readonly api: { edges: EdgeRegistry }
+  readonly committed: Listeners
+  readonly #o: EdgeLinksOptions
+  readonly #feed: Feed
+  readonly #links = new Map<string, { line: EdgeLink; socket: EdgeSocket }>()
+  /** What was sent to each edge node lately. */
+  readonly #usage = new Map<string, LinkUsage>()
+  readonly #copies = new CloneWatch()
+  readonly #relays: RelayLinks
+  /** Takes over an upgraded WebSocket, which has to show whose it is. */
+  readonly accept: LinkHandshake['accept']
+
+  constructor(options: EdgeLinksOptions) {
+    this.#o = options
+    this.#feed = new Feed(options.db, options.directory)
+    this.registry = new EdgeRegistry(options, this.#feed, (edge) => this.#view(edge))
+    this.api = { edges: this.registry }
+    const handshake = new LinkHandshake({ ...options, onKnown: (line) => this.#follow(line) })
+    this.accept = (socket, origin, wire) => handshake.accept(socket, origin, wire)
+    this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
+    const lines = () => [...this.#links.values()].map(({ line }) => line)
+    const revalidate = () => {
+      for (const { speakers } of lines()) speakers.revalidate()
+    }
+    this.committed = {
+      // The edges come back at once, and learn what both have in common.
+      branch: () => {
+        for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
+      },
+      entries: (all) => {
+        const written = all.map(({ channelNo, text }) => ({ channelNo, isUrgent: text.includes(urgentSign) }))
+        for (const { follower } of lines())
+          for (const { channelNo, isUrgent } of written) follower.written(channelNo, isUrgent)
+      },
+      marks: (all) => {
+        for (const { follower } of lines()) for (const { marks } of all) follower.moved(marks)
+      },
+      node: () => this.#relays.changed(),
+      edge: () => {
+        this.#relays.look()
+        for (const { line } of this.#links.values()) if (line.follower.edge === undefined) line.remove()
+        if (this.#copies.isOver((id) => options.directory.edges.has(id))) options.alerts.clear('edge-copy')
+      },
+      // One that begins ends nobody's right to speak, and thousands may begin at once.
+      session: (ids) => {
+        if (ids.some((id) => !options.directory.sessions.has(id))) revalidate()
+      },
+      device: revalidate,
+      person: revalidate,
+      // Their people's channels may be new to an edge node.
+      group: () => {
+        for (const { follower } of lines()) follower.rescope()
+      },
+      setting: (keys) => {
+        revalidate()
+        if (keys.includes(caSetting)) this.#relays.changed()
+      },
+      any: () => {
+        for (const line of lines()) line.wake()
+      },
+    }
+  }
+
+  /** A node that was killed could not say that its lines were cut. */
+  start(): void {
+    const node = this.#o.folder.identity.nodeId
+    for (const { id, node: followed, version, remote } of this.#o.directory.edges.values())
+      if (followed === node) void this.#met({ id, node, isOpen: false, version, remote })
+  }
+
+  stop(): void {
+    this.#relays.stop()
+    for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
+  }
+
+  /** Ids of the sessions that are in use at edge nodes which follow this node. */
+  *openSessions(): Iterable<string> {
+    for (const { line } of this.#links.values()) yield* line.speakers.open()
+  }
+
+  /**
+   * Serves an edge node by frames that were carried here, as over a line.
+   * @throws HoldfastError `forbidden` when it is none of the facility's
+   */
+  async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
+    const { place } = placeSchema.parse((await frames.next()).value)
+    await this.#catchUp()
+    const edge = this.#o.directory.edges.get(edgeId)
+    async function* said(): AsyncGenerator<EdgeFrame> {
+      for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
+    }
+    if (edge === undefined) {
+      yield* returnQueueOfRemoved(
+        forwardedWritesFor(this.#o, this.registry.removed(edgeId), { remote: 'courier', isRemoved: true }),
+        said(),
+      )
+      return
+    }
+    if (edge.key === null || edge.isRelay) throw notOurs()
+    const socket = new CourierSocket()
+    const usage = new LinkUsage(this.#o.clock, () => lineSettings.parse({}))
+    const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
+    // There it hears of what is committed meanwhile.
+    const key = `courier ${edge.id}`
+    this.#links.set(key, { line, socket })
+    try {
+      yield* carry({ line, socket }, { place, said: said(), index: this.#o.log.index })
+    } finally {
+      this.#links.delete(key)
+      socket.terminate()
+    }
+  }
+
+  /** A node that is behind would take from an edge node what it lacks itself. @throws when it cannot be sure to have the newest */
+  async #catchUp(): Promise<void> {
+    const reason = this.#o.readOnly()
+    if (reason !== null) throw noChanges(reason)
+    await this.#o.log.readIndex()
+  }
+
+  async #follow({ socket, edge, version, remote, wire, place }: AuthenticatedLink): Promise<void> {
+    const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
+    // Through these, people read what a node has also while it takes no changes.
+    if (!edge.isRelay && !edge.isGateway) await this.#catchUp()
+    else if (place.index > log.index) await log.readIndex()
+    if (socket.readyState !== socket.OPEN) return
+    // It may have been removed since it showed its key: a removal finds only the lines that are open.
+    if (!directory.edges.has(edge.id)) throw notKnown()
+    const node = folder.identity.nodeId
+    const met = (isOpen: boolean) => this.#met({ id: edge.id, node, isOpen, version, remote })
+    if (edge.isRelay) {
+      void met(true)
+      this.#relays.open(edge.id, socket, () => directory.edges.has(edge.id) && void met(false))
+      return
+    }
+    const usage = this.#usage.get(edge.id) ?? new LinkUsage(clock, () => this.#settings(edge.id))
+    this.#usage.set(edge.id, usage)
+    const { line, streams } = this.#open(socket, edge, { remote, wire, usage })
+    const older = this.#links.get(edge.id)
+    this.#links.set(edge.id, { line, socket })
+    older?.socket.terminate()
+    if (older !== undefined && this.#copies.replaced(edge.id, clock.monotonic()))
+      alerts.raise(
+        'alert',
+        'edge-copy',
+        `Two machines are running as the edge node ${edge.name}; one is a copy. No data is lost, but both are slow. Stop one, remove ${edge.name}, and join the other again.`,
+      )
+    const delayMs = watchLink(socket, clock)
+    leaveReadOnly(socket, edge, this.#o.readOnly)
+    socket.on('message', (data, isBinary) => {
+      if (isBinary) {
+        if (!streams.receive(data as Buffer)) socket.terminate()
+        return
+      }
+      const frame = parseEdgeFrame(String(data))
+      if (frame === null) socket.terminate()
+      else if (frame.t === 'tell') told(this.#o, { edge, follower: line.follower }, frame)
+      else line.receive(frame)
+    })
+    socket.once('close', () => {
+      if (this.#links.get(edge.id)?.socket !== socket) return
+      this.#links.delete(edge.id)
+      presence.unfollow(edge.id)
+      typing.edges.delete(edge.id)
+      topology.unfollow(edge.id)
+      if (directory.edges.has(edge.id)) void met(false)
+    })
+    logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
+    line.begin(place)
+    this.#o.edgeCalls.attach(edge.id, { version, line, socket })
+    presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))
+    typing.edges.set(edge.id, (kind, payload) => {
+      const channel = directory.channels.get(typingSchema.safeParse(payload).data?.channel ?? '')
+      if (channel !== undefined && line.follower.has(channel.no)) line.tell(kind, payload)
+    })
+    topology.follow(edge.id, {
+      tell: (payload) => line.tell(topologyKind, payload),
+      delayMs,
+      lacks: () => line.follower.lacks,
+    })
+    void met(true)
+  }
+
+  #met(line: {
+    id: string
+    node: string
+    isOpen: boolean
+    version: string
+    remote: string
+  }): Promise<unknown> {
+    const { proposer, logger } = this.#o
+    return proposer
+      .propose('edge.met', systemActor, line)
+      .catch((error: Error) => logger.debug({ err: error }, "could not record an edge node's link state"))
+  }
+
+  #open(
+    socket: EdgeSocket,
+    edge: EdgeRecord,
+    { remote, wire, usage }: { remote: string; wire: Wire; usage: LinkUsage },
+  ): { line: EdgeLink; streams: LinkStreams } {
+    const { log, clock, logger, serve, files } = this.#o
+    const follower = new Replicator({
+      ...this.#o,
+      edgeId: edge.id,
+      feed: this.#feed,
+      isTextUsedUp: () => usage.isUsedUp('text'),
+      onLost: (lost) => this.#o.lost?.heardOfEdge(lost),
+    })
+    const site: SiteLink = {
+      ...{ edgeId: edge.id, remote, usage },
+      hasChannel: (no) => follower.has(no),
+      authorOf: (write) => speakers.authorOf(write),
+    }
+    const streams = new LinkStreams({
+      wake: () => line.wake(),
+      opened: (stream, { from, isOwn }) =>
+        isOwn && files && !edge.isGateway
+          ? files.serve(stream, site)
+          : serve(stream, throughEdge(from, { remote, name: edge.name })),
+    })
+    const speakers = forwardedWritesFor(this.#o, edge, {
+      remote,
+      isGateway: edge.isGateway,
+      has: (no) => follower.has(no),
+      firstHead: (no) => follower.firstHeads.get(no),
+    })
+    const line = new EdgeLink({
+      socket,
+      wire,
+      streams,
+      usage,
+      clock,
+      settings: () => this.#settings(edge.id),
+      follower,
+      speakers,
+      log,
+      logger,
+      certify: (value) => this.registry.renew(value, edge.id),
+    })
+    return { line, streams }
+  }
+
+  #settings(edgeId: string): LineSettings {
+    return this.#o.directory.edges.get(edgeId)?.line ?? lineSettings.parse({})
+  }
+
+  /** PEM of every authority that the certificate of a node may be of. */
+  #authorities(): string {
+    const { folder, directory } = this.#o
+    return folder.trust.authority.certificate + (caChangeOf(directory)?.certificate ?? '')
+  }
+
+  #view(edge: EdgeRecord): EdgeView {
+    const { directory, folder } = this.#o
+    // A node that was killed cannot report its closed links.
+    const isOpen =
+      edge.node === folder.identity.nodeId
+        ? this.#links.has(edge.id) || this.#relays.has(edge.id)
+        : edge.node !== null && directory.nodes.has(edge.node)
+    return edgeView(edge, directory, { isOpen, usage: this.#usage.get(edge.id) })
+  }
+}

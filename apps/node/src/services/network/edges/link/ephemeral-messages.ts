@@ -1,0 +1,39 @@
+import type { TellFrame } from '../../../../edge/link/protocol.ts'
+import type { EdgeRecord } from '../../../../state/directory.ts'
+import { callKind } from '../../../cluster/nodes/call-protocol.ts'
+import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
+import type { Presence } from '../../../devices/presence/presence.ts'
+import { presenceMessageSchema, typingKind, typingSchema } from '../../../devices/presence/presence-peers.ts'
+import { type Loads, loadKind } from '../../../operations/overview/loads.ts'
+import { topologyKind } from '../../topology/reports.ts'
+import type { Topology } from '../../topology/topology.ts'
+import type { Replicator } from '../feed/replicator.ts'
+import type { TypingPeers } from './typing-peers.ts'
+
+interface Hearers {
+  presence: Presence
+  typing: TypingPeers
+  topology: Pick<Topology, 'heard'>
+  loads: Loads
+  edgeCalls: Pick<EdgeCalls, 'heard'>
+}
+
+/** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
+export function told(
+  { presence, typing, topology, loads, edgeCalls }: Hearers,
+  { edge, follower }: { edge: EdgeRecord; follower: Replicator },
+  { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
+): void {
+  if (kind === topologyKind) topology.heard(edge.id, payload)
+  else if (kind === callKind) edgeCalls.heard(edge.id, payload)
+  else if (kind === loadKind) {
+    if (edge.isGateway) loads.heard(edge.id, payload)
+  } else if (kind === typingKind) {
+    if (follower.knows(typingSchema.safeParse(payload).data?.person ?? ''))
+      typing.heard(edge.id, kind, payload)
+  } else {
+    const message = presenceMessageSchema.safeParse(payload).data
+    if (message !== undefined)
+      presence.heard(edge.id, { ...message, people: message.people.filter(({ id }) => follower.knows(id)) })
+  }
+}

@@ -1,0 +1,52 @@
+import { closeCodes } from '@holdfast/api/contract/frames'
+import type { WebSocket } from 'ws'
+import type { Clock } from '../../../../platform/clock.ts'
+
+/** A line that is silent for so long is cut. */
+const silenceMs = 30_000
+const pingMs = 10_000
+
+/**
+ * Cuts a line that is silent, and measures its round trip by pings of WebSocket (RFC 6455, section 5.5.2).
+ * @returns the newest round trip, ms; null: none yet
+ */
+export function watchLink(socket: WebSocket, clock: Pick<Clock, 'monotonic'>): () => number | null {
+  let heardAt = clock.monotonic()
+  let delayMs: number | null = null
+  const heard = () => {
+    heardAt = clock.monotonic()
+  }
+  const ping = () => socket.ping(String(clock.monotonic()))
+  const timer = setInterval(() => {
+    if (clock.monotonic() - heardAt > silenceMs) socket.terminate()
+    else ping()
+  }, pingMs)
+  socket.on('message', heard)
+  socket.on('ping', heard)
+  socket.on('pong', (sent) => {
+    heard()
+    const ms = heardAt - Number(sent)
+    if (ms >= 0) delayMs = ms
+  })
+  socket.once('close', () => clearInterval(timer))
+  ping()
+  return () => delayMs
+}
+
+/** So long a node may take no changes before a line goes on elsewhere. A gateway can do nothing without one, and stays longer. */
+export const readOnlyMs = { edge: 3000, gateway: 20_000 }
+const lookMs = 1000
+
+/** Ends a line to a node that takes no changes: it knows nothing new either, and the edge node finds another one, or goes on by itself. */
+export function leaveReadOnly(
+  socket: Pick<WebSocket, 'close' | 'once'>,
+  { isGateway }: { isGateway: boolean },
+  readOnly: () => string | null,
+): void {
+  let forMs = 0
+  const timer = setInterval(() => {
+    forMs = readOnly() === null ? 0 : forMs + lookMs
+    if (forMs >= readOnlyMs[isGateway ? 'gateway' : 'edge']) socket.close(closeCodes.shuttingDown)
+  }, lookMs)
+  socket.once('close', () => clearInterval(timer))
+}

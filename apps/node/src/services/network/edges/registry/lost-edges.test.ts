@@ -1,0 +1,183 @@
+import type { Entry } from '@holdfast/api/contract/frames'
+import { expect, test } from 'vitest'
+import { throughEdge } from '../../../../platform/networks.ts'
+import { Pages } from '../../../../reader/pages.ts'
+import { systemActor } from '../../../../state/commands.ts'
+import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
+
+// The fixture: anna is person 2, and in channel 1 with two entries of the owner.
+const [edge, channel] = [idOf('e', 1), idOf('c', 1)]
+const minuteMs = 60_000
+
+class Facility extends TestMachine {
+  #now = 1_000_000
+
+  constructor() {
+    super()
+    this.setUp().populate()
+    this.invite(edge, 'pier')
+    this.#join('pier')
+  }
+
+  invite(id: string, name: string): void {
+    this.control('edge.invite', { id, name, hash: name, channels: null, days: null, lifeMs: 9e9 })
+  }
+
+  #join(name: string): void {
+    const key = 'k'.repeat(43)
+    this.at(0, [4, 'edge.join', systemActor, { hash: name, key, version: '0.2.0' }])
+  }
+
+  /** What a command gives that comes so much later. */
+  at(passedMs: number, command: unknown): unknown {
+    this.#now += passedMs
+    return this.apply([command], this.#now).outcomes[0]
+  }
+
+  line(passedMs: number, isOpen: boolean): void {
+    const payload = { id: edge, node: 'n_1', isOpen, version: '0.2.0', remote: '10.0.0.2' }
+    this.at(passedMs, [4, 'edge.met', systemActor, payload])
+  }
+
+  /** Anna writes, through the edge node or at home. */
+  say(body: string, edgeNo?: number): unknown {
+    return this.at(1000, [
+      0,
+      1,
+      2,
+      body,
+      body,
+      0,
+      null,
+      ...(edgeNo === undefined ? [] : [null, null, edgeNo]),
+    ])
+  }
+
+  /** Anna signs in, at home or through an edge node, which tells nothing of it. */
+  signIn(no: number, through?: string): string {
+    const [id, personId] = [idOf('s', no), idOf('p', 2)]
+    const remote = through ? throughEdge('10.1.0.9', { remote: '10.0.0.2', name: through }) : '10.0.0.9'
+    const session = { id, personId, tokenHash: id, deviceId: null, userAgent: '', remote, expiresAt: 9e9 }
+    this.at(1000, [4, 'session.create', { id: personId, name: 'anna', remote }, session])
+    return id
+  }
+
+  has(sessionId: string): boolean {
+    return this.machine.directory.sessions.has(sessionId)
+  }
+
+  get now(): number {
+    return this.#now
+  }
+
+  entries(): Entry[] {
+    const question = { channelNo: 1, channelId: channel, from: 1, after: 2, limit: 100 }
+    return JSON.parse(`[${new Pages(this.db).page(question).text}]`) as Entry[]
+  }
+
+  /** Texts of those that say that it is not certain who wrote them. */
+  doubted(): string[] {
+    return this.entries()
+      .filter(({ lostNode, kind }) => lostNode === 'pier' && kind === 'text')
+      .map(({ body }) => body)
+  }
+}
+
+test('what came through a lost edge node after it was away is marked, and the channel is told', () => {
+  using home = new Facility()
+  home.line(0, true)
+  home.say('before', 1)
+  home.line(1000, false)
+  // Nobody carries a machine away in so little time.
+  home.line(1000, true)
+  home.say('after a moment', 1)
+  home.line(1000, false)
+  home.line(minuteMs, true)
+  home.say('of whom?', 1)
+  home.say('at home')
+  expect(home.doubted()).toEqual([])
+  expect(home.control('edge.remove', { id: edge, isLost: true })).toEqual({ value: 1 })
+  expect(home.doubted()).toEqual(['of whom?'])
+  expect(home.entries().at(-1)).toMatchObject({ kind: 'notice', from: idOf('p', 1), target: 5 })
+  expect(home.entries().at(-1)?.body).toContain('1 message above came through the edge node pier')
+  expect(home.say('too late', 1)).toMatchObject({ refused: ['forbidden', expect.any(String)] })
+})
+
+test('the time can be said, changed and taken back', () => {
+  using home = new Facility()
+  home.line(0, true)
+  home.say('one', 1)
+  const since = home.now + 1
+  home.say('two', 1)
+  home.say('three', 1)
+  const remove = (more: object) => home.control('edge.remove', { id: edge, isLost: true, ...more })
+  expect(remove({ since })).toEqual({ value: 2 })
+  expect(home.doubted()).toEqual(['two', 'three'])
+  // It is found out later that it was gone before.
+  expect(remove({ since: 0 })).toEqual({ value: 3 })
+  expect(home.doubted()).toEqual(['one', 'two', 'three'])
+  expect(remove({ since: null })).toEqual({ value: 0 })
+  expect(home.doubted()).toEqual([])
+  expect(home.entries().at(-1)?.body).toContain('not marked any more')
+  const actions = home.db
+    .prepare("SELECT action FROM audit_event WHERE action LIKE 'edge.%' ORDER BY seq")
+    .pluck()
+    .all()
+  expect(actions.slice(-3)).toEqual(['edge.lost', 'edge.lost', 'edge.found'])
+})
+
+test('a change that came through a lost edge node marks the message, until its writer changes it at home', () => {
+  using home = new Facility()
+  home.line(0, true)
+  home.say('mine')
+  home.at(0, [1, 1, 2, 'edit', 3, 'of whom?', 1])
+  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  expect(home.doubted()).toEqual(['of whom?'])
+  home.at(0, [1, 1, 2, 'again', 3, 'mine again'])
+  expect(home.doubted()).toEqual([])
+})
+
+test('another edge node with the same name is another one', () => {
+  using home = new Facility()
+  home.say('old', 1)
+  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  home.invite(idOf('e', 2), 'pier')
+  expect(home.say('new', 2)).toBe(5)
+  expect(home.doubted()).toEqual(['old'])
+})
+
+test.each([
+  ['at once', [{ isLost: true }]],
+  ['after it was removed', [{ isLost: false }, { isLost: true }]],
+])('regression: said to be lost %s, an edge node loses every session that it has seen', (_, removals) => {
+  using home = new Facility()
+  home.invite(idOf('e', 2), 'hut')
+  const sessions = [home.signIn(51, 'pier'), home.signIn(52), home.signIn(53), home.signIn(54, 'hut')]
+  home.at(0, [4, 'edge.shown', systemActor, { edge, session: sessions[1] }])
+  expect(sessions.every((id) => home.has(id))).toBe(true)
+  for (const removal of removals) home.control('edge.remove', { id: edge, ...removal })
+  expect(sessions.map((id) => home.has(id))).toEqual([false, false, true, true])
+  // Through the next one of its name.
+  home.invite(idOf('e', 3), 'pier')
+  const later = home.signIn(55, 'pier')
+  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  expect(home.has(later)).toBe(true)
+})
+
+test('regression: a session that has gone on to another edge node ends when the one before is said to be lost', () => {
+  using home = new Facility()
+  const [session, hut] = [home.signIn(51), idOf('e', 2)]
+  home.invite(hut, 'hut')
+  home.at(0, [4, 'edge.shown', systemActor, { edge, session }])
+  home.control('edge.remove', { id: edge, isLost: false })
+  home.at(0, [4, 'edge.shown', systemActor, { edge: hut, session }])
+  expect(home.has(session)).toBe(true)
+  home.control('edge.remove', { id: edge, isLost: true })
+  expect(home.has(session)).toBe(false)
+})
+
+test('regression: a sign-in that was on its way when its edge node was removed opens no session', () => {
+  using home = new Facility()
+  home.control('edge.remove', { id: edge, isLost: true })
+  expect(home.has(home.signIn(51, 'pier'))).toBe(false)
+})

@@ -1,0 +1,103 @@
+import { type NodeKind, needs, type PortName } from '@holdfast/api/contract/topology'
+import { lanAddresses } from '../../../platform/addresses.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { type Door, tryPort } from '../../../platform/try-port.ts'
+import type { NodeRecord } from '../../../state/directory.ts'
+import { ownNetworks } from './networks.ts'
+import { mostAddresses, type Report } from './reports.ts'
+
+/** How often the ways are tried without being asked: each costs a slow line some KB. */
+const everyMs = 600_000
+
+/** A port that a node has to reach. */
+export interface Way {
+  to: string
+  port: PortName
+  host: string
+  number: number
+}
+
+export type Addressed = Pick<NodeRecord, 'id' | 'address' | 'httpsPort'> &
+  Partial<Pick<NodeRecord, 'peerPort' | 'raftPort'>>
+
+/** The ways of a node of one kind to the members, as far as their addresses are known. */
+export function waysToMembers(from: NodeKind, members: Iterable<Addressed>): Way[] {
+  const wanted = needs.filter((need) => need.from === from && need.to === 'member')
+  return [...members].flatMap(({ id, address, httpsPort, peerPort = null, raftPort = null }) =>
+    wanted.flatMap(({ port }) => {
+      const number = { https: httpsPort, peer: peerPort, raft: raftPort }[port]
+      return address === null || number === null ? [] : [{ to: id, port, host: address, number }]
+    }),
+  )
+}
+
+export interface PathTestsOptions {
+  ways: () => Way[]
+  /** How a way is tried; null: it is in use now, and open. */
+  door: (way: Way) => Omit<Door, 'host' | 'port'> | null
+  /** Messages and changes that wait here for the line home. */
+  waiting: () => number
+  tell: (report: Report) => void
+  clock: Clock
+}
+
+/** Tries the ways of this node at the start, now and then, and when somebody asks. */
+export class PathTests {
+  readonly #o: PathTestsOptions
+  #timer: NodeJS.Timeout | null = null
+  #running: Promise<void> | null = null
+  #round = 0
+  /** The newest; null: none was made yet. */
+  latest: Report | null = null
+
+  constructor(options: PathTestsOptions) {
+    this.#o = options
+  }
+
+  start(): void {
+    void this.test()
+    this.#timer = setInterval(() => void this.test(), everyMs)
+  }
+
+  stop(): void {
+    if (this.#timer) clearInterval(this.#timer)
+  }
+
+  /** @param round the question that is answered */
+  test(round = this.#round): Promise<void> {
+    this.#round = Math.max(this.#round, round)
+    this.#running ??= this.#testUntilCurrent().finally(() => {
+      this.#running = null
+    })
+    return this.#running
+  }
+
+  /** A test that began before a request does not answer it: the nodes and their ports may have changed since. */
+  async #testUntilCurrent(): Promise<void> {
+    do await this.#test(this.#round)
+    while (this.latest?.round !== this.#round)
+  }
+
+  async #test(round: number): Promise<void> {
+    const { ways, door, waiting, tell, clock } = this.#o
+    const paths = await Promise.all(
+      ways().map(async (way) => {
+        const how = door(way)
+        const found =
+          how === null
+            ? { problem: null, delayMs: null }
+            : await tryPort({ host: way.host, port: way.number, ...how })
+        return { ...way, ...found }
+      }),
+    )
+    this.latest = {
+      round,
+      at: clock.now(),
+      paths,
+      networks: ownNetworks(),
+      addresses: lanAddresses().slice(0, mostAddresses),
+      waiting: waiting(),
+    }
+    tell(this.latest)
+  }
+}

@@ -1,0 +1,152 @@
+import { type AlertList, type AlertRule, type AlertsApi, alertKey } from '@holdfast/api/contract/alerts'
+import type { Caller } from '@holdfast/api/contract/calls'
+import type { EdgesApi } from '@holdfast/api/contract/edges'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part } from '../../../data/part.ts'
+import type { Standing } from '../../../data/standing.ts'
+import { alertConfigOf, alertConfigVersion, mutesOf, notifiedOf } from '../../../state/alert-settings.ts'
+import { callerActor, systemActor } from '../../../state/commands.ts'
+import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
+import { pendingApprovals } from './approvals.ts'
+import { AlertCollector, type OpenAlert } from './collector.ts'
+import { Delivery, type DeliveryOptions } from './delivery.ts'
+import { AlertHistory } from './history.ts'
+import { shareAlerts } from './node-alerts.ts'
+import { type Duty, RuleNotifier } from './notifier.ts'
+import { AlertRules } from './rules.ts'
+import { within } from './within.ts'
+
+const stepMs = 1000
+/** A stopping node waits this long to record a delivery, which it would otherwise repeat. */
+const stopWaitMs = 2000
+
+export interface AlertsOptions
+  extends DeliveryOptions,
+    Pick<Authority, 'alerts' | 'clock' | 'db' | 'logger' | 'values'> {
+  nodeCalls: Pick<NodeCalls, 'define'>
+  standing: Pick<Standing, 'leads' | 'readOnly'>
+  edges: Pick<EdgesApi, 'list'>
+  isReachable: (nodeId: string) => boolean
+}
+
+/** The facility's alert inbox, and the timer that drives its notification rules. */
+export class AlertsService implements Part {
+  readonly name = 'alerts'
+  readonly api: { alerts: AlertsApi }
+  readonly #o: AlertsOptions
+  readonly #collector: AlertCollector
+  readonly #history: AlertHistory
+  readonly #delivery: Delivery
+  readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
+  #configVersion = 0
+  #timer: NodeJS.Timeout | null = null
+
+  constructor(options: AlertsOptions) {
+    const { folder, directory, clock, alerts, edges, isReachable, proposer } = options
+    const fetch = shareAlerts(options)
+    this.#o = options
+    this.#collector = new AlertCollector({
+      clock,
+      own: () => ({ name: folder.identity.nodeName, alerts: alerts.list() }),
+      members: () =>
+        [...directory.nodes.values()]
+          .filter(({ id }) => id !== folder.identity.nodeId)
+          .map(({ id, name }) => ({ id, name, isReachable: isReachable(id) })),
+      edges: () => edges.list(),
+      fetch: (nodeId) => fetch(nodeId, {}),
+    })
+    this.#history = new AlertHistory(options)
+    this.#delivery = new Delivery(options)
+    const rules = new AlertRules(options, this.#delivery)
+    this.api = {
+      alerts: {
+        list: (caller) => this.#list(caller),
+        resolved: () => this.#history.list(),
+        mute: async (value, caller) =>
+          void (await proposer.propose('alert.mute', callerActor(caller), value)),
+        config: (caller) => rules.config(caller),
+        saveRule: (value, caller) => rules.saveRule(value, caller),
+        removeRule: (value, caller) => rules.removeRule(value, caller),
+        setRelay: (value, caller) => rules.setRelay(value, caller),
+        test: (value, caller) => rules.test(value, caller),
+      },
+    }
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => {
+      try {
+        this.#step()
+      } catch (error) {
+        this.#o.logger.error({ err: error }, 'alerts could not be evaluated')
+      }
+    }, stepMs)
+  }
+
+  async stop(): Promise<void> {
+    if (this.#timer !== null) clearInterval(this.#timer)
+    await within(
+      stopWaitMs,
+      Promise.all([...this.#notifiers.values()].map(({ notifier }) => notifier.settle())),
+    )
+    for (const [id, { notifier }] of this.#notifiers) notifier.close(id)
+  }
+
+  async #list(caller: Caller): Promise<AlertList> {
+    await this.#collector.refresh()
+    const collected = this.#collector.current()
+    this.#history.observe(collected)
+    return {
+      alerts: collected.alerts.map((alert) => ({ ...alert, mutedUntil: this.#mutedUntil(alert) })),
+      unknownNodes: collected.unknownNodes,
+      approvals: pendingApprovals(this.#o, caller),
+    }
+  }
+
+  #mutedUntil(alert: OpenAlert): number | null {
+    const until = mutesOf(this.#o.directory)[alertKey(alert)] ?? 0
+    return until > this.#o.clock.now() ? until : null
+  }
+
+  #step(): void {
+    const { directory, standing } = this.#o
+    const { rules } = alertConfigOf(directory)
+    const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
+    if (rules.length > 0 && duty === 'all') void this.#collector.refresh()
+    const collected = this.#collector.current()
+    this.#history.observe(collected)
+    this.#followConfig(rules)
+    for (const rule of rules) void this.#notifiers.get(rule.id)?.notifier.step(rule, collected, duty)
+  }
+
+  #followConfig(rules: readonly AlertRule[]): void {
+    const { directory, proposer, clock, alerts, logger } = this.#o
+    if (this.#configVersion === alertConfigVersion(directory)) return
+    this.#configVersion = alertConfigVersion(directory)
+    const targets = new Map(rules.map(({ id, target }) => [id, JSON.stringify(target)]))
+    for (const [id, { target, notifier }] of this.#notifiers) {
+      // The change may have fixed the cause of a failure.
+      notifier.retryNow()
+      if (targets.get(id) === target) continue
+      notifier.close(id)
+      this.#notifiers.delete(id)
+    }
+    for (const [id, target] of targets) {
+      if (this.#notifiers.has(id)) continue
+      const notifier = new RuleNotifier({
+        clock,
+        alerts,
+        recorded: () => notifiedOf(directory, id),
+        record: (changes) => proposer.propose('alert.notified', systemActor, { rule: id, changes }),
+        isMuted: (alert) => this.#mutedUntil(alert) !== null,
+        deliver: async (rule, notification) => {
+          const rejected = await this.#delivery.send(rule, notification)
+          // A retry would repeat the mail for the other recipients.
+          if (rejected.length > 0)
+            logger.warn({ rule: rule.name, rejected }, 'the mail relay rejected recipients')
+        },
+      })
+      this.#notifiers.set(id, { target, notifier })
+    }
+  }
+}

@@ -1,0 +1,181 @@
+import {
+  alertCodeSchema,
+  alertKey,
+  alertLevels,
+  isFacilityAlert,
+  severity,
+} from '@holdfast/api/contract/alerts'
+import type { EdgeView } from '@holdfast/api/contract/edges'
+import type { Alert } from '@holdfast/api/contract/overview'
+import * as z from 'zod'
+import type { Clock } from '../../../platform/clock.ts'
+import { within } from './within.ts'
+
+export const collectorLimits = {
+  /** A node may be away for this long, as during a restart, before that is an alert. */
+  graceMs: 30_000,
+  /** Age at which a cluster member's alerts are fetched again. */
+  memberMaxAgeMs: 5000,
+  /** The same for an edge node, whose link may be narrow or metered. */
+  edgeMaxAgeMs: 5 * 60_000,
+  /** A caller waits this long for other nodes. Later answers serve the next caller. */
+  waitMs: 2000,
+  alertsPerNode: 300,
+  /** Edge nodes are less trusted, and their alerts end up in mail and channels. */
+  alertsPerEdge: 20,
+  messageChars: 500,
+} as const
+
+/** Alerts that are derived here, and that no node reports about itself. */
+const absenceCodes: ReadonlySet<string> = new Set(['node-unreachable', 'site-disconnected'])
+
+const reported = z.array(
+  z.object({
+    level: z.enum(alertLevels),
+    code: alertCodeSchema,
+    message: z.string().transform((text) => text.slice(0, collectorLimits.messageChars)),
+    since: z.number().min(0).max(8e15),
+  }),
+)
+
+export type OpenAlert = Alert & { node: string }
+
+export interface Collected {
+  ownNode: string
+  alerts: OpenAlert[]
+  /** Connected nodes that gave no answer. */
+  unknownNodes: string[]
+  /** Nodes that are not connected, including those within the grace time. */
+  absentNodes: string[]
+}
+
+/** Whether an alert that is missing from the list may still be open, because its node cannot be asked. */
+export const isUndecided = ({ node, code }: OpenAlert, { absentNodes, unknownNodes }: Collected): boolean =>
+  !isFacilityAlert(code) &&
+  (absentNodes.includes(node) || (!absenceCodes.has(code) && unknownNodes.includes(node)))
+
+export interface CollectorOptions {
+  clock: Pick<Clock, 'now' | 'monotonic'>
+  own: () => { name: string; alerts: Alert[] }
+  /** The other cluster members. */
+  members: () => { id: string; name: string; isReachable: boolean }[]
+  edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'isRelay' | 'isGateway'>[]
+  fetch: (nodeId: string) => Promise<unknown>
+}
+
+interface Source {
+  id: string
+  name: string
+  maxAgeMs: number
+  maxAlerts: number
+}
+
+interface Fetched {
+  askedAt: number
+  alerts: Alert[] | null
+  pending: Promise<void> | null
+}
+
+/**
+ * Gathers the open alerts of all nodes. Alerts about absent nodes are derived here and never enter a node's own list, so they
+ * cannot affect its readiness, updates or exit codes.
+ */
+export class AlertCollector {
+  readonly #o: CollectorOptions
+  readonly #fetched = new Map<string, Fetched>()
+  /** When this node first saw each node absent, in monotonic and in wall-clock time. */
+  #absent = new Map<string, { noticedAt: number; since: number }>()
+
+  constructor(options: CollectorOptions) {
+    this.#o = options
+  }
+
+  /** Asks the connected nodes whose last answer is too old. Never rejects. */
+  async refresh(): Promise<void> {
+    await within(collectorLimits.waitMs, Promise.all(this.#sources().map((source) => this.#ask(source))))
+  }
+
+  /** The alerts as last fetched. Sends nothing. */
+  current(): Collected {
+    const own = this.#o.own()
+    const { absentNodes, alerts } = this.#absences()
+    alerts.push(...own.alerts.map((alert) => ({ ...alert, node: own.name })))
+    const sources = this.#sources()
+    const connected = new Set(sources.map(({ id }) => id))
+    for (const id of this.#fetched.keys()) if (!connected.has(id)) this.#fetched.delete(id)
+    const unknownNodes: string[] = []
+    const keys = new Set(alerts.map(alertKey))
+    for (const { id, name } of sources) {
+      const answer = this.#fetched.get(id)?.alerts ?? null
+      if (answer === null) unknownNodes.push(name)
+      for (const alert of (answer ?? []).map((each) => ({ ...each, node: name }))) {
+        // After an election, the former leader's last answer repeats the new leader's alerts.
+        if (keys.has(alertKey(alert))) continue
+        keys.add(alertKey(alert))
+        alerts.push(alert)
+      }
+    }
+    alerts.sort((a, b) => severity(b.level) - severity(a.level) || a.since - b.since)
+    return { ownNode: own.name, alerts, unknownNodes, absentNodes }
+  }
+
+  #sources(): Source[] {
+    const { memberMaxAgeMs, edgeMaxAgeMs, alertsPerNode, alertsPerEdge } = collectorLimits
+    const members = this.#o.members().filter(({ isReachable }) => isReachable)
+    const edges = this.#o.edges().filter(({ state, isRelay }) => state === 'connected' && !isRelay)
+    return [
+      ...members.map(({ id, name }) => ({ id, name, maxAgeMs: memberMaxAgeMs, maxAlerts: alertsPerNode })),
+      ...edges.map(({ id, name }) => ({ id, name, maxAgeMs: edgeMaxAgeMs, maxAlerts: alertsPerEdge })),
+    ]
+  }
+
+  #absences(): Pick<Collected, 'alerts' | 'absentNodes'> {
+    const { clock } = this.#o
+    const before = this.#absent
+    this.#absent = new Map()
+    const alerts: OpenAlert[] = []
+    const absentNodes: string[] = []
+    const note = (
+      node: { id: string; name: string; since?: number | null },
+      alert: Pick<Alert, 'code' | 'message'>,
+    ) => {
+      const absence = before.get(node.id) ?? { noticedAt: clock.monotonic(), since: clock.now() }
+      this.#absent.set(node.id, absence)
+      absentNodes.push(node.name)
+      // Counting from this node's own observation gives the sites time to reconnect after the core was down.
+      if (clock.monotonic() - absence.noticedAt >= collectorLimits.graceMs)
+        alerts.push({ ...alert, level: 'alert', since: node.since ?? absence.since, node: node.name })
+    }
+    for (const member of this.#o.members()) {
+      const message = `The cluster node ${member.name} is unreachable. Check its power and network.`
+      if (!member.isReachable) note(member, { code: 'node-unreachable', message })
+    }
+    for (const edge of this.#o.edges()) {
+      const message = edge.isRelay
+        ? `The relay ${edge.name} is disconnected. Check its power and its link.`
+        : `The site ${edge.name} is disconnected. Its messages are queued until the link is up again.`
+      // Gateways come and go with the load.
+      if (edge.state === 'cut' && !edge.isGateway) note(edge, { code: 'site-disconnected', message })
+    }
+    return { alerts, absentNodes }
+  }
+
+  #ask({ id, maxAgeMs, maxAlerts }: Source): Promise<void> | null {
+    const { clock, fetch } = this.#o
+    const entry = this.#fetched.get(id) ?? { askedAt: Number.NEGATIVE_INFINITY, alerts: null, pending: null }
+    this.#fetched.set(id, entry)
+    const ageMs = clock.monotonic() - entry.askedAt
+    // A silent node delays only the first callers.
+    if (entry.pending !== null) return ageMs < collectorLimits.waitMs ? entry.pending : null
+    if (ageMs < maxAgeMs) return null
+    entry.askedAt = clock.monotonic()
+    entry.pending = fetch(id)
+      .then((answer) => reported.parse(answer).slice(0, maxAlerts))
+      .catch(() => null)
+      .then((alerts) => {
+        entry.alerts = alerts
+        entry.pending = null
+      })
+    return entry.pending
+  }
+}

@@ -1,0 +1,38 @@
+import { alertKey, alertLimits, type ResolvedAlert } from '@holdfast/api/contract/alerts'
+import type { NodeValues } from '../../../data/node-values.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
+
+const valueKey = 'alerts.resolved'
+
+/** The alerts that this node has seen end. They are kept in its own database. */
+export class AlertHistory {
+  readonly #values: Pick<NodeValues, 'read' | 'note'>
+  readonly #clock: Pick<Clock, 'now'>
+  readonly #open = new Map<string, { alert: OpenAlert; seenAt: number }>()
+
+  constructor({ values, clock }: { values: Pick<NodeValues, 'read' | 'note'>; clock: Pick<Clock, 'now'> }) {
+    this.#values = values
+    this.#clock = clock
+  }
+
+  list(): ResolvedAlert[] {
+    const oldest = this.#clock.now() - alertLimits.resolvedMs
+    const stored = (this.#values.read(valueKey)?.value ?? []) as ResolvedAlert[]
+    return stored.filter(({ resolvedAt }) => resolvedAt > oldest)
+  }
+
+  observe(collected: Collected): void {
+    const seenAt = this.#clock.now()
+    const open = new Map(collected.alerts.map((alert) => [alertKey(alert), alert]))
+    const ended: ResolvedAlert[] = []
+    for (const [key, known] of this.#open) {
+      if (open.has(key) || isUndecided(known.alert, collected)) continue
+      this.#open.delete(key)
+      ended.push({ ...known.alert, resolvedAt: known.seenAt })
+    }
+    for (const [key, alert] of open) this.#open.set(key, { alert, seenAt })
+    if (ended.length > 0)
+      this.#values.note(valueKey, [...ended, ...this.list()].slice(0, alertLimits.resolved))
+  }
+}

@@ -1,0 +1,170 @@
+import type { AlertRule } from '@holdfast/api/contract/alerts'
+import { expect, test } from 'vitest'
+import { Alerts } from '../../../platform/alerts.ts'
+import { type Notified, withChanges } from '../../../state/alert-settings.ts'
+import type { Collected, OpenAlert } from './collector.ts'
+import { type Duty, RuleNotifier } from './notifier.ts'
+
+const rule: AlertRule = {
+  id: 'ar_1',
+  name: 'Ops',
+  minLevel: 'warning',
+  delaySeconds: 30,
+  target: { kind: 'mail', to: ['ops@site'] },
+}
+const disk: OpenAlert = { level: 'warning', code: 'disk', message: 'Low on space.', since: 0, node: 'a' }
+const [opened, resolved] = ['Warning: disk on a', 'Resolved: disk on a']
+
+function facility() {
+  let nowMs = 0
+  let recorded: Record<string, Notified> = {}
+  const clock = { now: () => nowMs, monotonic: () => nowMs }
+  const world = {
+    sent: [] as string[],
+    texts: [] as string[],
+    attempts: 0,
+    isRelayUp: true,
+    isWritable: true,
+    isMuted: false,
+  }
+  /** A process; a second one shares only the replicated record. */
+  const start = () => {
+    const alerts = new Alerts(clock)
+    const notifier = new RuleNotifier({
+      clock,
+      alerts,
+      recorded: () => recorded,
+      record: async (changes) => {
+        if (!world.isWritable) throw new Error('read-only')
+        recorded = withChanges(recorded, changes)
+      },
+      isMuted: () => world.isMuted,
+      deliver: async (_rule, { subject, text }) => {
+        world.attempts += 1
+        if (!world.isRelayUp) throw new Error('Connection refused.')
+        world.sent.push(subject)
+        world.texts.push(text)
+      },
+    })
+    const run = async (
+      seconds: number,
+      open: OpenAlert[],
+      more: Partial<Collected> & { duty?: Duty } = {},
+    ) => {
+      for (let second = 0; second < seconds; second++) {
+        nowMs += 1000
+        const collected = { ownNode: 'a', alerts: open, unknownNodes: [], absentNodes: [], ...more }
+        await notifier.step(rule, collected, more.duty ?? 'all')
+      }
+    }
+    return { run, alerts }
+  }
+  return { world, start }
+}
+
+test('an alert is sent once, again when it gets worse, and then its all-clear', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  await run(100, [disk, { ...disk, code: 'note', level: 'info' }])
+  await run(100, [{ ...disk, level: 'alert' }])
+  await run(100, [disk])
+  await run(100, [])
+  expect(world.sent).toEqual([opened, 'Alert: disk on a', resolved])
+})
+
+test('a brief alert is not sent, and a flapping one is sent once', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  await run(10, [disk])
+  await run(100, [])
+  expect(world.sent).toEqual([])
+  for (let flap = 0; flap < 20; flap++) {
+    await run(10, [disk])
+    await run(10, [])
+  }
+  expect(world.sent).toEqual([opened])
+})
+
+test('slow flapping lengthens the wait for the all-clear', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  for (let flap = 0; flap < 10; flap++) {
+    await run(40, [disk])
+    await run(45, [])
+  }
+  expect(world.sent).toEqual([opened, resolved, opened])
+})
+
+test('a new leader repeats nothing, waits for alerts to be raised again, and sends the all-clear', async () => {
+  const { world, start } = facility()
+  await start().run(40, [disk])
+  const { run } = start()
+  await run(60, [])
+  await run(100, [disk])
+  await run(600, [], { absentNodes: ['a'] })
+  expect(world.sent).toEqual([opened])
+  await run(200, [])
+  expect(world.sent).toEqual([opened, resolved])
+})
+
+test('an offline device is neither resolved nor repeated when another node becomes leader', async () => {
+  const { world, start } = facility()
+  const device = { ...disk, code: 'device-offline:d_1' }
+  await start().run(40, [device])
+  const { run } = start()
+  await run(5, [], { ownNode: 'b' })
+  await run(600, [{ ...device, node: 'b' }], { ownNode: 'b' })
+  expect(world.sent).toEqual(['Warning: device-offline:d_1 on a'])
+  await run(100, [], { ownNode: 'b', absentNodes: ['a'] })
+  expect(world.sent.slice(1)).toEqual(['Resolved: device-offline:d_1 on a'])
+})
+
+test('a follower sends nothing, but mails its own alerts while it has no quorum', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  await run(100, [disk], { duty: 'none' })
+  expect(world.sent).toEqual([])
+  world.isWritable = false
+  await run(100, [disk, { ...disk, node: 'b' }], { duty: 'own' })
+  world.isWritable = true
+  await run(1, [], { duty: 'none' })
+  await start().run(200, [])
+  expect(world.sent).toEqual([opened, resolved])
+})
+
+test('a muted alert is sent when the mute ends', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  world.isMuted = true
+  await run(100, [disk])
+  expect(world.sent).toEqual([])
+  world.isMuted = false
+  await run(1, [disk])
+  expect(world.sent).toEqual([opened])
+})
+
+test('a failed delivery is an alert, backs off, and is reported even if the alert has ended', async () => {
+  const { world, start } = facility()
+  const { run, alerts } = start()
+  world.isRelayUp = false
+  await run(100, [disk])
+  expect(world.attempts).toBe(4)
+  await run(100, [])
+  expect(alerts.list()).toMatchObject([
+    { code: 'alert-delivery:ar_1', message: expect.stringContaining('refused') },
+  ])
+  world.isRelayUp = true
+  await run(400, [])
+  expect(world.texts).toEqual([expect.stringContaining('ended before it could be delivered: Low on space.')])
+  expect(alerts.list()).toEqual([])
+})
+
+test('a burst is batched, and leaves room for other alerts', async () => {
+  const { world, start } = facility()
+  const { run } = start()
+  const devices = Array.from({ length: 600 }, (_, n) => ({ ...disk, code: `device-offline:${n}` }))
+  await run(100, devices)
+  expect(world.sent).toHaveLength(40)
+  await run(40, [...devices, disk])
+  expect(world.sent.slice(40)).toEqual([opened])
+})

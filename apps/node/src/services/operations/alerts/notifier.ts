@@ -1,0 +1,206 @@
+import { createHash } from 'node:crypto'
+import { type AlertRule, alertKey, deliveryAlertCode, severity } from '@holdfast/api/contract/alerts'
+import type { Alerts } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import {
+  maxNotifiedPerRule,
+  type Notified,
+  type NotifiedChanges,
+  withChanges,
+} from '../../../state/alert-settings.ts'
+import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
+import { type AlertEvent, type Notification, notificationText } from './notification.ts'
+
+export const notifierLimits = {
+  /** A node raises its alerts again after a start, those of offline devices within 125 s. Until then, a missing alert gets no all-clear. */
+  settleMs: 130_000,
+  /** The all-clear delay doubles with each recurrence within this time, up to `maxClearDelayMs`. */
+  flapWindowMs: 3_600_000,
+  maxClearDelayMs: 3_600_000,
+  firstRetryMs: 5000,
+  maxRetryMs: 5 * 60_000,
+  /** With 500 characters each, they fit into one message. */
+  eventsPerNotification: 10,
+  /** Entries that alerts with a suffix, of which there may be hundreds, leave to the others. */
+  reservedEntries: 100,
+} as const
+
+/** `all`: this node leads. `own`: it has no quorum, so no leader can speak for it, and it mails its own alerts. */
+export type Duty = 'all' | 'own' | 'none'
+
+export interface NotifierOptions {
+  clock: Pick<Clock, 'monotonic'>
+  alerts: Pick<Alerts, 'raise' | 'clear'>
+  /** The rule's replicated record of notifications. */
+  recorded: () => Record<string, Notified>
+  record: (changes: NotifiedChanges) => Promise<unknown>
+  isMuted: (alert: OpenAlert) => boolean
+  deliver: (rule: AlertRule, notification: Notification) => Promise<void>
+}
+
+/** One occurrence of an alert, including gaps shorter than the delay. Times are monotonic. */
+interface Episode {
+  startedAt: number
+  /** The alert counts as present until this time. */
+  presentUntil: number
+}
+
+/** Decides which notifications one rule owes, sends them, and records them. */
+export class RuleNotifier {
+  readonly #o: NotifierOptions
+  readonly #episodes = new Map<string, Episode>()
+  readonly #flaps = new Map<string, { count: number; at: number }>()
+  /** Sent, but not yet in the replicated record, which is read-only without a quorum or on a full disk. */
+  #unrecorded: NotifiedChanges = {}
+  #sending: Promise<void> | null = null
+  #recording: Promise<void> | null = null
+  #failures = 0
+  #retryAt = 0
+  #isClosed = false
+
+  constructor(options: NotifierOptions) {
+    this.#o = options
+  }
+
+  /** Resolves when the work that is under way has ended. Never rejects. */
+  async step(rule: AlertRule, collected: Collected, duty: Duty): Promise<void> {
+    if (duty === 'none' || (duty === 'own' && rule.target.kind !== 'mail')) {
+      this.#episodes.clear()
+      this.#succeeded(rule.id)
+    } else {
+      const events = this.#due(rule, collected, duty)
+      if (events.length === 0) {
+        // An undelivered alert that has ended is still owed, as an all-clear.
+        const isOwing = Object.values(this.#notified()).some(({ isSent }) => !isSent)
+        if (!isOwing) this.#succeeded(rule.id)
+      } else if (this.#o.clock.monotonic() >= this.#retryAt)
+        this.#sending ??= this.#send(rule, events).finally(() => {
+          this.#sending = null
+        })
+    }
+    await this.settle()
+  }
+
+  /** Waits for the delivery that is under way, and records it. */
+  async settle(): Promise<void> {
+    await this.#sending
+    if (Object.keys(this.#unrecorded).length > 0)
+      this.#recording ??= this.#record().finally(() => {
+        this.#recording = null
+      })
+    await this.#recording
+  }
+
+  retryNow(): void {
+    this.#retryAt = 0
+  }
+
+  /** The rule was removed, or has another target. */
+  close(ruleId: string): void {
+    this.#isClosed = true
+    this.#o.alerts.clear(deliveryAlertCode(ruleId))
+  }
+
+  #notified(): Record<string, Notified> {
+    return withChanges(this.#o.recorded(), this.#unrecorded)
+  }
+
+  #due(rule: AlertRule, collected: Collected, duty: Duty): AlertEvent[] {
+    const { settleMs, flapWindowMs, reservedEntries, eventsPerNotification } = notifierLimits
+    const now = this.#o.clock.monotonic()
+    const delayMs = rule.delaySeconds * 1000
+    const notified = this.#notified()
+    const events: AlertEvent[] = []
+    const open = new Set<string>()
+    let entries = Object.keys(notified).length
+    for (const alert of collected.alerts) {
+      if (alert.code === deliveryAlertCode(rule.id)) continue
+      if (duty === 'own' && alert.node !== collected.ownNode) continue
+      const key = alertKey(alert)
+      open.add(key)
+      const startedAt = this.#episodes.get(key)?.startedAt ?? now
+      this.#episodes.set(key, { startedAt, presentUntil: now })
+      const known = notified[key]
+      const isNews = known === undefined || !known.isSent || severity(alert.level) > severity(known.level)
+      const isWanted = severity(alert.level) >= severity(rule.minLevel) && !this.#o.isMuted(alert)
+      if (!isNews || !isWanted || now - startedAt < delayMs) continue
+      if (known === undefined) {
+        if (entries >= maxNotifiedPerRule - (alert.code.includes(':') ? reservedEntries : 0)) continue
+        entries += 1
+      }
+      events.push({ kind: 'open', alert })
+    }
+    for (const [key, { presentUntil }] of this.#episodes)
+      if (!open.has(key) && notified[key] === undefined && now - presentUntil >= delayMs)
+        this.#episodes.delete(key)
+    for (const [key, { at }] of this.#flaps)
+      if (now - at > flapWindowMs && notified[key] === undefined) this.#flaps.delete(key)
+    for (const [key, alert] of Object.entries(notified)) {
+      if (duty !== 'all' || open.has(key)) continue
+      const episode = this.#episodes.get(key)
+      if (episode === undefined || isUndecided(alert, collected))
+        this.#episodes.set(key, { startedAt: now - delayMs, presentUntil: now + settleMs })
+      else if (now - episode.presentUntil >= this.#clearDelayMs(key, delayMs))
+        events.push({ kind: alert.isSent ? 'resolved' : 'missed', alert })
+    }
+    return events.slice(0, eventsPerNotification)
+  }
+
+  #clearDelayMs(key: string, delayMs: number): number {
+    return Math.min(
+      delayMs * 2 ** Math.min(this.#flaps.get(key)?.count ?? 0, 12),
+      notifierLimits.maxClearDelayMs,
+    )
+  }
+
+  async #send(rule: AlertRule, events: AlertEvent[]): Promise<void> {
+    const { clock, alerts, deliver } = this.#o
+    const facts = events.map(({ kind, alert }) => [kind, alertKey(alert), alert.level, alert.since])
+    const id = createHash('sha256')
+      .update(JSON.stringify([rule.id, facts]))
+      .digest('hex')
+      .slice(0, 32)
+    try {
+      await deliver(rule, { id, ...notificationText(events) })
+    } catch (error) {
+      if (this.#isClosed) return
+      const notified = this.#notified()
+      for (const { alert } of events)
+        if (notified[alertKey(alert)] === undefined)
+          this.#unrecorded[alertKey(alert)] = { ...alert, isSent: false }
+      const { firstRetryMs, maxRetryMs } = notifierLimits
+      this.#retryAt = clock.monotonic() + Math.min(firstRetryMs * 2 ** this.#failures++, maxRetryMs)
+      const message = `The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${(error as Error).message}`
+      alerts.raise('warning', deliveryAlertCode(rule.id), message)
+      return
+    }
+    if (this.#isClosed) return
+    this.#succeeded(rule.id)
+    for (const { kind, alert } of events) {
+      const key = alertKey(alert)
+      this.#unrecorded[key] = kind === 'open' ? { ...alert, isSent: true } : null
+      if (kind === 'open') continue
+      this.#episodes.delete(key)
+      this.#flaps.set(key, { count: (this.#flaps.get(key)?.count ?? 0) + 1, at: clock.monotonic() })
+    }
+  }
+
+  #succeeded(ruleId: string): void {
+    this.#failures = 0
+    this.#retryAt = 0
+    this.#o.alerts.clear(deliveryAlertCode(ruleId))
+  }
+
+  async #record(): Promise<void> {
+    const changes = { ...this.#unrecorded }
+    try {
+      await this.#o.record(changes)
+    } catch {
+      // The next step tries again. The cause has an alert of its own.
+      return
+    }
+    this.#unrecorded = Object.fromEntries(
+      Object.entries(this.#unrecorded).filter(([key, value]) => changes[key] !== value),
+    )
+  }
+}

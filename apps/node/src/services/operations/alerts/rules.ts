@@ -1,0 +1,131 @@
+import type {
+  AlertConfig,
+  AlertRuleRemove,
+  AlertRuleSave,
+  MailRelay,
+  MailRelaySet,
+} from '@holdfast/api/contract/alerts'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Authority } from '../../../data/authority.ts'
+import { newId } from '../../../platform/random.ts'
+import { alertConfigOf, alertConfigVersion } from '../../../state/alert-settings.ts'
+import { callerActor } from '../../../state/commands.ts'
+import { admit, may } from '../../../state/conversation.ts'
+import { caFingerprints } from '../../../trust/certificate-problem.ts'
+import type { Delivery } from './delivery.ts'
+
+const senderName = 'holdfast-alerts'
+
+/** The stored password is sent only to the server for which it was typed. */
+const passwordScope = ['host', 'port', 'security', 'ca', 'user'] as const
+
+/** Reads and changes the notification rules and the mail relay. */
+export class AlertRules {
+  readonly #o: Pick<Authority, 'directory' | 'proposer'>
+  readonly #delivery: Delivery
+  /** Ids of the rules that are being tested. */
+  readonly #testing = new Set<string>()
+
+  constructor(options: Pick<Authority, 'directory' | 'proposer'>, delivery: Delivery) {
+    this.#o = options
+    this.#delivery = delivery
+  }
+
+  config(caller: Caller): AlertConfig {
+    const { directory } = this.#o
+    const { rules, relay } = alertConfigOf(directory)
+    const person = directory.people.get(caller.personId)
+    const joined = [...directory.channelsOf(person?.no ?? 0)].filter(({ kind }) => kind !== 'direct')
+    const view = ({ id, name }: (typeof joined)[number]) => ({ id, name: name ?? id })
+    return {
+      version: alertConfigVersion(directory),
+      rules: rules.map(({ target, ...rule }) => {
+        if (target.kind === 'mail') return { ...rule, target }
+        const channel = joined.find(({ id }) => id === target.channel)
+        return { ...rule, target: { kind: 'channel', channel: channel === undefined ? null : view(channel) } }
+      }),
+      relay: relay && withoutPassword(relay),
+      channels: joined
+        .filter((channel) => person !== undefined && may('send', channel, person))
+        .map(view)
+        .sort((a, b) => a.name.localeCompare(b.name)),
+    }
+  }
+
+  async saveRule({ version, id, rule }: AlertRuleSave, caller: Caller): Promise<AlertConfig> {
+    const { directory, proposer } = this.#o
+    const senderId = newId('p')
+    // The name of an erased program cannot be used again.
+    const isTaken =
+      alertConfigOf(directory).senderId !== null || directory.personNamed(senderName) !== undefined
+    await proposer.propose('alert.saveRule', callerActor(caller), {
+      version,
+      rule: { ...rule, id: id ?? newId('ar') },
+      isNew: id === undefined,
+      newSender: { id: senderId, name: isTaken ? `${senderName}-${senderId.slice(-5)}` : senderName },
+    })
+    return this.config(caller)
+  }
+
+  async removeRule(value: AlertRuleRemove, caller: Caller): Promise<AlertConfig> {
+    await this.#o.proposer.propose('alert.removeRule', callerActor(caller), value)
+    return this.config(caller)
+  }
+
+  async setRelay({ version, relay, password }: MailRelaySet, caller: Caller): Promise<AlertConfig> {
+    if (relay?.ca) caFingerprints(relay.ca)
+    const stored = relay && { ...relay, sealedPassword: await this.#sealedPassword(relay, password) }
+    await this.#o.proposer.propose('alert.setRelay', callerActor(caller), { version, relay: stored })
+    return this.config(caller)
+  }
+
+  async test({ id }: { id: string }, caller: Caller): Promise<void> {
+    const { directory } = this.#o
+    const rule = alertConfigOf(directory).rules.find((each) => each.id === id)
+    if (rule === undefined) throw new HoldfastError('not-found', 'This rule no longer exists.')
+    if (rule.target.kind === 'channel')
+      admit('send', directory.channels.get(rule.target.channel), directory.people.get(caller.personId))
+    if (this.#testing.has(id)) throw new HoldfastError('busy', 'A test of this rule is still running.')
+    this.#testing.add(id)
+    try {
+      const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. No action is needed.`
+      const rejected = await this.#delivery.send(rule, {
+        id: newId('m'),
+        subject: 'Test',
+        text,
+        isSevere: false,
+      })
+      if (rejected.length > 0)
+        throw new HoldfastError(
+          'bad-request',
+          `The mail relay rejected these recipients: ${rejected.join(', ')}.`,
+        )
+    } finally {
+      this.#testing.delete(id)
+    }
+  }
+
+  async #sealedPassword(relay: MailRelay, password: string | undefined): Promise<string | null> {
+    if (relay.user === null) return null
+    if (relay.security === 'none')
+      throw new HoldfastError(
+        'bad-request',
+        'security: choose STARTTLS or TLS to sign in, so that the password is encrypted',
+      )
+    if (password !== undefined) return await this.#delivery.sealPassword(password)
+    const before = alertConfigOf(this.#o.directory).relay
+    if (before?.sealedPassword && passwordScope.every((key) => before[key] === relay[key]))
+      return before.sealedPassword
+    throw new HoldfastError('bad-request', 'password: enter the password for this server and user')
+  }
+}
+
+const withoutPassword = ({ host, port, security, ca, from, user }: MailRelay): MailRelay => ({
+  host,
+  port,
+  security,
+  ca,
+  from,
+  user,
+})

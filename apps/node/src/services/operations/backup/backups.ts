@@ -1,0 +1,422 @@
+/** Makes this node's backups: when asked, and by the facility's schedule. */
+import { join } from 'node:path'
+import {
+  type BackupCopy,
+  type BackupFileInput,
+  type BackupKeyInput,
+  type BackupList,
+  type BackupMade,
+  type BackupProgress,
+  type BackupProofInput,
+  type BackupSettings,
+  type BackupSettingsInput,
+  type BackupStatus,
+  type BackupsApi,
+  backupKeep,
+} from '@holdfast/api/contract/backups'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import type Database from 'better-sqlite3'
+import type { Config } from '../../../config/config.ts'
+import { readEnvironment } from '../../../config/env.ts'
+import type { DataFolder } from '../../../data/data-folder.ts'
+import { NodeValues } from '../../../data/node-values.ts'
+import type { Part } from '../../../data/part.ts'
+import type { Log } from '../../../log/log.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { appliancePaths } from '../../../machine/paths.ts'
+import type { SnapshotSource } from '../../../peer/snapshot-sender.ts'
+import type { Alerts } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Logger } from '../../../platform/logger.ts'
+import {
+  backupSettingKeys,
+  type Proofs,
+  recoveryRecipient,
+  type SigningKey,
+} from '../../../state/apply/backup.ts'
+import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { issuerOf, trustPaths } from '../../../trust/files.ts'
+import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
+import { BackupDisk } from './backup-disk.ts'
+import { listBackups, sweepTemporary } from './backup-folder.ts'
+import { type CreatedBackup, createBackup } from './create-backup.ts'
+import { type KeptBackup, KeptBackups } from './kept-backups.ts'
+import { updateProtectionAlerts } from './protection-alerts.ts'
+import { type FileKey, RekeyedFiles } from './rekeyed-files.ts'
+import { defaultDueAt, defaultSchedule, dueAt } from './schedule.ts'
+import { StickCopies } from './stick-copies.ts'
+import { backupFolderOf } from './targets/node-folder.ts'
+import { TargetCopies } from './targets/target-copies.ts'
+import { TargetSettings } from './targets/target-settings.ts'
+
+/** How often the schedule is looked at. */
+const tickMs = 30_000
+/** A scheduled backup that failed is tried again after so long. */
+const retryMs = 15 * 60_000
+const alertCode = 'backup'
+
+export interface BackupsOptions {
+  folder: DataFolder
+  config: Pick<Config, 'backupDir'>
+  version: string
+  db: Database.Database
+  directory: Directory
+  proposer: Proposer
+  log: Log
+  nodeCalls: NodeCalls
+  snapshots: Pick<SnapshotSource, 'take'>
+  /** Whether this node does what one node does for all. */
+  leads: () => boolean
+  alerts: Alerts
+  clock: Clock
+  logger: Logger
+}
+
+type Stored = Partial<BackupSettings> & { scheduledAt?: number }
+
+export class Backups implements BackupsApi {
+  readonly copies: TargetCopies
+  private readonly o: BackupsOptions
+  private readonly target: TargetSettings
+  private readonly startedAt: number
+  private readonly folder: string
+  private readonly kept: KeptBackups
+  private readonly rekeyed = new RekeyedFiles(
+    () => this.o.db.prepare('SELECT secret, recipient, at FROM file_key').all() as FileKey[],
+  )
+  private readonly disk: BackupDisk
+  private readonly sticks: StickCopies
+  private readonly abort = new AbortController()
+  private timer: NodeJS.Timeout | null = null
+  private running: BackupProgress | null = null
+  private work: Promise<void> | null = null
+  private failure: BackupStatus['failure'] = null
+
+  constructor(options: BackupsOptions) {
+    this.o = options
+    this.folder = backupFolderOf(options)
+    const { folder, proposer, clock, logger } = options
+    const folders = { backups: this.folder, data: folder.path }
+    const values = new NodeValues(folder.nodeDb, clock)
+    this.startedAt = clock.now()
+    this.disk = new BackupDisk(values, folders)
+    this.kept = new KeptBackups({ folder: this.folder, nodeId: folder.identity.nodeId, proposer, logger })
+    this.sticks = new StickCopies({
+      paths: appliancePaths(readEnvironment().machineRoot),
+      isOn: () => this.settings().stick,
+      alerts: options.alerts,
+      logger,
+      copied: (copy) => void this.kept.noteCopy(copy, systemActor),
+    })
+    this.target = new TargetSettings(options)
+    this.copies = new TargetCopies({
+      settings: this.target,
+      kept: this.kept,
+      values,
+      newest: () => this.backupToCopy(),
+      keep: () => this.settings().keep,
+      onChange: () => this.updateAlerts(),
+      clock,
+      logger,
+    })
+  }
+
+  start(): void {
+    const { logger } = this.o
+    sweepTemporary(this.folder, this.o.folder.identity.nodeId).catch((error: Error) =>
+      logger.warn({ err: error }, 'the backup folder could not be cleaned up'),
+    )
+    this.timer = setInterval(() => this.tick(), tickMs)
+    this.tick()
+  }
+
+  async stop(): Promise<void> {
+    if (this.timer) clearInterval(this.timer)
+    this.abort.abort()
+    await Promise.all([this.work, this.copies.stop()])
+  }
+
+  settings(): BackupSettings {
+    const { schedule, nodes, keep, stick, files } = this.stored()
+    const recipient = recoveryRecipient(this.o.directory)
+    return {
+      recipient,
+      signed: this.signingKey() !== null,
+      schedule: schedule ?? (recipient === null ? { kind: 'off' } : defaultSchedule),
+      nodes: nodes ?? 'leader',
+      keep: keep ?? backupKeep.usual,
+      stick: stick ?? false,
+      files: files ?? true,
+      version: this.o.directory.settings.get(backupSettingKeys.settings)?.version ?? 0,
+    }
+  }
+
+  status(): BackupStatus {
+    const { directory } = this.o
+    const proofs = Object.values(directory.setting<Proofs>(backupSettingKeys.proofs, {}))
+    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+    return {
+      settings: this.settings(),
+      folder: this.folder,
+      running: this.running,
+      failure: this.failure,
+      last: Object.values(this.made()).toSorted((a, b) => b.at - a.at),
+      stickLabel: this.sticks.label,
+      outside,
+      lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
+      nextAt: this.nextAt(),
+      proven: proofs.toSorted((a, b) => b.at - a.at)[0] ?? null,
+    }
+  }
+
+  async list(): Promise<BackupList> {
+    const proofs = this.o.directory.setting<Proofs>(backupSettingKeys.proofs, {})
+    return this.rekeyed.correct(await listBackups(this.folder, proofs))
+  }
+
+  find(file: string): Promise<KeptBackup> {
+    return this.kept.find(file)
+  }
+
+  async downloaded(backup: KeptBackup, caller: Caller): Promise<void> {
+    const { file, sha256, about } = backup
+    const { createdAt, index } = about
+    const copy = { file, sha256, createdAt, index, to: 'download', place: '' } as const
+    await this.kept.noteCopy(copy, callerActor(caller))
+  }
+
+  async remove({ file }: BackupFileInput, caller: Caller): Promise<void> {
+    await this.kept.remove(file, callerActor(caller))
+  }
+
+  async create(caller: Caller): Promise<BackupProgress> {
+    return this.begin(callerActor(caller), false)
+  }
+
+  async configure({ version, ...change }: BackupSettingsInput, caller: Caller): Promise<BackupSettings> {
+    const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
+    if (this.settings().recipient === null && change.schedule !== undefined && change.schedule.kind !== 'off')
+      throw noKey()
+    await this.o.proposer.propose('backup.configure', callerActor(caller), { version, change: given })
+    return this.settings()
+  }
+
+  async setKey({ version, recipient, signingKey }: BackupKeyInput, caller: Caller): Promise<BackupSettings> {
+    // A key that has the right form and a wrong check sum would make backups that nobody can open.
+    const { Encrypter } = await import('age-encryption')
+    try {
+      new Encrypter().addRecipient(recipient)
+    } catch {
+      throw new HoldfastError(
+        'bad-request',
+        'The public backup key is mistyped: its checksum does not match.',
+      )
+    }
+    const [{ proposer }, actor] = [this.o, callerActor(caller)]
+    if (signingKey === undefined)
+      await proposer.propose('backup.configure', actor, { version, change: { recipient } })
+    else await proposer.propose('backup.key', actor, { version, recipient, signingKey })
+    return this.settings()
+  }
+
+  async proven(value: BackupProofInput, caller: Caller): Promise<void> {
+    await this.o.proposer.propose('backup.proven', callerActor(caller), value)
+  }
+
+  /** @throws HoldfastError `conflict` when one is being made, or without a recovery key */
+  private begin(actor: Actor, scheduled: boolean): BackupProgress {
+    if (this.running !== null)
+      throw new HoldfastError('conflict', 'A backup is already in progress. Wait until it has finished.')
+    if (this.abort.signal.aborted) throw new HoldfastError('shutting-down', 'This node is shutting down.')
+    const { recipient } = this.settings()
+    if (recipient === null) throw noKey()
+    const running: BackupProgress = {
+      step: 'copying',
+      startedAt: this.o.clock.now(),
+      doneBytes: 0,
+      totalBytes: 0,
+    }
+    this.running = running
+    this.work = this.make(recipient, { actor, scheduled }).finally(() => {
+      this.running = null
+      this.work = null
+    })
+    return running
+  }
+
+  private async make(recipient: string, by: { actor: Actor; scheduled: boolean }): Promise<void> {
+    const { folder, directory, clock, alerts, logger, version } = this.o
+    const { nodeId, nodeName } = folder.identity
+    try {
+      // A backup without the authority's key would make a node that no client trusts.
+      issuerOf(folder.trust.authority)
+      const created = await createBackup({
+        folder: this.folder,
+        clusterFile: folder.clusterFile,
+        authorityFile: trustPaths(folder.path).authority,
+        about: {
+          facility: directory.setting('facility', ''),
+          node: { id: nodeId, name: nodeName },
+          version,
+          createdAt: clock.now(),
+          recipient,
+        },
+        signingKey: this.signingKey(),
+        filesFolder: this.settings().files ? join(folder.path, 'files') : null,
+        keep: this.settings().keep,
+        isInUse: (name) => this.kept.isInUse(name),
+        snapshots: this.o.snapshots,
+        readIndex: () => this.o.log.readIndex(),
+        revision: () => this.o.log.revision,
+        signal: this.abort.signal,
+        onProgress: (progress) => {
+          if (this.running !== null) this.running = { ...this.running, ...progress }
+        },
+      })
+      this.failure = null
+      alerts.clear(alertCode)
+      if (created.isShortOfRoom)
+        alerts.raise(
+          'warning',
+          alertCode,
+          `The latest backup omits attached files: the disk for ${this.folder} does not have enough space. Keep fewer backups, or set backupDir to another disk.`,
+        )
+      const { missing } = this.disk
+      if (missing !== null) alerts.raise('alert', alertCode, missing)
+      logger.info({ file: created.file, bytes: created.bytes, index: created.index }, 'backup created')
+      await this.note(created, by)
+      this.copies.poll()
+      this.updateAlerts()
+      await this.sticks.ask(created.file)
+    } catch (error) {
+      if (!this.abort.signal.aborted) await this.failed(error as Error, by)
+    }
+  }
+
+  private async note(
+    { file, bytes, index, sha256, caughtUp }: CreatedBackup,
+    { actor, scheduled }: { actor: Actor; scheduled: boolean },
+  ): Promise<void> {
+    const { proposer, folder, logger } = this.o
+    const { nodeId: node, nodeName } = folder.identity
+    const fields = { node, nodeName, file, bytes, index, sha256, caughtUp, scheduled }
+    await proposer.propose('backup.made', actor, fields).catch((error: Error) => {
+      logger.warn({ err: error, file }, 'a backup was created but could not be recorded')
+    })
+  }
+
+  private async failed(
+    error: Error,
+    { actor, scheduled }: { actor: Actor; scheduled: boolean },
+  ): Promise<void> {
+    const { alerts, clock, logger, proposer, folder } = this.o
+    const message = error.message
+    this.failure = { at: clock.now(), message }
+    alerts.raise('alert', alertCode, `The backup failed: ${message}`)
+    logger.error({ err: error }, 'backup failed')
+    const { nodeId: node } = folder.identity
+    await proposer
+      .propose('backup.failed', actor, { node, reason: message, scheduled })
+      .catch((why: Error) => logger.warn({ err: why }, 'a backup failure could not be recorded'))
+  }
+
+  private tick(): void {
+    this.sticks.look()
+    this.copies.poll()
+    this.updateAlerts()
+    const nextAt = this.nextAt()
+    if (nextAt === null || nextAt > this.o.clock.now() || this.running !== null) return
+    try {
+      this.begin(systemActor, true)
+    } catch (error) {
+      this.o.logger.warn({ err: error }, 'a scheduled backup could not start')
+    }
+  }
+
+  /** When this node makes the next one by itself. */
+  private nextAt(): number | null {
+    const { recipient, schedule, nodes } = this.settings()
+    if (recipient === null || (nodes === 'leader' && !this.o.leads())) return null
+    const made = Object.values(this.made())
+    const { nodeId } = this.o.folder.identity
+    const counted = nodes === 'leader' ? made : made.filter((each) => each.node === nodeId)
+    // What a wrong clock dated ahead says nothing about when the next one is due.
+    const now = this.o.clock.now()
+    const times = [this.stored().scheduledAt ?? 0, ...counted.map((each) => each.at)]
+    const doneAt = Math.max(0, ...times.filter((at) => at <= now))
+    const due = this.stored().schedule ? dueAt(schedule, doneAt) : defaultDueAt(doneAt, this.readyAt(now))
+    if (due === null || this.failure === null) return due
+    return Math.max(due, this.failure.at + retryMs)
+  }
+
+  /** The later of this node's start and the last change of the key or the settings. */
+  private readyAt(now: number): number {
+    const changedAt = this.o.db
+      .prepare('SELECT updatedAt FROM setting WHERE key = ?')
+      .pluck()
+      .get(backupSettingKeys.settings) as number
+    return Math.max(0, ...[this.startedAt, changedAt].filter((at) => at <= now))
+  }
+
+  /** This node's newest backup, unless only the leader creates backups and another node has a newer one. */
+  private backupToCopy(): string | null {
+    const made = this.made()
+    const own = made[this.o.folder.identity.nodeId]
+    if (own === undefined) return null
+    const isSuperseded =
+      this.settings().nodes === 'leader' && Object.values(made).some(({ at }) => at > own.at)
+    return isSuperseded ? null : own.file
+  }
+
+  private updateAlerts(): void {
+    const { alerts, clock, directory, leads } = this.o
+    const { recipient, schedule } = this.settings()
+    const { target, setAt } = this.target.stored()
+    const outside = directory.setting<BackupCopy | null>(backupSettingKeys.outside, null)
+    updateProtectionAlerts(alerts, {
+      now: clock.now(),
+      leads: leads(),
+      setUpAt: Math.min(...[...directory.nodes.values()].map(({ addedAt }) => addedAt)),
+      hasKey: recipient !== null,
+      hasBackup: Object.keys(this.made()).length > 0,
+      schedule,
+      target,
+      copiedAt: Math.max(setAt, outside?.createdAt ?? 0),
+      copyProblem: this.copies.problem,
+    })
+  }
+
+  private stored(): Stored {
+    return this.o.directory.setting<Stored>(backupSettingKeys.settings, {})
+  }
+
+  /** Null: the present recovery key came without one. */
+  private signingKey(): string | null {
+    const known = this.o.directory.setting<SigningKey | null>(backupSettingKeys.signing, null)
+    return known !== null && known.recipient === this.stored().recipient ? known.signingKey : null
+  }
+
+  private made(): Record<string, BackupMade> {
+    return this.o.directory.setting<Record<string, BackupMade>>(backupSettingKeys.made, {})
+  }
+}
+
+function locationOf({ to, place, by }: BackupCopy): string {
+  if (to === 'download') return `download by ${by}`
+  return to === 'stick' ? `USB stick ${place}` : place
+}
+
+const noKey = () =>
+  new HoldfastError(
+    'conflict',
+    'The facility has no backup key to encrypt backups with. Create one: holdfast backup key create',
+  )
+
+export const backupsPart = (backups: Backups): Part => ({
+  name: 'backups',
+  api: { backups, backupTarget: backups.copies },
+  start: () => backups.start(),
+  stop: () => backups.stop(),
+})

@@ -1,0 +1,53 @@
+/** Alerts for unprotected data. They are warnings, because the node itself works: `holdfast doctor` fails only on the level `alert`. */
+import { type BackupTarget, targetLocation } from '@holdfast/api/contract/backup-target'
+import type { BackupSchedule } from '@holdfast/api/contract/backups'
+import type { Alerts } from '../../../platform/alerts.ts'
+
+const hourMs = 3600_000
+/** The age of a facility from which it should have a backup. */
+const graceMs = hourMs
+
+export interface Protection {
+  now: number
+  /** Only the leader reports the conditions of the whole facility. */
+  leads: boolean
+  setUpAt: number
+  hasKey: boolean
+  hasBackup: boolean
+  schedule: BackupSchedule
+  target: BackupTarget | null
+  /** The later of the newest off-node backup and the last change of the target. */
+  copiedAt: number
+  /** The reason for this node's last failed copy. */
+  copyProblem: string | null
+}
+
+export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, state: Protection): void {
+  const messages = {
+    'backup-missing': missing(state),
+    'backup-copy': copyFailed(state),
+    'backup-copy-overdue': copyOverdue(state),
+  }
+  for (const [code, message] of Object.entries(messages)) {
+    if (message === null) alerts.clear(code)
+    else alerts.raise('warning', code, message)
+  }
+}
+
+function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): string | null {
+  if (!leads || hasBackup || now - setUpAt < graceMs) return null
+  return `The facility has no backup. ${hasKey ? 'Create one now.' : 'Create a backup key to start daily backups.'}`
+}
+
+function copyFailed({ target, copyProblem }: Protection): string | null {
+  if (target === null || copyProblem === null) return null
+  return `The latest backup was not copied to ${targetLocation(target)}. ${copyProblem}`
+}
+
+/** Independent of this node's failures, so that every leader reaches the same result. */
+function copyOverdue({ now, leads, schedule, target, copiedAt }: Protection): string | null {
+  if (target === null || !leads || schedule.kind === 'off') return null
+  const overdueHours = 2 * (schedule.kind === 'daily' ? 24 : schedule.every)
+  if (now - copiedAt <= overdueHours * hourMs) return null
+  return `The backup copy on ${targetLocation(target)} is overdue: none is newer than ${overdueHours} hours. Check the backups and the target.`
+}

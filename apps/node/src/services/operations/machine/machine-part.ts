@@ -1,0 +1,158 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { confirmWithinMs, type MachineApi } from '@holdfast/api/contract/machine'
+import * as z from 'zod'
+import type { Config } from '../../../config/config.ts'
+import { readEnvironment } from '../../../config/env.ts'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part, Parts } from '../../../data/part.ts'
+import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../../machine/machine-request.ts'
+import { appliancePaths } from '../../../machine/paths.ts'
+import { runTool } from '../../../machine/tools.ts'
+import { randomToken } from '../../../platform/random.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { NodeCalls, NodeRef } from '../../cluster/nodes/node-calls.ts'
+import { LocalMachine } from './local-machine.ts'
+
+interface MachineOptions
+  extends Pick<Authority, 'folder' | 'directory' | 'proposer' | 'machineClock' | 'logger'> {
+  config: Pick<Config, 'trustedProxies'>
+  nodeCalls: NodeCalls
+  parts: Pick<Parts, 'tell'>
+}
+
+const nothing = z.object({})
+const submission = z.object({ request: machineRequestSchema, client: z.string().max(64).nullable() })
+const idBytes = 9
+const tokenBytes = 24
+/** Covers the time that root needs to start. Root's own deadline decides whether a confirmation is in time. */
+const tokenLifeMs = 2 * confirmWithinMs
+
+function machineOperations({ folder, directory, machineClock, nodeCalls, parts }: MachineOptions) {
+  const { machineRoot, inherited } = readEnvironment()
+  const local = new LocalMachine({
+    paths: appliancePaths(machineRoot),
+    run: runTool,
+    clock: machineClock,
+    isKubernetes: 'KUBERNETES_SERVICE_HOST' in inherited,
+    clusterAddress: () =>
+      directory.nodes.size > 1 ? (directory.nodes.get(folder.identity.nodeId)?.address ?? null) : null,
+    onNewAddresses: () => void parts.tell('addresses'),
+  })
+  return {
+    stop: () => local.stop(),
+    platform: nodeCalls.define('machine.platform', nothing, () => local.platform()),
+    network: nodeCalls.define('machine.network', nothing, () => local.network()),
+    timeServers: nodeCalls.define('machine.timeServers', nothing, () => local.timeServers()),
+    check: nodeCalls.define('machine.check', submission, ({ request, client }) => {
+      local.check(request, client)
+      return null
+    }),
+    submit: nodeCalls.define('machine.submit', submission, async ({ request, client }) => {
+      await local.submit(request, client)
+      return null
+    }),
+  }
+}
+
+function auditDetail(request: MachineRequest): Record<string, unknown> {
+  switch (request.do) {
+    case 'network':
+      return { network: 'requested', cards: request.cards }
+    case 'confirm':
+      return { network: 'confirmed' }
+    case 'revert':
+      return { network: 'reverted' }
+    case 'time':
+      return { timeServers: request.servers }
+    case 'power':
+      return { power: request.action }
+  }
+}
+
+/** An edge node only runs the operations; its core answers the API. */
+export function edgeMachinePart(options: MachineOptions): Part {
+  return { name: 'machine', stop: machineOperations(options).stop }
+}
+
+/** Network, time servers and power of any node's machine. */
+export function machinePart(options: MachineOptions): Part {
+  const { folder, proposer, nodeCalls, config, logger } = options
+  const operations = machineOperations(options)
+  /** The latest network change that was requested through this node, by the ID of its target. */
+  const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
+
+  async function audit(node: NodeRef, request: MachineRequest, caller: Caller): Promise<void> {
+    const actor = callerActor(caller)
+    try {
+      if (request.do === 'power') {
+        await proposer.propose('node.power', actor, {
+          node: node.id,
+          name: node.name,
+          action: request.action,
+        })
+        return
+      }
+    } catch (error) {
+      // `conflict`: a member runs a version without that command.
+      if (!(error instanceof HoldfastError) || error.code !== 'conflict') throw error
+    }
+    await proposer.propose('settings.node', actor, { node: node.id, settings: auditDetail(request) })
+  }
+
+  /** The audit event precedes the request, because afterwards the machine may be off or unreachable. */
+  async function submit(node: string | undefined, request: MachineRequest, caller: Caller): Promise<void> {
+    const target = nodeCalls.find(node)
+    const isDirect = target.id === folder.identity.nodeId && config.trustedProxies.length === 0
+    const input = { request, client: isDirect ? caller.remote.replace(/^::ffff:/, '') : null }
+    await operations.check(target.id, input)
+    await audit(target, request, caller).catch((error: unknown) => {
+      // The last node of a cluster has no quorum when its turn to shut down comes.
+      if (request.do !== 'power' || !(error instanceof HoldfastError) || error.code !== 'no-quorum')
+        throw error
+      logger.warn(
+        { node: target.name, action: request.action, by: caller.personId },
+        'a power request has no audit event, because there is no quorum',
+      )
+    })
+    await operations.submit(target.id, input)
+  }
+
+  const machine: MachineApi = {
+    platform: ({ node }) => operations.platform(node, {}),
+    network: ({ node }) => operations.network(node, {}),
+    timeServers: ({ node }) => operations.timeServers(node, {}),
+
+    async changeNetwork({ node, version, cards }, caller) {
+      const [id, token] = [randomToken(idBytes), randomToken(tokenBytes)]
+      await submit(node, { do: 'network', id, version, cards }, caller)
+      changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
+      return { id, token }
+    },
+    confirmNetwork: ({ node, id }, caller) => submit(node, { do: 'confirm', id }, caller),
+    revertNetwork: ({ node, id }, caller) => submit(node, { do: 'revert', id }, caller),
+
+    async confirmNetworkByToken({ token }) {
+      const found = [...changes].find(
+        ([, change]) => change.token === token && monotonicMs() < change.expiresMs,
+      )
+      if (found === undefined)
+        throw new HoldfastError(
+          'not-found',
+          'This confirmation link is not valid. Sign in and open the Network tab.',
+        )
+      const [node, { id, caller }] = found
+      await machine.confirmNetwork({ node, id }, caller)
+      changes.delete(node)
+      return { node: nodeCalls.find(node).name }
+    },
+
+    async setTimeServers({ node, version, servers }, caller) {
+      await submit(node, { do: 'time', id: randomToken(idBytes), version, servers }, caller)
+      return await operations.timeServers(node, {})
+    },
+    power: ({ node, action }, caller) =>
+      submit(node, { do: 'power', id: randomToken(idBytes), action }, caller),
+  }
+  return { name: 'machine', api: { machine }, stop: operations.stop }
+}

@@ -1,0 +1,104 @@
+/** Checks beyond the schema: a change must neither stop the next start nor lock the administrator out. */
+import { isIP } from 'node:net'
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import type { Platform } from '@holdfast/api/contract/node-config'
+import type { Config, ConfigKey } from '../../../config/config.ts'
+import { listenProblem, probeTcpPort } from '../../../platform/listen-problem.ts'
+import { isLoopback, Networks } from '../../../platform/networks.ts'
+
+/** A browser opens 6 HTTP connections and 2 WebSockets. */
+const browserConnections = 10
+/** Connections that must stay free beside those of the connected clients. */
+const spareConnections = 2 * browserConnections
+
+/** Fetch Standard, "bad port". */
+const blockedByBrowsers = new Set([
+  1, 7, 9, 11, 13, 15, 17, 19, 20, 21, 22, 23, 25, 37, 42, 43, 53, 69, 77, 79, 87, 95, 101, 102, 103, 104,
+  109, 110, 111, 113, 115, 117, 119, 123, 135, 137, 139, 143, 161, 179, 389, 427, 465, 512, 513, 514, 515,
+  526, 530, 531, 532, 540, 548, 554, 556, 563, 587, 601, 636, 989, 990, 993, 995, 1719, 1720, 1723, 2049,
+  3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080,
+])
+
+/** Ports that the node opens only when it starts. */
+const startPorts: readonly ConfigKey[] = ['port', 'peerPort', 'etcdPort', 'raftPort']
+const portsByTransport: readonly (readonly ConfigKey[])[] = [
+  [...startPorts, 'syslogPort', 'smtpPort', 'mqttPort'],
+  ['beaconPort', 'syslogPort', 'snmpPort'],
+]
+
+export interface ChangeContext {
+  running: Config
+  next: Config
+  platform: Platform
+  /** Clients that are connected now. */
+  connections: number
+  /** The administrator's address; null if the call came through another node. */
+  client: string | null
+}
+
+/** Why `next[key]` must not be saved; null: it may. */
+export async function changeProblem(key: ConfigKey, context: ChangeContext): Promise<string | null> {
+  const { running, next } = context
+  const clash = portsByTransport
+    .filter((keys) => keys.includes(key) && next[key] !== 0)
+    .flat()
+    .find((other) => other !== key && next[other] === next[key])
+  if (clash !== undefined)
+    return `Port ${next[key]} is already in use by the setting ${clash}. Choose another port.`
+  if (next[key] === running[key]) return null
+  return lockoutProblem(key, context) ?? (await bindProblem(key, context))
+}
+
+function lockoutProblem(key: ConfigKey, { next, connections, client }: ChangeContext): string | null {
+  if (key === 'host') return hostProblem(next.host, client)
+  if (key === 'port' && next.port === 0)
+    return 'Port 0 picks a different port at each start, which would lock you out. Choose a fixed port.'
+  if (key === 'port' && blockedByBrowsers.has(next.port))
+    return `Browsers refuse to connect to port ${next.port}, which would lock you out. Choose another port.`
+  const minimum = connections + spareConnections
+  if (key === 'maxConnections' && next[key] < minimum)
+    return `A limit of ${next[key]} could lock you out. Allow at least ${minimum} connections.`
+  if (key === 'maxConnectionsPerAddress' && next[key] > 0 && next[key] < browserConnections)
+    return `A limit of ${next[key]} could lock you out. Allow at least ${browserConnections} connections, or 0 for no limit.`
+  return null
+}
+
+/** A single address is accepted only if the administrator is known to reach it. */
+export function hostProblem(
+  host: string,
+  client: string | null,
+  own: readonly Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'internal'>[] = Object.values(
+    networkInterfaces(),
+  ).flatMap((list) => list ?? []),
+): string | null {
+  if (host === '::') return null
+  if (isIP(host) === 0)
+    return 'The setting host must be an IP address of this machine, or :: for all addresses.'
+  const lockout = `Listening only on ${host} could lock you out${client === null ? '' : `: you are connected from ${client}`}. Use :: for all addresses.`
+  if (client !== null && isIP(client) !== isIP(host)) return lockout
+  if (host === '0.0.0.0') return null
+  const card = own.find(({ address }) => address === host)
+  if (card === undefined)
+    return `This machine does not have the address ${host}, so the node would not start.`
+  if (client === null || card.internal !== isLoopback(client)) return lockout
+  const isOnlyAddress = own.every(
+    (other) => other === card || other.internal || isIP(other.address) !== isIP(host),
+  )
+  return isOnlyAddress || new Networks([card.cidr ?? host]).has(client) ? null : lockout
+}
+
+async function bindProblem(
+  key: ConfigKey,
+  { running, next, platform }: ChangeContext,
+): Promise<string | null> {
+  if (key !== 'host' && !startPorts.includes(key)) return null
+  const host = key === 'etcdPort' ? '127.0.0.1' : next.host
+  // The node itself holds its current port, so a new address is tried with any free one.
+  const port = key === 'host' ? (next.port === running.port ? 0 : next.port) : Number(next[key])
+  try {
+    await probeTcpPort(host, port)
+    return null
+  } catch (error) {
+    return listenProblem(error, { host, port, platform })
+  }
+}

@@ -1,0 +1,206 @@
+/** The API for any node's settings, inputs and metrics token. See DESIGN.md. */
+import { isIP } from 'node:net'
+import { proofNeeded } from '@holdfast/api/contract/access'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import {
+  type InputsView,
+  inputKeys,
+  inputKinds,
+  type NodeConfigApi,
+  type NodeConfigView,
+  type Platform,
+  settingChange,
+  settingText,
+  settingTextSchema,
+} from '@holdfast/api/contract/node-config'
+import * as z from 'zod'
+import type { Config } from '../../../config/config.ts'
+import { readEnvironment } from '../../../config/env.ts'
+import type { SettingsFile } from '../../../config/settings-file.ts'
+import type { DataFolder } from '../../../data/data-folder.ts'
+import type { NodeValues } from '../../../data/node-values.ts'
+import type { Part, Parts } from '../../../data/part.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { appliancePaths } from '../../../machine/paths.ts'
+import { UpdateJournal } from '../../../machine/update/update-state.ts'
+import { lanAddresses } from '../../../platform/addresses.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Logger } from '../../../platform/logger.ts'
+import { randomToken } from '../../../platform/random.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { Directory } from '../../../state/directory.ts'
+import type { Intake } from '../../alarms/intake/intake.ts'
+import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
+import { LocalSettings } from './local-settings.ts'
+import {
+  hashOfToken,
+  readMetricsToken,
+  replaceMetricsToken,
+  type StoredToken,
+  storedTokenSchema,
+} from './metrics-token.ts'
+
+export interface NodeConfigOptions {
+  config: Config
+  /** Set on an edge node or gateway, which only answers the core's calls. */
+  home: object | null
+  settingsFile: SettingsFile
+  platform: Platform
+  folder: Pick<DataFolder, 'identity' | 'membership'>
+  directory: Directory
+  values: NodeValues
+  proposer: Proposer
+  nodeCalls: NodeCalls
+  parts: Pick<Parts, 'status'>
+  clock: Pick<Clock, 'now'>
+  logger: Logger
+}
+
+const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().max(253)).max(32), z.null()])
+
+type Inputs = Pick<Intake, 'ports' | 'activity'>
+
+export interface NodeConfigPart extends Part {
+  /** The settings that this node uses now. */
+  effective(): Config
+}
+
+/** @param intake null on a gateway */
+export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null): NodeConfigPart {
+  const operations = defineOperations(options, intake)
+  return {
+    name: 'node-config',
+    effective: operations.effective,
+    api: options.home !== null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
+  }
+}
+
+/** The target node's side. */
+function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
+  const { config, platform, folder, directory, values, nodeCalls, parts } = options
+  const settings = new LocalSettings({
+    ...options,
+    updates: new UpdateJournal(appliancePaths(readEnvironment().machineRoot).update),
+    inputs: intake?.ports ?? null,
+    connections: () => parts.status().connections,
+    facts: () => ({
+      platform,
+      isMember: folder.membership.read() !== null,
+      hasInputs: intake !== null,
+      hasFileCache: options.home !== null && intake !== null,
+      hasEdges: options.home === null && directory.edges.size > 0,
+    }),
+  })
+  const get = async (): Promise<NodeConfigView> => ({
+    node: folder.identity.nodeName,
+    ...(await settings.list()),
+    metricsTokenCreatedAt: readMetricsToken(values)?.createdAt ?? null,
+  })
+  const inputs = async (): Promise<InputsView> => {
+    const rows = (await settings.list()).settings
+    return {
+      node: folder.identity.nodeName,
+      platform,
+      addresses: listeningAddresses(config.host),
+      inputs:
+        intake &&
+        inputKeys.map((key) => {
+          const row = rows.find((each) => each.key === key)
+          return {
+            key,
+            ...intake.ports.stateOf(key),
+            ...intake.activity.of(inputKinds[key].protocol),
+            configuredPort: Number(row?.configured ?? 0),
+            lockReason: row?.lockReason ?? null,
+          }
+        }),
+    }
+  }
+  const change = settingChange.extend({ client: z.string().max(64).nullable() })
+  const token = z.object({ token: storedTokenSchema.nullable() })
+  return {
+    effective: () => settings.effective(),
+    get: nodeCalls.define('config.get', z.object({}), get),
+    inputs: nodeCalls.define('config.inputs', z.object({}), inputs),
+    set: nodeCalls.define('config.set', change, ({ client, ...wanted }) => settings.set(wanted, client)),
+    setToken: nodeCalls.define('config.metrics-token', token, (input) => ({
+      previous: replaceMetricsToken(values, input.token),
+    })),
+  }
+}
+
+function listeningAddresses(host: string): string[] {
+  if (host !== '::' && host !== '0.0.0.0') return [host]
+  const addresses = lanAddresses().filter((address) => host === '::' || isIP(address) === 4)
+  return addresses.length > 0 ? addresses : ['127.0.0.1']
+}
+
+/** The receiving node's side. */
+function nodeConfigApi(
+  { folder, proposer, nodeCalls, clock, logger }: NodeConfigOptions,
+  operations: ReturnType<typeof defineOperations>,
+): NodeConfigApi {
+  /** A change that cannot be audited, for example without a quorum, is reverted. */
+  const audit = async (
+    node: string,
+    caller: Caller,
+    settings: Record<string, unknown>,
+    revert: () => Promise<unknown>,
+  ) => {
+    try {
+      await proposer.propose('settings.node', callerActor(caller), { node, settings })
+    } catch (error) {
+      await revert().catch((err) =>
+        logger.error({ err, node, settings }, 'an unaudited change could not be reverted'),
+      )
+      throw error
+    }
+  }
+  const setToken = async (node: string | undefined, token: StoredToken | null, caller: Caller) => {
+    const { id } = nodeCalls.find(node)
+    const { previous } = await operations.setToken(id, { token })
+    if (token === null && previous === null) return
+    const metricsToken = token === null ? 'revoked' : 'created'
+    await audit(id, caller, { metricsToken }, () => operations.setToken(id, { token: previous }))
+  }
+  return {
+    get: ({ node }) => operations.get(node, {}),
+    inputs: ({ node }) => operations.inputs(node, {}),
+    set: async ({ node, ...change }, caller) => {
+      if (change.key === 'trustedProxies') requireProvenOwner(caller)
+      const { id } = nodeCalls.find(node)
+      const client = id === folder.identity.nodeId && isIP(caller.remote) !== 0 ? caller.remote : null
+      const { setting, before } = await operations.set(id, { ...change, client })
+      const revert = () =>
+        operations.set(id, {
+          key: change.key,
+          value: before.source === 'file' ? settingText(before.configured) : null,
+          expected: settingText(setting.configured),
+          client,
+        })
+      // An edge node's reply is not trusted to name the setting, or to bound the audit event.
+      const [from, to] = [before, setting].map(({ configured }) =>
+        valueSchema.catch('(invalid)').parse(configured),
+      )
+      await audit(id, caller, { [change.key]: { before: from, after: to } }, revert)
+      return setting
+    },
+    createMetricsToken: async ({ node }, caller) => {
+      const token = randomToken()
+      await setToken(node, { hash: hashOfToken(token), createdAt: clock.now() }, caller)
+      return { token }
+    },
+    revokeMetricsToken: ({ node }, caller) => setToken(node, null, caller),
+  }
+}
+
+/** A trusted proxy can claim any client address, which defeats lockouts and the address limits of tokens. */
+function requireProvenOwner(caller: Caller): void {
+  if (caller.role !== 'owner')
+    throw new HoldfastError(
+      'forbidden',
+      'Only an owner can change trustedProxies, because a trusted proxy can claim any client address.',
+    )
+  if (!caller.isProven) throw proofNeeded()
+}

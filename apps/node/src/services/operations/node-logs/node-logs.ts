@@ -1,0 +1,75 @@
+import { availableParallelism, loadavg, release, totalmem, type } from 'node:os'
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { logQuery, type SupportReport } from '@holdfast/api/contract/node-logs'
+import * as z from 'zod'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part } from '../../../data/part.ts'
+import { logsFolder } from '../../../platform/log-files.ts'
+import { version } from '../../../platform/version.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
+import type { NodeConfigPart } from '../node-config/node-config.ts'
+import { NodeStatus, type NodeStatusOptions } from '../node-status/node-status.ts'
+import { readLog } from './read-log.ts'
+
+interface NodeLogsOptions extends Pick<Authority, 'folder' | 'logger' | 'proposer'> {
+  nodeConfig: Pick<NodeConfigPart, 'effective'>
+  nodeCalls: NodeCalls
+  nodeStatus: NodeStatus
+}
+
+/** The parts behind the Status and Logs tabs. */
+export function diagnosticsParts(options: NodeStatusOptions & Omit<NodeLogsOptions, 'nodeStatus'>): Part[] {
+  const nodeStatus = new NodeStatus(options)
+  return [nodeStatus, nodeLogsPart({ ...options, nodeStatus })]
+}
+
+/** Serves the log and the support report of any node. */
+export function nodeLogsPart(options: NodeLogsOptions): Part {
+  const { folder, logger, proposer, nodeCalls } = options
+  const read = nodeCalls.define('logs.read', logQuery, (query) => readLog(logsFolder(folder.path), query))
+  const report = nodeCalls.define('logs.supportReport', z.object({}), () => supportReport(options))
+
+  async function audit(caller: Caller, node: string): Promise<void> {
+    try {
+      await proposer.propose('audit.used', callerActor(caller), {
+        action: 'settings.support-bundle',
+        detail: { node },
+      })
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error
+      // The bundle is needed most when the facility cannot store anything.
+      logger.warn({ by: caller.name, node, code: error.code }, 'a support bundle could not be audited')
+    }
+  }
+
+  return {
+    name: 'node logs',
+    api: {
+      nodeLogs: {
+        read: ({ node, ...query }) => read(node, query),
+        supportReport: async ({ node }, caller) => {
+          const result = await report(node, {})
+          await audit(caller, nodeCalls.find(node).name)
+          return result
+        },
+      },
+    },
+  }
+}
+
+async function supportReport({ nodeConfig, nodeStatus }: NodeLogsOptions): Promise<SupportReport> {
+  return {
+    versions: {
+      holdfast: version,
+      nodejs: process.version,
+      system: `${type()} ${release()} ${process.arch}`,
+    },
+    machine: { cpus: availableParallelism(), memoryBytes: totalmem(), loadAverage: loadavg() },
+    // Settings hold no secrets, only the paths of secret files.
+    settings: nodeConfig.effective(),
+    ...(await nodeStatus.view()),
+    charts: nodeStatus.charts('day'),
+  }
+}

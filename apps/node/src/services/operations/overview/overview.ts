@@ -1,0 +1,209 @@
+import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { hostOf } from '@holdfast/api/contract/domain'
+import type { LocalApi } from '@holdfast/api/contract/local'
+import type { Alert, LiveSample, StatusView } from '@holdfast/api/contract/overview'
+import type { Config } from '../../../config/config.ts'
+import type { Authority } from '../../../data/authority.ts'
+import type { DataFolder } from '../../../data/data-folder.ts'
+import { ownUrls } from '../../../data/own-names.ts'
+import type { Part, Parts } from '../../../data/part.ts'
+import { homeLine, type Standing } from '../../../data/standing.ts'
+import type { Log } from '../../../log/log.ts'
+import { httpsUrl } from '../../../platform/addresses.ts'
+import type { Alerts } from '../../../platform/alerts.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { Metrics } from '../../../platform/metrics.ts'
+import { version } from '../../../platform/version.ts'
+import type { Reader } from '../../../reader/reader.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { validity } from '../../../trust/certificates.ts'
+import { notRoot, takeProof } from '../../../trust/local-proof.ts'
+import { auditHead } from '../../audit/audit-head.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
+import { deviceCounts } from '../../devices/registry/device-counts.ts'
+import { Loads } from './loads.ts'
+import { PaceMeter } from './pace.ts'
+
+const sampleMs = 1000
+/** Samples kept for the charts: five minutes. */
+const historySamples = 300
+
+export interface OverviewOptions {
+  folder: DataFolder
+  config: Pick<Config, 'publicNames' | 'publicPort'>
+  httpsPort: () => number
+  parts: Pick<Parts, 'status'>
+  standing: Pick<Standing, 'mode' | 'home' | 'confirmations'>
+  log: Log
+  directory: Directory
+  db: Authority['db']
+  presence: Pick<Presence, 'connectedDevices'>
+  reader: Reader
+  metrics: Metrics
+  alerts: Alerts
+  clock: Clock
+}
+
+/** The node's state: one sample a second, and a complete overview on request. */
+export class Overview {
+  readonly pace: PaceMeter
+  readonly loads: Loads
+  private readonly o: OverviewOptions
+  private readonly startedAt: number
+  private readonly history: LiveSample[] = []
+  private readonly listeners = new Set<() => void>()
+  private readonly loop = monitorEventLoopDelay({ resolution: 20 })
+  private timer: NodeJS.Timeout | null = null
+  private last = { messages: 0, commands: 0, deliveries: 0, cpu: process.cpuUsage(), at: performance.now() }
+
+  constructor(options: OverviewOptions) {
+    this.o = options
+    const { metrics, log, alerts, standing } = options
+    this.pace = new PaceMeter({ acks: metrics.acks, log, members: standing.confirmations, alerts })
+    this.loads = new Loads(options.clock)
+    this.startedAt = options.clock.now()
+  }
+
+  start(): void {
+    this.loop.enable()
+    this.history.push(this.sample())
+    this.timer = setInterval(() => {
+      this.pace.look()
+      this.history.push(this.sample())
+      if (this.history.length > historySamples) this.history.shift()
+      for (const listener of this.listeners) listener()
+    }, sampleMs)
+  }
+
+  stop(): void {
+    if (this.timer) clearInterval(this.timer)
+    this.loop.disable()
+    for (const listener of this.listeners) listener()
+  }
+
+  get latest(): LiveSample {
+    return this.history.at(-1) ?? this.sample()
+  }
+
+  /** By name first: passkeys work only there. */
+  private urls(): string[] {
+    const { folder, config, directory } = this.o
+    const port = config.publicPort || this.o.httpsPort()
+    const domain = directory.setting<string | null>('domain', null)
+    const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
+    return [...named, ...ownUrls(config.publicNames, port)]
+  }
+
+  async status(): Promise<StatusView> {
+    const { folder, directory, reader, log, clock, alerts, standing } = this.o
+    const { mode, home } = standing
+    const stats = await reader.ask('stats', null)
+    const { disk, audit } = this.o.parts.status()
+    const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
+    return {
+      facility: directory.setting('facility', ''),
+      nodeId: folder.identity.nodeId,
+      nodeName: folder.identity.nodeName,
+      version,
+      mode,
+      caFingerprint: folder.caFingerprint.colons,
+      startedAt: this.startedAt,
+      now: clock.now(),
+      people: [...directory.people.values()].filter((p) => p.status !== 'erased' && p.kind === 'person')
+        .length,
+      devices: deviceCounts(this.o),
+      channels: [...directory.channels.values()].filter((c) => c.kind !== 'direct' && c.archivedAt === null)
+        .length,
+      messages: stats.messages,
+      files: stats.files,
+      dataBytes: stats.databaseBytes + (wal?.size ?? 0),
+      diskFreeBytes: disk.freeBytes,
+      diskTotalBytes: disk.totalBytes,
+      logIndex: log.index,
+      stateChain: log.chain,
+      auditEvents: audit.seq,
+      auditHead: audit.hash,
+      searchLag: stats.searchLag,
+      addresses: this.urls(),
+      certificateExpiresAt: validity(folder.trust.node.certificate).until,
+      alerts: alerts.list(),
+      pace: this.pace.latest,
+      ...(home !== null && { home: homeLine(home.state) }),
+      sample: this.latest,
+      history: [...this.history],
+    }
+  }
+
+  /** One sample a second until the signal aborts; a slow reader skips to the newest. */
+  async *live(signal: AbortSignal): AsyncGenerator<LiveSample & { alerts: Alert[] }> {
+    let wake: () => void = () => {}
+    const listener = () => wake()
+    this.listeners.add(listener)
+    signal.addEventListener('abort', listener)
+    try {
+      while (!signal.aborted && this.timer !== null) {
+        yield { ...this.latest, alerts: this.o.alerts.list() }
+        await new Promise<void>((resolve) => {
+          wake = resolve
+        })
+      }
+    } finally {
+      this.listeners.delete(listener)
+      signal.removeEventListener('abort', listener)
+    }
+  }
+
+  private sample(): LiveSample {
+    const { metrics, log, clock } = this.o
+    const { connections, deliveries, peopleOnline } = this.o.parts.status()
+    const others = this.loads.take()
+    const at = performance.now()
+    const seconds = Math.max(0.001, (at - this.last.at) / 1000)
+    const cpu = process.cpuUsage(this.last.cpu)
+    const latencies = metrics.takeLatencies()
+    const sample: LiveSample = {
+      at: clock.now(),
+      messagesPerSecond: (metrics.messages - this.last.messages + others.messages) / seconds,
+      deliveriesPerSecond: (deliveries - this.last.deliveries + others.deliveries) / seconds,
+      commandsPerSecond: (metrics.commands - this.last.commands) / seconds,
+      connections: connections + others.connections,
+      peopleOnline,
+      ackP50Ms: latencies.p50,
+      ackP99Ms: latencies.p99,
+      rssBytes: process.memoryUsage.rss(),
+      cpuPercent: ((cpu.user + cpu.system) / 1e6 / seconds) * 100,
+      eventLoopP99Ms: this.loop.percentile(99) / 1e6,
+      logIndex: log.index,
+    }
+    this.loop.reset()
+    this.last = {
+      messages: metrics.messages,
+      commands: metrics.commands,
+      deliveries,
+      cpu: process.cpuUsage(),
+      at,
+    }
+    return sample
+  }
+}
+
+export const overviewPart = ({ overview, db }: { overview: Overview } & Pick<Authority, 'db'>): Part => ({
+  name: 'overview',
+  api: { overview },
+  status: auditHead(db),
+  start: () => overview.start(),
+  stop: () => overview.stop(),
+})
+
+/** Tells root on the machine what is wrong: without a majority nobody can sign in to read it. */
+export const alertsHere = ({
+  folder,
+  alerts,
+}: Pick<Authority, 'folder' | 'alerts'>): Pick<LocalApi, 'alerts'> => ({
+  alerts: ({ proof }) => {
+    if (!takeProof(folder.path, proof)) throw notRoot()
+    return alerts.list()
+  },
+})

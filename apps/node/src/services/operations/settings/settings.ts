@@ -1,0 +1,76 @@
+import type { Caller } from '@holdfast/api/contract/calls'
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { roleSchema } from '@holdfast/api/contract/names'
+import type {
+  FacilitySettings,
+  NodeSettings,
+  NodeSettingsView,
+  SettingsUpdate,
+} from '@holdfast/api/contract/settings'
+import type { DataFolder } from '../../../data/data-folder.ts'
+import type { Part } from '../../../data/part.ts'
+import type { Proposer } from '../../../log/proposer.ts'
+import { callerActor } from '../../../state/commands.ts'
+import type { Directory } from '../../../state/directory.ts'
+import { facilitySettings } from '../../../state/facility-settings.ts'
+
+/** What this node keeps for itself, and how a change takes effect. */
+export interface NodeSettingsStore {
+  read(): NodeSettings
+  view(): NodeSettingsView
+  change(settings: NodeSettings): Promise<void>
+}
+
+export class SettingsService implements Part {
+  readonly name = 'settings'
+  readonly api = { settings: this }
+  private readonly directory: Directory
+  private readonly proposer: Proposer
+  private readonly nodeId: string
+  private readonly store: NodeSettingsStore
+
+  constructor(options: {
+    directory: Directory
+    proposer: Proposer
+    folder: Pick<DataFolder, 'identity'>
+    nodeSettings: NodeSettingsStore
+  }) {
+    this.directory = options.directory
+    this.proposer = options.proposer
+    this.nodeId = options.folder.identity.nodeId
+    this.store = options.nodeSettings
+  }
+
+  get(): FacilitySettings {
+    return facilitySettings(this.directory)
+  }
+
+  async update({ version, facility, ...policy }: SettingsUpdate, caller: Caller): Promise<FacilitySettings> {
+    // A rule for a mistyped id would protect nobody. One for a group that was deleted since may stay.
+    for (const of of Object.keys(policy.factorRules ?? {}))
+      if (
+        !(roleSchema.safeParse(of).success || this.directory.groups.has(of) || of in this.get().factorRules)
+      )
+        throw new HoldfastError('not-found', `There is no group with the ID ${of}.`)
+    const given = Object.fromEntries(Object.entries(policy).filter(([, value]) => value !== undefined))
+    await this.proposer.propose('settings.update', callerActor(caller), {
+      version,
+      policy: given,
+      facility: facility ?? null,
+    })
+    return this.get()
+  }
+
+  node(): NodeSettingsView {
+    return this.store.view()
+  }
+
+  async updateNode(settings: NodeSettings, caller: Caller): Promise<NodeSettingsView> {
+    await this.store.change(settings)
+    await this.proposer.propose('settings.node', callerActor(caller), {
+      node: this.nodeId,
+      settings: { ...settings },
+    })
+    return this.store.view()
+  }
+}

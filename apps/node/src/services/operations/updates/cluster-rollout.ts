@@ -1,0 +1,68 @@
+import type { ClusterNode } from '../../../cluster/cluster-node.ts'
+import { Members } from '../../../cluster/membership/members.ts'
+import type { Authority } from '../../../data/authority.ts'
+import type { Part } from '../../../data/part.ts'
+import { isUnderWay, rolloutOf } from '../../../state/rollout.ts'
+import type { MachineUpdates } from './machine-updates.ts'
+import type { MemberMachines } from './member-machines.ts'
+import { RolloutLeader } from './rollout-leader.ts'
+import { RolloutMember } from './rollout-member.ts'
+import { whyNotSpare } from './rollout-preflight.ts'
+
+const tidyEveryMs = 10_000
+
+/** A member's part in updating the whole cluster: it installs the update when asked, and asks the others when it leads. */
+export class ClusterRollout implements Part {
+  readonly name = 'rollout'
+  readonly #core: Authority
+  readonly #member: RolloutMember
+  readonly #duty: RolloutLeader
+  #tidier: NodeJS.Timeout | null = null
+
+  constructor(options: {
+    core: Authority
+    cluster: ClusterNode
+    machines: MemberMachines
+    updates: MachineUpdates
+  }) {
+    const { core, cluster, machines, updates } = options
+    const { folder, proposer, logger, directory, clock } = core
+    const { paths, store } = updates
+    const { call } = machines
+    this.#core = core
+    this.#member = new RolloutMember({ paths, store, call, isOpen: () => updates.closed === null })
+    Object.assign(cluster.calls, this.#member.calls)
+    const members = new Members(core, cluster)
+    this.#duty = new RolloutLeader({
+      nodeId: folder.identity.nodeId,
+      directory,
+      proposer,
+      leads: () => cluster.log.leads,
+      handOver: () => members.handOver(),
+      call,
+      whyNotSpare: (node, allowPause) =>
+        whyNotSpare(
+          machines.others().map(({ facts }) => facts),
+          cluster.voterCount ?? { voters: 0, healthy: 0 },
+          { name: directory.nodes.get(node)?.name ?? node, allowPause },
+        ),
+      monotonic: () => clock.monotonic(),
+      logger,
+    })
+  }
+
+  start(): void {
+    this.#duty.start()
+    this.#tidier = setInterval(
+      () => this.#member.tidy(isUnderWay(rolloutOf(this.#core.directory))),
+      tidyEveryMs,
+    )
+    this.#tidier.unref()
+  }
+
+  stop(): void {
+    this.#duty.stop()
+    this.#member.stop()
+    if (this.#tidier) clearInterval(this.#tidier)
+  }
+}
