@@ -19,6 +19,7 @@ import type { Conversations } from '../messages/conversations.ts'
 import type { MarkCollector } from '../messages/mark-collector.ts'
 import { type Backlog, WebhookAlerts } from './webhook-alerts.ts'
 import { WebhookClient } from './webhook-client.ts'
+import { idempotencyKeyOf, webhookBody } from './webhook-message.ts'
 
 /** The wait after a failure doubles from the first to the longest. */
 const waitMs = { first: 1000, longest: 60_000 }
@@ -218,23 +219,15 @@ export class Outgoing implements Part {
     { channel, entry, line }: { channel: ChannelRecord; entry: Entry; line: Line },
   ): Promise<void> {
     const { directory, logger, clock, folder } = this.#o
-    const { seq, from, body, at, priority = 'normal' } = entry
-    const text = JSON.stringify({
-      channel: { id: channel.id, name: channel.name },
-      seq,
-      from: { id: from, name: directory.people.get(from)?.displayName ?? from },
-      at,
-      text: body,
-      priority,
-    })
-    const key = `${channel.id}-${seq}`
+    const { seq } = entry
+    const key = idempotencyKeyOf(entry)
     const rejections = line.rejected?.key === key ? line.rejected.count + 1 : 1
     line.rejected = null
     const url = program.pushTo ?? ''
     const status = await line.client.post({
       url,
       cas: [folder.trust.authority.certificate, ...(line.pushCa === null ? [] : [line.pushCa])],
-      body: text,
+      body: webhookBody(directory, entry),
       idempotencyKey: key,
       signingKey: this.#keyOf(program.id),
       nowMs: clock.now(),
