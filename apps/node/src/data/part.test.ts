@@ -1,4 +1,8 @@
+import { once } from 'node:events'
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { Job } from '../platform/jobs/job.ts'
+import { startJobs } from '../platform/jobs/jobs-fixture.ts'
 import { type Part, Parts } from './part.ts'
 
 test('a part that another process has hears nothing here, and its areas are handed on', async () => {
@@ -9,7 +13,7 @@ test('a part that another process has hears nothing here, and its areas are hand
     api: { [name]: {} },
     ...more,
   })
-  const parts = new Parts()
+  const parts = new Parts(startJobs({}).runner)
   parts.use(
     [
       part('ca'),
@@ -24,4 +28,31 @@ test('a part that another process has hears nothing here, and its areas are hand
   expect(heard).toEqual(['ca', 'files', 'presence'])
   expect(Object.keys(parts.api)).toEqual(heard)
   expect([...parts.elsewhere.keys()]).toEqual(['discovery', 'presence'])
+})
+
+test('jobs run between the start and the stop of their part, and the stop waits for an aborted run', async () => {
+  const events: string[] = []
+  const { runner, clock } = startJobs({})
+  const run = async (signal: AbortSignal) => {
+    events.push('run')
+    await once(signal, 'abort')
+    await setImmediate()
+    events.push('ended')
+  }
+  const job = (name: string) => new Job({ name, everyMs: 1000, run })
+  const parts = new Parts(runner)
+  parts.use(
+    [
+      { name: 'a', jobs: [job('here')], start: () => events.push('start'), stop: () => events.push('stop') },
+      { name: 'b', service: 'files', jobs: [job('elsewhere')] },
+    ],
+    ['auth'],
+  )
+  await parts.start()
+  expect(runner.list().map(({ name }) => name)).toEqual(['here'])
+  await clock.advance(1000, { awaitRuns: false })
+  await parts.stop()
+  await clock.advance(5000)
+  expect(events).toEqual(['start', 'run', 'stop', 'ended'])
+  expect(runner.list()).toEqual([])
 })

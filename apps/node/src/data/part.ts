@@ -3,7 +3,13 @@ import type { Services } from '@holdfast/api/contract/services'
 import { type Service, services } from '../config/config.ts'
 import type { Commit } from '../log/log.ts'
 import type { DiskSpace } from '../platform/disk.ts'
+import type { Job } from '../platform/jobs/job.ts'
+import type { JobRunner } from '../platform/jobs/job-runner.ts'
+import { within } from '../platform/within.ts'
 import { changesOf, type Listeners } from './changes.ts'
+
+/** At shutdown, aborted job runs get this long to end before the log closes. */
+const jobsStopMs = 2000
 
 /** One thing that a process does. A role lists its parts; they start in that order and stop in reverse. */
 export interface Part {
@@ -13,6 +19,8 @@ export interface Part {
   /** It runs here even then; only its areas of the API are answered there. */
   readonly isEverywhere?: true
   start?(): unknown
+  /** Its periodic work, which begins after `start` and is aborted before `stop`. */
+  readonly jobs?: readonly Job[]
   readonly committed?: Listeners
   /** Hears of every commit as a whole, after the listeners. */
   eachCommit?(commit: Commit): void
@@ -94,6 +102,11 @@ export class Parts {
   #listeners: { kind: string; listener: (changes: readonly never[]) => void }[] = []
   readonly #started: Part[] = []
   #ready = false
+  readonly #runner: JobRunner
+
+  constructor(runner: JobRunner) {
+    this.#runner = runner
+  }
 
   /**
    * Takes the whole list, once, before the start.
@@ -123,13 +136,19 @@ export class Parts {
     for (const part of this.#list) {
       this.#started.push(part)
       await part.start?.()
+      this.#runner.start(part.jobs)
     }
     this.#ready = true
   }
 
   async stop(): Promise<void> {
     this.#ready = false
-    for (let part = this.#started.pop(); part !== undefined; part = this.#started.pop()) await part.stop?.()
+    const runs: Promise<void>[] = []
+    for (let part = this.#started.pop(); part !== undefined; part = this.#started.pop()) {
+      runs.push(this.#runner.stop(part.jobs))
+      await part.stop?.()
+    }
+    await within(jobsStopMs, Promise.all(runs))
   }
 
   /** Called for each commit, in the order of the log, when memory has followed it. */

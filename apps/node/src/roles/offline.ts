@@ -3,6 +3,7 @@ import type { DataFolder } from '../data/data-folder.ts'
 import { makeHost } from '../data/host.ts'
 import { Parts } from '../data/part.ts'
 import type { MachineClock } from '../platform/clock.ts'
+import { JobRunner } from '../platform/jobs/job-runner.ts'
 import type { Logger } from '../platform/logger.ts'
 import { AuditFiles } from '../services/audit/audit-files.ts'
 import { Role } from './role.ts'
@@ -18,7 +19,7 @@ export async function workOffline<T>(
 ): Promise<T> {
   const host = makeHost(folder, logger, clock)
   const core = makeAuthority(host, localLog(host))
-  const parts = new Parts()
+  const parts = new Parts(new JobRunner(host))
   parts.use([new AuditFiles(core)])
   const role = new Role(core, parts)
   try {

@@ -2,6 +2,7 @@ import { Parts } from '../data/part.ts'
 import { RelayLink } from '../edge/link/relay-link.ts'
 import { PassThrough } from '../http/proxy/pass-through.ts'
 import { ReadyNodes } from '../http/server/ready-nodes.ts'
+import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { version } from '../platform/version.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { RelayCore, type RelayPlace } from '../services/network/enrolment/relay-core.ts'
@@ -40,7 +41,7 @@ export async function relay(
   })
   const pass = new PassThrough({ config, listeningSockets, nodes: ready, prove: loadProver(folder.path) })
   const ways = new EdgeWays({ line, clock, authorities, kind: 'relay', edgeId, members })
-  const parts = new Parts()
+  const parts = new Parts(new JobRunner(host))
   parts.use([home, line, ways, ready, pass])
   return {
     role: {

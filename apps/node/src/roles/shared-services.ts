@@ -8,6 +8,7 @@ import type { Standing } from '../data/standing.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
+import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { TimeSlices } from '../platform/time-slices.ts'
 import { version } from '../platform/version.ts'
 import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
@@ -51,7 +52,8 @@ export function sharedServices(
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
   const { home, leads, peers } = standing
   const environment = readEnvironment()
-  const parts = new Parts()
+  const jobRunner = new JobRunner({ ...core, leads })
+  const parts = new Parts(jobRunner)
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
   const signIn = signInServices(core, { home, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
@@ -105,6 +107,7 @@ export function sharedServices(
     home,
     leads,
     parts,
+    jobRunner,
     httpsPort,
     budgets,
     slices,

@@ -1,9 +1,11 @@
 /** Nodes that apply the same commands, each with its own database, key and checkpointer; and a hand that rewrites history. */
+
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type Database from 'better-sqlite3'
 import { Parts } from '../../data/part.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import { Alerts } from '../../platform/alerts.ts'
+import { startJobs } from '../../platform/jobs/jobs-fixture.ts'
 import { genesisHash, nextHash } from '../../state/audit/chain.ts'
 import { leafHash } from '../../state/audit/merkle.ts'
 import type { Signer } from '../../state/audit/signed-note.ts'
@@ -149,7 +151,7 @@ export class ClusterNode {
   }
 
   commit(applied: { effects: readonly Effect[] }): void {
-    const parts = new Parts()
+    const parts = new Parts(startJobs({}).runner)
     parts.use([{ name: 'checkpointer', committed: this.checkpointer.committed }])
     parts.committed({ index: 0, at: 0, commands: 0, effects: [...applied.effects] })
   }

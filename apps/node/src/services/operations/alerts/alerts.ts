@@ -4,6 +4,7 @@ import type { EdgesApi } from '@holdfast/api/contract/edges'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { within } from '../../../platform/within.ts'
 import { alertConfigOf, alertConfigVersion, mutesOf, notifiedOf } from '../../../state/alert-settings.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
@@ -14,7 +15,6 @@ import { AlertHistory } from './history.ts'
 import { shareAlerts } from './node-alerts.ts'
 import { type Duty, RuleNotifier } from './notifier.ts'
 import { AlertRules } from './rules.ts'
-import { within } from './within.ts'
 
 const stepMs = 1000
 /** A stopping node waits this long to record a delivery, which it would otherwise repeat. */

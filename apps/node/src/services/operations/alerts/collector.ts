@@ -9,7 +9,7 @@ import type { EdgeView } from '@holdfast/api/contract/edges'
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { Clock } from '../../../platform/clock.ts'
-import { within } from './within.ts'
+import { within } from '../../../platform/within.ts'
 
 export const collectorLimits = {
   /** A node may be away for this long, as during a restart, before that is an alert. */

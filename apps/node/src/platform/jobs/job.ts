@@ -1,0 +1,191 @@
+import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import type { JobStatus } from '@holdfast/api/contract/jobs'
+import type { Alerts } from '../alerts.ts'
+import type { Clock } from '../clock.ts'
+import type { Logger } from '../logger.ts'
+import { sentence } from '../sentence.ts'
+import { type Backoff, backoffMs } from './backoff.ts'
+
+const jobLimits = {
+  firstRetryMs: 5000,
+  maxRetryMs: 60_000,
+  alertAfterMs: 60_000,
+  stalledAfterMs: 100_000,
+  errorChars: 300,
+} as const
+
+/** These conditions fail many jobs at once, and the node already reports each of them. */
+const outageCodes: readonly ErrorCode[] = ['no-quorum', 'read-only', 'disk-full', 'shutting-down']
+
+export interface JobSpec {
+  /** Public: it appears in `holdfast node jobs`, the metrics and the alert's code. */
+  name: string
+  everyMs: number
+  /** Fails by throwing or rejecting. The signal aborts at shutdown. */
+  run(signal: AbortSignal): unknown
+  runsAtStart?: true
+  leaderOnly?: true
+  /** By default 5 s to 60 s, and never longer than `everyMs`. */
+  backoff?: Backoff
+  /** Duration of consecutive failures that raises the alert. Infinity: the part raises a more specific one. */
+  alertAfterMs?: number
+  alertLevel?: 'alert'
+  /** A run that lasts longer raises the alert, and continues. Infinity: the duration depends on the amount of data. */
+  stalledAfterMs?: number
+}
+
+export interface JobContext {
+  clock: Clock
+  alerts: Pick<Alerts, 'raise' | 'clear'>
+  logger: Pick<Logger, 'debug' | 'info' | 'warn'>
+  leads(): boolean
+  /** Starts a monotonic timer, and returns the function that cancels it. */
+  after(ms: number, work: () => unknown): () => void
+}
+
+/** Periodic work of a part. It does nothing until a `JobRunner` starts it, and its runs never overlap. */
+export class Job {
+  readonly #spec: JobSpec
+  /** Null before the start and after the stop. */
+  #context: JobContext | null = null
+  #abort = new AbortController()
+  #cancelTimer = (): void => {}
+  /** Monotonic, like `#failingSince`. */
+  #dueAt = Infinity
+  #running: Promise<void> | null = null
+  #failures = 0
+  #failingSince: number | null = null
+  #isRetryRequested = false
+  #error: string | null = null
+  #lastSuccessAt: number | null = null
+
+  constructor(spec: JobSpec) {
+    this.#spec = spec
+  }
+
+  status(): JobStatus {
+    const { name, everyMs, leaderOnly = false } = this.#spec
+    const isStandby = leaderOnly && !this.#context?.leads()
+    const error = this.#error
+    return { name, lastSuccessAt: this.#lastSuccessAt, error, failures: this.#failures, everyMs, isStandby }
+  }
+
+  start(context: JobContext): void {
+    this.#context = context
+    this.#abort = new AbortController()
+    this.#schedule(this.#spec.runsAtStart ? 0 : this.#spec.everyMs)
+  }
+
+  /** Resolves when the current run has ended. */
+  async stop(): Promise<void> {
+    this.#reset()
+    this.#context = null
+    this.#cancelTimer()
+    this.#dueAt = Infinity
+    this.#abort.abort()
+    await this.#running
+  }
+
+  /** Requests a run within `delayMs`, or after the current run. A failing job keeps its backoff. */
+  wake(delayMs = 0): void {
+    if (this.#failures === 0 || this.#running !== null) this.#schedule(delayMs)
+  }
+
+  /** Like `wake`, but skips the backoff, because the cause of the failure may have been fixed. */
+  retry(): void {
+    this.#isRetryRequested = true
+    this.#schedule(0)
+  }
+
+  /** Resolves after a run that began after this call. Never rejects. */
+  async runNow(): Promise<void> {
+    if (this.#running !== null) await this.#running
+    await (this.#running ?? this.#begin())
+  }
+
+  #schedule(delayMs: number): void {
+    if (this.#context === null) return
+    const dueAt = this.#context.clock.monotonic() + delayMs
+    if (dueAt >= this.#dueAt) return
+    this.#dueAt = dueAt
+    if (this.#running === null) this.#setTimer(delayMs, () => this.#begin())
+  }
+
+  #setTimer(delayMs: number, work: () => unknown): void {
+    this.#cancelTimer()
+    if (this.#context !== null && delayMs < Infinity) this.#cancelTimer = this.#context.after(delayMs, work)
+  }
+
+  async #begin(): Promise<void> {
+    const context = this.#context
+    if (context === null) return
+    const {
+      everyMs,
+      stalledAfterMs = jobLimits.stalledAfterMs,
+      backoff = defaultBackoff(everyMs),
+    } = this.#spec
+    const startedAt = context.clock.monotonic()
+    const ended = Promise.withResolvers<void>()
+    this.#running = ended.promise
+    this.#dueAt = Infinity
+    this.#isRetryRequested = false
+    this.#setTimer(stalledAfterMs, () => {
+      this.#record(new Error(`The run has not ended after ${stalledAfterMs / 1000} s`), 'warn')
+      this.#raiseAlert()
+    })
+    await this.#attempt(context)
+    const now = context.clock.monotonic()
+    const requestedMs = Math.max(0, this.#dueAt - now)
+    this.#running = null
+    this.#dueAt = Infinity
+    if (this.#failures > 0 && !this.#isRetryRequested) this.#schedule(backoffMs(backoff, this.#failures))
+    else this.#schedule(Math.min(requestedMs, everyMs - ((now - startedAt) % everyMs)))
+    ended.resolve()
+  }
+
+  async #attempt({ clock, logger, leads }: JobContext): Promise<void> {
+    const { name, leaderOnly, alertAfterMs = jobLimits.alertAfterMs } = this.#spec
+    const { signal } = this.#abort
+    try {
+      if (leaderOnly && !leads()) return this.#reset()
+      await this.#spec.run(signal)
+      if (this.#failingSince !== null) logger.info({ job: name }, 'a background job has recovered')
+      this.#lastSuccessAt = clock.now()
+      this.#reset()
+    } catch (error) {
+      if (signal.aborted) return
+      const isOutage = error instanceof HoldfastError && outageCodes.includes(error.code)
+      this.#failures += 1
+      this.#record(error, isOutage ? 'debug' : 'warn')
+      if (isOutage) return
+      this.#failingSince ??= clock.monotonic()
+      if (clock.monotonic() - this.#failingSince >= alertAfterMs) this.#raiseAlert()
+    }
+  }
+
+  /** Logs failures 1, 2, 4, 8 and so on, because some jobs run several times per second. */
+  #record(error: unknown, level: 'debug' | 'warn'): void {
+    this.#error = ((error instanceof Error && error.message) || String(error)).slice(0, jobLimits.errorChars)
+    const failures = this.#failures
+    if ((failures & (failures - 1)) === 0 || (level === 'warn' && this.#failingSince === null))
+      this.#context?.logger[level]({ err: error, job: this.#spec.name, failures }, 'a background job failed')
+  }
+
+  #raiseAlert(): void {
+    const { name, alertLevel = 'warning' } = this.#spec
+    const message = `The background job "${name}" keeps failing: ${sentence(this.#error ?? '')}`
+    this.#context?.alerts.raise(alertLevel, `job-failing:${name}`, message)
+  }
+
+  #reset(): void {
+    if (this.#error !== null) this.#context?.alerts.clear(`job-failing:${this.#spec.name}`)
+    this.#error = null
+    this.#failures = 0
+    this.#failingSince = null
+  }
+}
+
+const defaultBackoff = (everyMs: number): Backoff => ({
+  firstMs: jobLimits.firstRetryMs,
+  maxMs: Math.min(everyMs, jobLimits.maxRetryMs),
+})
