@@ -1,7 +1,7 @@
 /** What people are told about their own account, so that they notice what somebody else did with it. */
 import type { NoticeDetail, NoticeKind } from '@holdfast/api/contract/notices'
 import type { Applying } from './applying.ts'
-import { presentRulesHold } from './present-rules.ts'
+import { presentRulesHold } from './feature-gates.ts'
 
 /** Notices that one person keeps; the oldest gives way. */
 const maxNotices = 100

@@ -5,8 +5,8 @@
 import { refuse } from './applying.ts'
 import { type Actor, systemActor } from './commands.ts'
 import type { Directory } from './directory.ts'
+import { presentRulesHold } from './feature-gates.ts'
 import { handlers } from './handlers.ts'
-import { presentRulesHold } from './present-rules.ts'
 
 /** Whether a node has a reason to propose the command by itself. */
 export const isProposedByNodes = (name: string): boolean => handlers[name]?.by === 'node'

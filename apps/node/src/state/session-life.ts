@@ -1,8 +1,8 @@
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
+import { presentRulesHold } from './feature-gates.ts'
 import { isPagerSession } from './pager-session.ts'
-import { presentRulesHold } from './present-rules.ts'
 
 const dayMs = 86_400_000
 

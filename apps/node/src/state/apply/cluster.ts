@@ -2,7 +2,7 @@
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { NodeRecord } from '../directory.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { presentRulesHold } from '../feature-gates.ts'
 import { rotationOf, rotationSetting } from '../rotation.ts'
 import { storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'

@@ -4,7 +4,7 @@
  */
 import type { Applying } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { presentRulesHold } from '../feature-gates.ts'
 import { dropEdgeInvitations } from './edges.ts'
 
 export function dropGivenPowers(applying: Applying, { id, name }: Pick<PersonRecord, 'id' | 'name'>): void {

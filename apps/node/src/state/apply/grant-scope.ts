@@ -6,7 +6,7 @@ import { type GrantScope, isScopeAction } from '@holdfast/api/contract/grant-sco
 import type { Role } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { allNodesKnow } from '../present-rules.ts'
+import { allNodesKnow } from '../feature-gates.ts'
 
 export const scopesSince = '0.3.0'
 

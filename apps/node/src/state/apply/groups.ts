@@ -3,7 +3,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { facilitySettings } from '../facility-settings.ts'
-import { presentRulesHold } from '../present-rules.ts'
+import { presentRulesHold } from '../feature-gates.ts'
 import { changeMembers, mayManage } from './members.ts'
 import { personOf } from './people.ts'
 

@@ -3,9 +3,9 @@
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
+import { presentRulesHold } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
-import { presentRulesHold } from '../present-rules.ts'
 import type { SessionPayload } from './session-payload.ts'
 
 /** Browsers remembered for one person; the one that was quiet longest is forgotten. */

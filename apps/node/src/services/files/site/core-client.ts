@@ -2,7 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
-import { allNodesKnow } from '../../../state/present-rules.ts'
+import { allNodesKnow } from '../../../state/feature-gates.ts'
 import type { Fetches } from '../fetches.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { FileCache } from './file-cache.ts'

@@ -8,8 +8,8 @@ import type { Actor } from '../../../state/commands.ts'
 import { directChannelId, findDirect, isDirectGroup } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { allNodesKnow } from '../../../state/feature-gates.ts'
 import { isProvisional } from '../../../state/keys.ts'
-import { allNodesKnow } from '../../../state/present-rules.ts'
 
 /** The first version whose core creates the channel for a queued message. */
 const offlineSince = '0.3.0'

@@ -27,6 +27,7 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Stored } from '../../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
+import { allNodesKnow } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import {
   messageDataOf,
@@ -42,7 +43,6 @@ import {
   type TargetRow,
   targetSql,
 } from '../../../state/operations/target.ts'
-import { allNodesKnow } from '../../../state/present-rules.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { MarkCollector } from './mark-collector.ts'

@@ -1,9 +1,9 @@
 import { forwardBody } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import { expect, test } from 'vitest'
+import { followedSetting } from '../../../state/feature-gates.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { type Operation, operationText } from '../../../state/operations/codec.ts'
-import { followedSetting } from '../../../state/present-rules.ts'
 import { withMessageData } from './message-data.ts'
 
 const send = (body: string, data?: Operation['data']): Operation => ({

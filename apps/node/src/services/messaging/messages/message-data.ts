@@ -4,8 +4,8 @@ import { limits } from '@holdfast/api/contract/limits'
 import { channelMention, findMentions, type Mentions } from '@holdfast/api/contract/mentions'
 import { carriesMessageData, messageDataSince } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
+import { allNodesKnow } from '../../../state/feature-gates.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
-import { allNodesKnow } from '../../../state/present-rules.ts'
 
 /** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
 export function withMessageData(directory: Directory, operation: Operation): Operation {

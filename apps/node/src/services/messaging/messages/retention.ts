@@ -6,9 +6,9 @@ import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { scrubSince, unscrubbedPeople } from '../../../state/erased.ts'
+import { allNodesKnow } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
-import { allNodesKnow } from '../../../state/present-rules.ts'
 import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
 
 const sweepEveryMs = 60_000

@@ -16,6 +16,7 @@ import type {
   PersonRecord,
   SessionRecord,
 } from '../../../../state/directory.ts'
+import { allNodesKnow } from '../../../../state/feature-gates.ts'
 import { isProvisional } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
@@ -26,7 +27,6 @@ import {
   type Operation,
 } from '../../../../state/operations/codec.ts'
 import { isPagerSession } from '../../../../state/pager-session.ts'
-import { allNodesKnow } from '../../../../state/present-rules.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
 import { isPostingProgram } from '../../../messaging/tokens/site-programs.ts'
