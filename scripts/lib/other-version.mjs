@@ -22,7 +22,8 @@ export function otherVersion({ version, without, since }) {
       build.onLoad({ filter: handlers }, ({ path }) => {
         const changes = [
           without && `delete handlers['${without}']`,
-          since && `handlers['${since}'].since = '${version}'`,
+          since && `import { features } from '@holdfast/api/contract/features'`,
+          since && `features.other = '${version}'; handlers['${since}'].feature = 'other'`,
         ]
         const contents = [readFileSync(path, 'utf8'), ...changes.filter(Boolean)].join('\n')
         return { contents, loader: 'ts' }

@@ -288,6 +288,17 @@ describe('how files look', () => {
   })
 })
 
+it('keeps version literals in the feature table', () => {
+  // 0.0.0 is a placeholder; tus and OpenAPI have versions of their own.
+  const literal = /(?<!\b(tus|openapi).*)['"](?!0\.0\.0)\d+\.\d+\.\d+(-[\w.]+)?['"]/i
+  const product = files.filter(
+    ({ path }) => /^(apps\/node|packages\/\w+)\/src\//.test(path) && !isForTests(path),
+  )
+  expect(product.filter(({ text }) => literal.test(text)).map(({ path }) => path)).toEqual([
+    'packages/api/src/contract/features.ts',
+  ])
+})
+
 describe('the reader of imports', () => {
   it('prints a cycle that closes through a type and a lazy import', () => {
     const texts = {

@@ -1,7 +1,7 @@
 import { LocalLog } from '../log/local-log.ts'
 import type { Log } from '../log/log.ts'
 import { Proposer } from '../log/proposer.ts'
-import { understoodSince } from '../state/handlers.ts'
+import { handlers } from '../state/handlers.ts'
 import { Passwords } from '../trust/passwords.ts'
 import { SetupCode } from '../trust/setup-code.ts'
 import type { Host } from './host.ts'
@@ -21,7 +21,7 @@ export function makeAuthority(host: Host, log: Log): Authority {
   return {
     ...view,
     log,
-    proposer: new Proposer(log, { common, since: understoodSince }),
+    proposer: new Proposer(log, { common, feature: (command) => handlers[command]?.feature }),
     passwords: new Passwords(host.logger),
     setupCode: new SetupCode(host.folder.path, host.clock),
   }

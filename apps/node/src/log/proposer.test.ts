@@ -24,26 +24,10 @@ function keepingLog(proposed: string[]): Log {
   }
 }
 
-test.each([
-  ['0.1.9', '0.2.0', false],
-  ['0.2.0-rc.1', '0.2.0', false],
-  ['0.2.0-rc.1', '0.2.0-rc.1', true],
-  ['0.2.0', '0.2.0-rc.1', true],
-  ['0.10.0', '0.2.0', true],
-])(
-  'regression: a cluster whose oldest member runs %s takes a command of %s: %s',
-  async (common, since, takes) => {
-    const proposer = new Proposer(keepingLog([]), { common: () => common, since: () => since })
-    const answer = proposer.propose('cluster.created', systemActor, { generation: '1-a', node: 'n' })
-    if (takes) await answer
-    else await expect(answer).rejects.toMatchObject({ code: 'conflict' })
-  },
-)
-
 test('a command waits until every member understands it', async () => {
   const proposed: string[] = []
   let common = '0.1.9'
-  const proposer = new Proposer(keepingLog(proposed), { common: () => common, since: () => '0.2.0' })
+  const proposer = new Proposer(keepingLog(proposed), { common: () => common, feature: () => 'files' })
   const propose = () => proposer.propose('cluster.created', systemActor, { generation: '1-a', node: 'n' })
   await expect(propose()).rejects.toMatchObject({
     code: 'conflict',

@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { compareVersions } from '../platform/versions.ts'
+import { type Feature, features } from '@holdfast/api/contract/features'
 import { type Actor, type ControlCommand, commandTypes } from '../state/commands.ts'
+import { supports } from '../state/feature-gates.ts'
 import type { ControlName, ControlPayload } from '../state/handlers.ts'
 import type { Log, Settle } from './log.ts'
 
@@ -8,8 +9,7 @@ import type { Log, Settle } from './log.ts'
 export interface VersionGate {
   /** Oldest version that a member runs. */
   common: () => string
-  /** Version from which on a command is understood. */
-  since: (command: string) => string
+  feature: (command: string) => Feature | undefined
 }
 
 /** Proposes control commands and waits for their result: the services' way into the log. */
@@ -43,11 +43,11 @@ export class Proposer {
 
   private tooEarly(name: string): HoldfastError | null {
     if (this.gate === null) return null
-    const [since, common] = [this.gate.since(name), this.gate.common()]
-    if (compareVersions(common, since) >= 0) return null
+    const [feature, common] = [this.gate.feature(name), this.gate.common()]
+    if (feature === undefined || supports(common, feature)) return null
     return new HoldfastError(
       'conflict',
-      `This feature needs version ${since} on every cluster node, but one runs ${common}; update that node first.`,
+      `This feature needs version ${features[feature]} on every cluster node, but one runs ${common}; update that node first.`,
     )
   }
 

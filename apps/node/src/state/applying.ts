@@ -1,4 +1,5 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import type { Feature } from '@holdfast/api/contract/features'
 import type Database from 'better-sqlite3'
 import { encodeEvent, nextHash } from './audit/chain.ts'
 import type { Actor } from './commands.ts'
@@ -154,11 +155,8 @@ export interface Handling<P> {
    * `stranger`: people, and those whom the facility does not know, such as somebody who tries to sign in.
    */
   by: 'person' | 'node' | 'stranger'
-  /**
-   * Version that brought the command, if it came after the first release; it may be a release candidate. Nodes before it
-   * do not understand the command.
-   */
-  since?: string
+  /** It is proposed only if every core node supports this feature. Absent for the commands of the first release. */
+  feature?: Feature
 }
 
 /** The control commands of one noun, by their names. */

@@ -4,9 +4,6 @@ import type { Directory, PersonRecord } from './directory.ts'
 export const erasedPersonName = 'Erased person'
 export const erasedFileName = 'Erased file'
 
-/** The version from which erasing also removes the names from notices and files. */
-export const scrubSince = '0.3.0'
-
 /** Setting: the numbers of the erased people whose names have been removed. */
 export const scrubbedSetting = 'scrubbed-people'
 

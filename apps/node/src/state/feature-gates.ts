@@ -1,31 +1,26 @@
-/**
- * Rules that came after the first release. A node that still runs an older version judges a command by the older ones,
- * and all must come to the same state: so the new ones hold from the entry of the log on by which every node has said
- * that it knows them.
- */
+/** Version gates over the table in contract/features.ts. */
+import { type Feature, features } from '@holdfast/api/contract/features'
 import { compareVersions, isVersion } from '../platform/versions.ts'
 import type { Directory } from './directory.ts'
-
-/** Brought: who may propose what, and what a change of members lets people read. */
-const present = '0.2.0'
 
 /** Exists only in an edge node's replica: the version of the core node that sent all its records. */
 export const followedSetting = 'followed'
 
-export const presentRulesHold = (directory: Pick<Directory, 'nodes'>): boolean =>
-  allNodesKnow(directory, present)
+/** An unknown version passes, because a single node may have none in its own record. */
+export const supports = (version: string, feature: Feature): boolean =>
+  !isVersion(version) || compareVersions(version, features[feature]) >= 0
 
-/** Whether every node runs the version `since`, or a later one. */
-export function allNodesKnow(
+/**
+ * Whether every core node supports a feature. It reads only replicated state, so in the state machine the answer changes at the same
+ * log entry on every node.
+ */
+export function coreSupports(
   { nodes, settings }: Pick<Directory, 'nodes'> & Partial<Pick<Directory, 'settings'>>,
-  since: string,
+  feature: Feature,
 ): boolean {
   // A single core node may have no version in its record, so an edge node also checks the version that it follows.
   const followed = settings?.get(followedSetting)?.value
-  if (typeof followed === 'string' && isVersion(followed) && compareVersions(followed, since) < 0)
-    return false
-  // A node that is alone may not have said what it runs: it is this one.
-  for (const { version } of nodes.values())
-    if (isVersion(version) && compareVersions(version, since) < 0) return false
+  if (typeof followed === 'string' && !supports(followed, feature)) return false
+  for (const { version } of nodes.values()) if (!supports(version, feature)) return false
   return true
 }

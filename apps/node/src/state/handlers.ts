@@ -91,6 +91,3 @@ export type ControlPayload<N extends ControlName> =
 
 /** Every control command of the log. A name that was in a release is never given another meaning. */
 export const handlers = table as unknown as Record<string, Handling<unknown>>
-
-/** Version from which on nodes understand a command. */
-export const understoodSince = (command: string): string => handlers[command]?.since ?? '0.0.0'

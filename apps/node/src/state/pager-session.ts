@@ -1,11 +1,7 @@
 /** A pager's password is stored as a session that is bound to the pager's device. See services/alarms/pagers/DESIGN.md. */
-import { compareVersions, isVersion } from '../platform/versions.ts'
-import type { EdgeRecord, SessionRecord } from './directory.ts'
+import type { SessionRecord } from './directory.ts'
 
 export const pagerSessionId = (deviceId: string): string => `s_${deviceId}`
 
 export const isPagerSession = ({ id, deviceId }: Pick<SessionRecord, 'id' | 'deviceId'>): boolean =>
   deviceId !== null && id === pagerSessionId(deviceId)
-
-export const servesPagers = ({ version }: Pick<EdgeRecord, 'version'>): boolean =>
-  !isVersion(version) || compareVersions(version, '0.3.0') >= 0

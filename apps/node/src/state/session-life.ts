@@ -1,7 +1,7 @@
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
-import { presentRulesHold } from './feature-gates.ts'
+import { coreSupports } from './feature-gates.ts'
 import { isPagerSession } from './pager-session.ts'
 
 const dayMs = 86_400_000
@@ -22,7 +22,7 @@ export function sessionLife(
   if (isToken(directory, session)) return session
   const settings = facilitySettings(directory)
   // While a node of the cluster runs 0.1.0, no use can be recorded, so no session is known to be idle.
-  if (mayIdle && presentRulesHold(directory)) return lifeOf(session, settings)
+  if (mayIdle && coreSupports(directory, 'accessRules')) return lifeOf(session, settings)
   return lifeOf(session, { sessionDays: settings.sessionDays, sessionIdleDays: Number.POSITIVE_INFINITY })
 }
 

@@ -4,6 +4,7 @@
  */
 
 import * as z from 'zod'
+import type { Feature } from './features.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, prioritySchema, seqSchema } from './names.ts'
 import { notifyLevels } from './preferences.ts'
@@ -61,8 +62,6 @@ const messageData = {
   ...alarmDataSchema.shape,
 }
 export const messageDataFields = Object.keys(messageData)
-/** While a core node runs an older version, messages and edits are stored without `data`. */
-export const messageDataSince = '0.3.0'
 export const carriesMessageData = (name: string): boolean => name === 'send' || name === 'edit'
 
 const envelope = { channel: idSchema, id: clientIdSchema, queued: queuedSchema.optional() }
@@ -88,8 +87,8 @@ export interface OperationRule {
   permission: 'read' | 'send' | 'change' | 'pin'
   /** Whose message it may act on: only the author's own, also as a manager, or anybody's. Null: it acts on none. */
   target: 'own' | 'managed' | 'any' | null
-  /** The version that every core node must run. */
-  since: string
+  /** The feature that every core node must support. */
+  feature: Feature
   /** Whether an edge node queues it during an outage. */
   isQueued: boolean
   isUnread: boolean
@@ -115,7 +114,7 @@ const onAlarm = {
   permission: 'read',
   // state/alarms/alarm-access.ts checks the user's relation to the alarm.
   target: 'any',
-  since: '0.3.0',
+  feature: 'alarms',
   isQueued: true,
   isUnread: false,
   isIndexed: false,
@@ -139,7 +138,7 @@ export const operations = {
     kind: 'text',
     permission: 'send',
     target: null,
-    since: '0.1.0',
+    feature: 'base',
     isQueued: true,
     isUnread: true,
     isIndexed: true,
@@ -150,7 +149,7 @@ export const operations = {
     kind: 'edit',
     permission: 'change',
     target: 'own',
-    since: '0.1.0',
+    feature: 'base',
     isQueued: true,
     isUnread: false,
     isIndexed: true,
@@ -161,7 +160,7 @@ export const operations = {
     kind: 'delete',
     permission: 'change',
     target: 'managed',
-    since: '0.1.0',
+    feature: 'base',
     isQueued: true,
     isUnread: false,
     isIndexed: true,
@@ -173,7 +172,7 @@ export const operations = {
     kind: 'pin',
     permission: 'pin',
     target: 'any',
-    since: '0.3.0',
+    feature: 'genericOperations',
     isQueued: true,
     isUnread: false,
     isIndexed: false,
@@ -190,7 +189,7 @@ export const operations = {
     kind: 'reaction',
     permission: 'change',
     target: 'any',
-    since: '0.3.0',
+    feature: 'reactions',
     isQueued: true,
     isUnread: false,
     isIndexed: false,
@@ -216,7 +215,7 @@ export const operations = {
     permission: 'read',
     // Its handler checks `seq`, because a saved message can be removed from the list after it was deleted.
     target: null,
-    since: '0.3.0',
+    feature: 'preferences',
     isQueued: true,
     isUnread: false,
     isIndexed: false,

@@ -1,7 +1,6 @@
 import type { Authority } from '../../data/authority.ts'
-import { compareVersions } from '../../platform/versions.ts'
 import { systemActor } from '../../state/commands.ts'
-import { understoodSince } from '../../state/handlers.ts'
+import { supports } from '../../state/feature-gates.ts'
 import { isUnderWay, rolloutOf } from '../../state/rollout.ts'
 import { rotationOf, stateIn } from '../../state/rotation.ts'
 import { authorityId, prepareNextAuthority, readNextAuthority } from '../../trust/interconnect.ts'
@@ -31,7 +30,7 @@ export class RotationLeader {
     const core = this.#core
     const cluster = this.#cluster
     const nodes = [...core.directory.nodes.values()]
-    const isUnderstood = compareVersions(cluster.commonVersion, understoodSince('interconnect.begin')) >= 0
+    const isUnderstood = supports(cluster.commonVersion, 'keyRotation')
     // A member without a key would be cut off from the peer link as soon as it has missed the change.
     if (!cluster.log.writable || !isUnderstood || nodes.some(({ peerKey }) => peerKey === null)) return
     // An update restarts nodes as well, and one of them at a time is enough.

@@ -11,7 +11,7 @@ import { tryPort } from '../../platform/try-port.ts'
 import { compareVersions, isVersion, majorVersion } from '../../platform/versions.ts'
 import { type Actor, systemActor } from '../../state/commands.ts'
 import type { NodeRecord } from '../../state/directory.ts'
-import { understoodSince } from '../../state/handlers.ts'
+import { supports } from '../../state/feature-gates.ts'
 import { rotationOf } from '../../state/rotation.ts'
 import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
@@ -318,7 +318,7 @@ export class Members {
 
   /** Whether every member understands that nodes have keys of their own. */
   private get pinsKeys(): boolean {
-    return compareVersions(this.cluster.commonVersion, understoodSince('node.pinKey')) >= 0
+    return supports(this.cluster.commonVersion, 'keyPinning')
   }
 
   private async admission(

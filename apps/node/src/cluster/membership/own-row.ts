@@ -2,10 +2,9 @@ import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Membership } from '../../data/membership.ts'
 import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
-import { compareVersions } from '../../platform/versions.ts'
 import { systemActor } from '../../state/commands.ts'
 import type { NodeRecord } from '../../state/directory.ts'
-import { understoodSince } from '../../state/handlers.ts'
+import { supports } from '../../state/feature-gates.ts'
 import { fingerprint, keyHash } from '../../trust/certificates.ts'
 
 export interface OwnRowOptions {
@@ -65,7 +64,7 @@ export class OwnRow {
     const isAlone = core.directory.nodes.size === 1
     if (peerKey === key) core.alerts.clear('peer-key')
     else if (peerKey === null || isAlone) {
-      if (compareVersions(commonVersion(), understoodSince('node.pinKey')) >= 0)
+      if (supports(commonVersion(), 'keyPinning'))
         await core.proposer.propose('node.pinKey', systemActor, { id, key })
     } else
       core.alerts.raise(

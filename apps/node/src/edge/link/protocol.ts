@@ -14,6 +14,7 @@
  */
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import { alarmColumns } from '../../state/alarms/alarm-rows.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
@@ -167,20 +168,26 @@ export interface LineFrame {
 }
 export type CoreFrame = HelloFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
 
+/** Edge nodes before 0.4.0 do not state their version; `anyKind` tells those 2 releases apart. */
+export const edgeVersionOf = ({ edgeVersion, anyKind }: Place): string =>
+  edgeVersion ?? (anyKind ? features.genericOperations : features.edgeNodes)
+
 /** What an edge has. */
 export interface Place {
   index: number
   /** Version of home when all records came last. */
   version: string
-  /** It stores entries of any kind; an edge node before 0.3.0 gets placeholders. */
+  /** The edge node's own version, which a courier has no handshake to report. Read it with `edgeVersionOf`. */
+  edgeVersion?: string | undefined
+  /** True from 0.3.0 on. */
   anyKind?: boolean | undefined
-  /** Whether it has any `preference` record. Absent before 0.3.0: such an edge node cannot store them. */
+  /** Whether it has any `preference` record. Absent before 0.3.0. */
   hasPreferences?: boolean | undefined
-  /** Whether it has any `alarm` record. Absent before 0.3.0: such an edge node gets none. */
+  /** Whether it has any `alarm` record. Absent before 0.3.0. */
   hasAlarms?: boolean | undefined
-  /** Absent before 0.3.0: such an edge node gets no profiles. */
+  /** Absent before 0.3.0. */
   profiles?: ProfilesPlace | undefined
-  /** Whether it has any `group` record. Absent before 0.3.0: such an edge node gets none. */
+  /** Whether it has any `group` record. Absent before 0.3.0. */
   hasGroups?: boolean | undefined
   /** The newest branch. */
   branch: string

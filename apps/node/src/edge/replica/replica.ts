@@ -1,5 +1,6 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
+import { version } from '../../platform/version.ts'
 import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
 import { currentBranch } from '../../state/branches.ts'
@@ -111,6 +112,7 @@ export class Replica implements RowReader {
       ...this.#stale.place,
       ...(left.length > 0 && { left }),
       ...newestOf(this),
+      edgeVersion: version,
       anyKind: true,
       hasAlarms: this.all('SELECT 1 FROM alarm LIMIT 1').length > 0,
       hasGroups: this.all('SELECT 1 FROM "group" LIMIT 1').length > 0,

@@ -29,7 +29,7 @@ import { contentDisposition, isNotModified } from './file-headers.ts'
 
 export const filesPrefix = '/files/'
 export const uploadsPath = `${filesPrefix}uploads`
-const version = '1.0.0'
+const tusVersion = '1.0.0'
 const contentType = 'application/offset+octet-stream'
 const checksums = ['sha1', 'sha256']
 /** Status of tus for a checksum that does not fit. */
@@ -73,7 +73,7 @@ export class FileTransfers {
   ): Promise<void> {
     const isUpload = path === uploadsPath || path.startsWith(`${uploadsPath}/`)
     response.setHeader('Cache-Control', 'no-store')
-    if (isUpload) response.setHeader('Tus-Resumable', version)
+    if (isUpload) response.setHeader('Tus-Resumable', tusVersion)
     let isSignedIn = false
     try {
       const caller = await admitCaller(
@@ -118,7 +118,7 @@ export class FileTransfers {
   async #create(running: Running): Promise<void> {
     const { request, response, caller } = running
     if (request.method === 'OPTIONS') {
-      response.setHeader('Tus-Version', version)
+      response.setHeader('Tus-Version', tusVersion)
       response.setHeader('Tus-Extension', 'creation,creation-with-upload,checksum,expiration,termination')
       response.setHeader('Tus-Checksum-Algorithm', checksums.join(','))
       response.setHeader('Tus-Max-Size', limits.fileBytes)
@@ -278,11 +278,11 @@ function freeing({ socket }: ServerResponse, bytes: Uint8Array): () => void {
 }
 
 const isOtherVersion = ({ method, headers }: IncomingMessage) =>
-  method !== 'OPTIONS' && (headers['tus-resumable'] ?? version) !== version
+  method !== 'OPTIONS' && (headers['tus-resumable'] ?? tusVersion) !== tusVersion
 
 function refuseVersion(response: ServerResponse): void {
-  response.setHeader('Tus-Version', version)
-  answer(response, { status: 412, body: `This node requires tus ${version}.\n` })
+  response.setHeader('Tus-Version', tusVersion)
+  answer(response, { status: 412, body: `This node requires tus ${tusVersion}.\n` })
 }
 
 const refuseChecksum = (response: ServerResponse) =>

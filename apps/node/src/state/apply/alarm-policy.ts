@@ -122,5 +122,5 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
 }
 
 export const alarmPolicyHandlers = {
-  'alarmPolicy.set': { apply: setPolicy, by: 'person', since: '0.3.0' },
+  'alarmPolicy.set': { apply: setPolicy, by: 'person', feature: 'alarms' },
 } satisfies Handlers

@@ -138,7 +138,7 @@ const expire: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
 }
 
 export const alarmHandlers = {
-  'alarm.expire': { apply: expire, by: 'node', since: '0.3.0' },
+  'alarm.expire': { apply: expire, by: 'node', feature: 'alarms' },
 } satisfies Handlers
 
 /** An operation that was queued at a site counts from the time at which it was written. */

@@ -135,9 +135,9 @@ const notified: Handler<{ rule: string; changes: NotifiedChanges }> = (applying,
 }
 
 export const alertHandlers = {
-  'alert.saveRule': { apply: saveRule, by: 'person', since: '0.3.0' },
-  'alert.removeRule': { apply: removeRule, by: 'person', since: '0.3.0' },
-  'alert.setRelay': { apply: setRelay, by: 'person', since: '0.3.0' },
-  'alert.mute': { apply: mute, by: 'person', since: '0.3.0' },
-  'alert.notified': { apply: notified, by: 'node', since: '0.3.0' },
+  'alert.saveRule': { apply: saveRule, by: 'person', feature: 'alertRules' },
+  'alert.removeRule': { apply: removeRule, by: 'person', feature: 'alertRules' },
+  'alert.setRelay': { apply: setRelay, by: 'person', feature: 'alertRules' },
+  'alert.mute': { apply: mute, by: 'person', feature: 'alertRules' },
+  'alert.notified': { apply: notified, by: 'node', feature: 'alertRules' },
 } satisfies Handlers

@@ -48,6 +48,6 @@ const saveProgress: Handler<{ version: number; progress: ForwardingProgress }> =
 }
 
 export const auditForwardingHandlers = {
-  'audit.setForwarding': { apply: set, by: 'person', since: '0.3.0' },
-  'audit.saveForwardingProgress': { apply: saveProgress, by: 'node', since: '0.3.0' },
+  'audit.setForwarding': { apply: set, by: 'person', feature: 'auditForwarding' },
+  'audit.saveForwardingProgress': { apply: saveProgress, by: 'node', feature: 'auditForwarding' },
 } satisfies Handlers

@@ -3,7 +3,7 @@ import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { sessionLife } from '../session-life.ts'
@@ -68,7 +68,7 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   const person = personOf(applying, s.personId)
   if (person.status !== 'active') refuse('forbidden', 'This account is suspended; ask an administrator.')
   // By the present rules the node that judges an attempt says who has to wait.
-  const isPresent = presentRulesHold(applying.directory)
+  const isPresent = coreSupports(applying.directory, 'accessRules')
   if (!isPresent && lockLeftMs(person, applying.at) > 0)
     refuse('locked-out', 'Too many wrong passwords; wait and try again.')
   if (s.deviceId !== null && applying.directory.devices.get(s.deviceId)?.status !== 'approved')
@@ -156,7 +156,7 @@ const useSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
 const sweepSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
   const { directory } = applying
   const certain = certainTime(directory) ?? applying.at
-  const isPresent = presentRulesHold(directory)
+  const isPresent = coreSupports(directory, 'accessRules')
   for (const id of ids) {
     const session = directory.sessions.get(id)
     if (session === undefined) continue
@@ -177,7 +177,7 @@ interface LoginFailedPayload {
 
 const loginFailed: Handler<LoginFailedPayload> = (applying, p, actor) => {
   const person = p.personId === null ? undefined : applying.directory.people.get(p.personId)
-  const isPresent = presentRulesHold(applying.directory)
+  const isPresent = coreSupports(applying.directory, 'accessRules')
   let lockedUntil = isPresent && p.waitMs ? applying.at + p.waitMs : 0
   if (person !== undefined && !isPresent) {
     const failed = person.failedLogins + p.count
@@ -230,7 +230,7 @@ const recover: Handler<{
   forgetBrowsers(applying, p.personId)
   applying.changed('person', p.personId)
   insertSession(applying, p.session)
-  if (presentRulesHold(applying.directory)) noteShown(applying, p.session.id, recovered)
+  if (coreSupports(applying.directory, 'accessRules')) noteShown(applying, p.session.id, recovered)
   const left =
     applying.get<{ n: number }>(
       'SELECT count(*) AS n FROM recovery_code WHERE personId = ? AND usedAt IS NULL',
@@ -325,9 +325,9 @@ export const authHandlers = {
   'audit.used': { apply: auditUsed, by: 'node' },
   'session.create': { apply: createSession, by: 'person' },
   'session.end': { apply: endSession, by: 'person' },
-  'session.prove': { apply: prove, by: 'person', since: '0.2.0' },
-  'session.shown': { apply: showSession, by: 'person', since: '0.2.0' },
-  'session.used': { apply: useSessions, by: 'node', since: '0.2.0' },
+  'session.prove': { apply: prove, by: 'person', feature: 'sessionTracking' },
+  'session.shown': { apply: showSession, by: 'person', feature: 'sessionTracking' },
+  'session.used': { apply: useSessions, by: 'node', feature: 'sessionTracking' },
   'session.sweep': { apply: sweepSessions, by: 'node' },
   'login.failed': { apply: loginFailed, by: 'stranger' },
   'auth.recover': { apply: recover, by: 'person' },

@@ -47,6 +47,6 @@ const setSshKey: Handler<StoredSshKey> = (applying, { publicKey, sealed }, actor
 }
 
 export const backupTargetHandlers = {
-  'backup.target': { apply: setTarget, by: 'person', since: '0.3.0' },
-  'backup.sshKey': { apply: setSshKey, by: 'person', since: '0.3.0' },
+  'backup.target': { apply: setTarget, by: 'person', feature: 'backupTargets' },
+  'backup.sshKey': { apply: setSshKey, by: 'person', feature: 'backupTargets' },
 } satisfies Handlers

@@ -174,11 +174,11 @@ const restored: Handler<RestoredPayload> = (applying, p, actor) => {
 
 export const backupHandlers = {
   'backup.configure': { apply: configure, by: 'person' },
-  'backup.key': { apply: key, by: 'person', since: '0.2.0' },
+  'backup.key': { apply: key, by: 'person', feature: 'backupManagement' },
   'backup.made': { apply: made, by: 'node' },
   'backup.failed': { apply: failed, by: 'node' },
   'backup.proven': { apply: proven, by: 'person' },
-  'backup.copied': { apply: copied, by: 'node', since: '0.2.0' },
-  'backup.deleted': { apply: deleted, by: 'node', since: '0.2.0' },
+  'backup.copied': { apply: copied, by: 'node', feature: 'backupManagement' },
+  'backup.deleted': { apply: deleted, by: 'node', feature: 'backupManagement' },
   'backup.restored': { apply: restored, by: 'node' },
 } satisfies Handlers

@@ -63,7 +63,7 @@ const trusted: Handler<{ session: string; ca: string }> = (applying, p) => {
 }
 
 export const caHandlers = {
-  'ca.replace': { apply: replace, by: 'person', since: '0.2.0' },
-  'ca.end': { apply: end, by: 'person', since: '0.2.0' },
-  'ca.trusted': { apply: trusted, by: 'node', since: '0.2.0' },
+  'ca.replace': { apply: replace, by: 'person', feature: 'caReplacement' },
+  'ca.end': { apply: end, by: 'person', feature: 'caReplacement' },
+  'ca.trusted': { apply: trusted, by: 'node', feature: 'caReplacement' },
 } satisfies Handlers

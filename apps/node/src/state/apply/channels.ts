@@ -1,5 +1,6 @@
 /** Channels and their membership as the state machine changes them. */
 
+import type { Feature } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { allowed } from '@holdfast/api/contract/policy'
@@ -8,7 +9,7 @@ import type { Actor } from '../commands.ts'
 import { admit } from '../conversation.ts'
 import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { allNodesKnow } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { isUnfinishedImport } from '../imports/imported.ts'
 import { maxChannelNo } from '../keys.ts'
 import { cancelAlarmsIn } from './alarms.ts'
@@ -44,18 +45,18 @@ interface ChannelPayload {
 
 const changeable = ['name', 'topic', 'retentionDays', 'fileRetentionDays'] as const
 type Field = (typeof changeable)[number]
-/** Version that brought each field; null: the first release. */
-const fieldSince: Record<Field, string | null> = {
+/** The feature that introduced each field; null: the first release. */
+const fieldFeatures: Record<Field, Feature | null> = {
   name: null,
   topic: null,
   retentionDays: null,
-  fileRetentionDays: '0.2.0',
+  fileRetentionDays: 'files',
 }
 
 /** A field counts once all nodes know it: one of an earlier version would come to another state. */
 function isKnown({ directory }: Applying, field: Field): boolean {
-  const since = fieldSince[field]
-  return since === null || allNodesKnow(directory, since)
+  const feature = fieldFeatures[field]
+  return feature === null || coreSupports(directory, feature)
 }
 
 export function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string): void {
@@ -323,7 +324,7 @@ const leave: Handler<{ id: string }> = (applying, p, actor) => {
 export const channelHandlers = {
   'channel.create': { apply: create, by: 'person' },
   'channel.direct': { apply: openPair, by: 'person' },
-  'channel.directGroup': { apply: directGroup, by: 'person', since: '0.3.0' },
+  'channel.directGroup': { apply: directGroup, by: 'person', feature: 'groupConversations' },
   'channel.update': { apply: update, by: 'person' },
   'channel.archive': { apply: archive, by: 'person' },
   'channel.addMembers': { apply: addMembers, by: 'person' },

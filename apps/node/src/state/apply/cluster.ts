@@ -2,7 +2,7 @@
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { NodeRecord } from '../directory.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { rotationOf, rotationSetting } from '../rotation.ts'
 import { storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
@@ -175,7 +175,7 @@ const removeNode: Handler<{ id: string; reason: string }> = (applying, p, actor)
 const createInvitation: Handler<{ id: string; hash: string; lifeMs: number }> = (applying, p, actor) => {
   if (!Number.isSafeInteger(p.lifeMs)) refuse('bad-request', "An invitation's lifetime must be in ms.")
   const by = applying.directory.people.get(actor.id)
-  if (presentRulesHold(applying.directory) && by?.role !== 'owner')
+  if (coreSupports(applying.directory, 'accessRules') && by?.role !== 'owner')
     refuse('forbidden', 'Only an owner can invite a node.')
   const grantId = grantOf(applying, actor)
   const expiresAt = applying.at + p.lifeMs
@@ -291,7 +291,7 @@ const leftOut: Handler<LeftOut> = (applying, { id, node, lost }, actor) => {
 export const clusterHandlers = {
   'node.add': { apply: addNode, by: 'node' },
   'node.update': { apply: updateNode, by: 'node' },
-  'node.pinKey': { apply: pinKey, by: 'node', since: '0.2.0' },
+  'node.pinKey': { apply: pinKey, by: 'node', feature: 'keyPinning' },
   // One that could not be added after all is taken out again.
   'node.remove': { apply: removeNode, by: 'node' },
   'invitation.create': { apply: createInvitation, by: 'person' },
@@ -299,5 +299,5 @@ export const clusterHandlers = {
   'cluster.created': { apply: created, by: 'node' },
   'cluster.recovered': { apply: recovered, by: 'node' },
   'cluster.noted': { apply: noted, by: 'node' },
-  'cluster.leftOut': { apply: leftOut, by: 'node', since: '0.2.0' },
+  'cluster.leftOut': { apply: leftOut, by: 'node', feature: 'rollbackRecords' },
 } satisfies Handlers

@@ -23,6 +23,6 @@ const renewed: Handler<{ node: NewNode; by: string }> = (applying, p, actor) => 
 }
 
 export const copyHandlers = {
-  'copy.noted': { apply: noted, by: 'node', since: '0.2.0' },
-  'copy.renewed': { apply: renewed, by: 'node', since: '0.2.0' },
+  'copy.noted': { apply: noted, by: 'node', feature: 'cloneDetection' },
+  'copy.renewed': { apply: renewed, by: 'node', feature: 'cloneDetection' },
 } satisfies Handlers

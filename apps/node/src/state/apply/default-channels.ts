@@ -72,5 +72,5 @@ const setDefault: Handler<{ id: string; isDefault: boolean; addEveryone: boolean
 }
 
 export const defaultChannelHandlers = {
-  'channel.setDefault': { apply: setDefault, by: 'person', since: '0.3.0' },
+  'channel.setDefault': { apply: setDefault, by: 'person', feature: 'defaultChannels' },
 } satisfies Handlers

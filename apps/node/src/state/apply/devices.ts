@@ -3,7 +3,7 @@ import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, PersonRecord } from '../directory.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { recordConnections } from './device-connections.ts'
 import { countDevicesFromNow } from './past.ts'
@@ -92,7 +92,8 @@ function tellOfDevice(
   { id, personId, name, platform, session }: EnrolPayload,
   actor: Actor,
 ) {
-  if (session !== undefined && presentRulesHold(applying.directory)) noteShown(applying, session, id)
+  if (session !== undefined && coreSupports(applying.directory, 'accessRules'))
+    noteShown(applying, session, id)
   tell(applying, personId, 'device', { name, platform, remote: actor.remote })
 }
 
@@ -112,7 +113,7 @@ function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor):
 /** A pager has no key, so it gets no certificate. */
 const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = (applying, p, actor) => {
   const device = deviceOf(applying, p.id)
-  if (presentRulesHold(applying.directory)) demandApprover(applying, device, actor)
+  if (coreSupports(applying.directory, 'accessRules')) demandApprover(applying, device, actor)
   if (device.status !== 'pending')
     refuse('conflict', `The device ${device.name} is ${device.status}; only a pending one can be approved.`)
   applying.run(
@@ -152,7 +153,7 @@ const update: Handler<{ id: string; name?: string; site?: string; tags?: string[
 ) => {
   const device = deviceOf(applying, p.id)
   // Who approves a device knows it by its name.
-  if (presentRulesHold(applying.directory)) demandRank(applying, device, actor)
+  if (coreSupports(applying.directory, 'accessRules')) demandRank(applying, device, actor)
   applying.run(
     'UPDATE device SET name = coalesce(?, name), site = coalesce(?, site), tags = coalesce(?, tags) WHERE id = ?',
     p.name ?? null,
@@ -202,6 +203,6 @@ export const deviceHandlers = {
   'device.approve': { apply: approve, by: 'person' },
   'device.revoke': { apply: revoke, by: 'person' },
   'device.update': { apply: update, by: 'person' },
-  'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person', since: '0.3.0' },
-  'device.recordConnections': { apply: recordConnections, by: 'node', since: '0.3.0' },
+  'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person', feature: 'deviceMonitoring' },
+  'device.recordConnections': { apply: recordConnections, by: 'node', feature: 'deviceMonitoring' },
 } satisfies Handlers

@@ -221,11 +221,11 @@ export function dropGrantedEdges(applying: Applying, grantId: string): void {
 }
 
 export const edgeHandlers = {
-  'edge.invite': { apply: invite, by: 'person', since: '0.2.0' },
-  'edge.join': { apply: join, by: 'node', since: '0.2.0' },
-  'edge.met': { apply: met, by: 'node', since: '0.2.0' },
-  'edge.shown': { apply: shown, by: 'node', since: '0.2.0' },
-  'edge.offlineUsers': { apply: offlineUsers, by: 'node', since: '0.3.0' },
-  'edge.line': { apply: line, by: 'person', since: '0.2.0' },
-  'edge.remove': { apply: remove, by: 'person', since: '0.2.0' },
+  'edge.invite': { apply: invite, by: 'person', feature: 'edgeNodes' },
+  'edge.join': { apply: join, by: 'node', feature: 'edgeNodes' },
+  'edge.met': { apply: met, by: 'node', feature: 'edgeNodes' },
+  'edge.shown': { apply: shown, by: 'node', feature: 'edgeNodes' },
+  'edge.offlineUsers': { apply: offlineUsers, by: 'node', feature: 'offlineUserReports' },
+  'edge.line': { apply: line, by: 'person', feature: 'edgeNodes' },
+  'edge.remove': { apply: remove, by: 'person', feature: 'edgeNodes' },
 } satisfies Handlers

@@ -163,5 +163,5 @@ const scrubErased: Handler<Record<string, never>> = (applying) => {
 }
 
 export const erasedNameHandlers = {
-  'person.scrubErased': { apply: scrubErased, by: 'node', since: '0.3.0' },
+  'person.scrubErased': { apply: scrubErased, by: 'node', feature: 'nameScrubbing' },
 } satisfies Handlers

@@ -5,7 +5,7 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { factorTime, lackingFactor } from '../factor-demand.ts'
-import { allNodesKnow } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -104,7 +104,7 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
   const off = factor.kind === 'code' ? p.ahead - factor.drift : 0
   // Passkeys that are copied between a person's devices do not count.
   const isUncounted = factor.kind === 'passkey' && p.counter === 0 && factor.counter === 0
-  const canResync = factor.kind === 'code' && allNodesKnow(applying.directory, '0.3.0')
+  const canResync = factor.kind === 'code' && coreSupports(applying.directory, 'totpResync')
   const isResync = canResync && p.isResync === true
   const spent: number[] = canResync ? [...JSON.parse(factor.spent), factor.counter].slice(-maxSpent) : []
   const isInSequence = (p.counter > factor.counter || isUncounted) && Math.abs(off) <= codeWindow
@@ -290,13 +290,13 @@ const keepKey: Handler<{ sealed: string; before: string | null }> = (applying, {
 }
 
 export const factorHandlers = {
-  'factor.add': { apply: add, by: 'person', since: '0.2.0' },
-  'factor.use': { apply: use, by: 'person', since: '0.2.0' },
-  'factor.remove': { apply: remove, by: 'person', since: '0.2.0' },
-  'factor.useRecoveryCode': { apply: useRecoveryCode, by: 'person', since: '0.2.0' },
-  'factor.dropPassword': { apply: dropPassword, by: 'person', since: '0.2.0' },
-  'factor.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'person', since: '0.2.0' },
-  'factor.ask': { apply: ask, by: 'node', since: '0.2.0' },
-  'factor.reset': { apply: reset, by: 'person', since: '0.2.0' },
-  'factor.keepKey': { apply: keepKey, by: 'node', since: '0.2.0' },
+  'factor.add': { apply: add, by: 'person', feature: 'factors' },
+  'factor.use': { apply: use, by: 'person', feature: 'factors' },
+  'factor.remove': { apply: remove, by: 'person', feature: 'factors' },
+  'factor.useRecoveryCode': { apply: useRecoveryCode, by: 'person', feature: 'factors' },
+  'factor.dropPassword': { apply: dropPassword, by: 'person', feature: 'factors' },
+  'factor.renewRecoveryCodes': { apply: renewRecoveryCodes, by: 'person', feature: 'factors' },
+  'factor.ask': { apply: ask, by: 'node', feature: 'factors' },
+  'factor.reset': { apply: reset, by: 'person', feature: 'factors' },
+  'factor.keepKey': { apply: keepKey, by: 'node', feature: 'factors' },
 } satisfies Handlers

@@ -16,9 +16,8 @@ import {
   type Participant,
 } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
-import { scrubSince } from '../erased.ts'
 import { facilitySettings } from '../facility-settings.ts'
-import { allNodesKnow } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { type TargetRow, targetSql } from '../operations/target.ts'
@@ -286,7 +285,7 @@ export function eraseFilesOf(applying: Applying, personNo: number): string[] {
     personNo,
   )
   const gone = new Set(ids)
-  const isScrubbed = allNodesKnow(applying.directory, scrubSince)
+  const isScrubbed = coreSupports(applying.directory, 'nameScrubbing')
   for (const { key, body, files } of applying.all<MessageWithFiles>(
     `SELECT key, body, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId IN (${ofPerson}))`,
     personNo,
@@ -353,7 +352,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     const left = before.filter((each) => each.id !== id).map((each) => withoutPreview(each, id))
     const views = left.length === 0 ? null : JSON.stringify(left)
     // A text that only names the files names those that are left. With the last file, the message is deleted.
-    const followsFiles = left.length > 0 || allNodesKnow(applying.directory, scrubSince)
+    const followsFiles = left.length > 0 || coreSupports(applying.directory, 'nameScrubbing')
     const text = followsFiles && body === fileNames(before) ? fileNames(left) : body
     const data = text === '' ? null : (applying.get<TargetRow>(targetSql, key)?.data ?? null)
     const { seq } = append(applying, {
@@ -427,13 +426,13 @@ const repaired: Handler<{ id: string; node: string }> = (applying, { id, node },
   applying.audit(actor, { action: 'file.repaired', target: id, detail: { node } })
 
 export const fileHandlers = {
-  'file.key': { apply: addKey, by: 'node', since: '0.2.0' },
-  'file.renew-key': { apply: renewKey, by: 'person', since: '0.2.0' },
-  'file.rewrapped': { apply: rewrapped, by: 'node', since: '0.2.0' },
-  'file.add': { apply: add, by: 'person', since: '0.2.0' },
-  'file.forget': { apply: forget, by: 'node', since: '0.2.0' },
-  'file.remove': { apply: remove, by: 'person', since: '0.2.0' },
-  'file.expire': { apply: expire, by: 'node', since: '0.2.0' },
-  'file.decide': { apply: decide, by: 'person', since: '0.2.0' },
-  'file.repaired': { apply: repaired, by: 'node', since: '0.2.0' },
+  'file.key': { apply: addKey, by: 'node', feature: 'files' },
+  'file.renew-key': { apply: renewKey, by: 'person', feature: 'files' },
+  'file.rewrapped': { apply: rewrapped, by: 'node', feature: 'files' },
+  'file.add': { apply: add, by: 'person', feature: 'files' },
+  'file.forget': { apply: forget, by: 'node', feature: 'files' },
+  'file.remove': { apply: remove, by: 'person', feature: 'files' },
+  'file.expire': { apply: expire, by: 'node', feature: 'files' },
+  'file.decide': { apply: decide, by: 'person', feature: 'files' },
+  'file.repaired': { apply: repaired, by: 'node', feature: 'files' },
 } satisfies Handlers

@@ -91,8 +91,8 @@ test('revoking a grant stops a call whose use was already counted, once every no
 })
 
 test('scoped grants wait until every node runs 0.3.0', () => {
-  expect([grantHandlers['grant.createScoped'].since, grantHandlers['grant.useScoped'].since]).toEqual([
-    '0.3.0',
-    '0.3.0',
+  expect([grantHandlers['grant.createScoped'].feature, grantHandlers['grant.useScoped'].feature]).toEqual([
+    'scopedGrants',
+    'scopedGrants',
   ])
 })

@@ -6,9 +6,7 @@ import { type GrantScope, isScopeAction } from '@holdfast/api/contract/grant-sco
 import type { Role } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { allNodesKnow } from '../feature-gates.ts'
-
-export const scopesSince = '0.3.0'
+import { coreSupports } from '../feature-gates.ts'
 
 type Limits<Action> = Extract<GrantScope, { action: Action }>['input']
 
@@ -25,7 +23,7 @@ function limitsOf<Action extends GrantScope['action']>(
   )
   if (grant === undefined)
     // Version 0.2 completes a call whose grant was revoked after its use was counted.
-    return allNodesKnow(applying.directory, scopesSince)
+    return coreSupports(applying.directory, 'scopedGrants')
       ? refuse('wrong-code', 'This grant was revoked.')
       : null
   if (!isScopeAction(grant.action)) return null

@@ -2,7 +2,6 @@
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { dropGrantedEdges } from './edges.ts'
-import { scopesSince } from './grant-scope.ts'
 
 /** Grants that can be used at the same time. */
 const openGrants = 200
@@ -94,10 +93,10 @@ const use: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 export const grantHandlers = {
-  'grant.create': { apply: create, by: 'person', since: '0.2.0' },
-  'grant.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
-  'grant.use': { apply: use, by: 'person', since: '0.2.0' },
+  'grant.create': { apply: create, by: 'person', feature: 'grants' },
+  'grant.revoke': { apply: revoke, by: 'person', feature: 'grants' },
+  'grant.use': { apply: use, by: 'person', feature: 'grants' },
   // Separate commands for the version gate: an older node would not enforce the scope.
-  'grant.createScoped': { apply: create, by: 'person', since: scopesSince },
-  'grant.useScoped': { apply: use, by: 'person', since: scopesSince },
+  'grant.createScoped': { apply: create, by: 'person', feature: 'scopedGrants' },
+  'grant.useScoped': { apply: use, by: 'person', feature: 'scopedGrants' },
 } satisfies Handlers

@@ -3,7 +3,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { facilitySettings } from '../facility-settings.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { changeMembers, mayManage } from './members.ts'
 import { personOf } from './people.ts'
 
@@ -16,7 +16,7 @@ function channelsHeldBy(applying: Applying, groupId: string, actor: Actor): stri
     const channel = applying.directory.channels.get(id)
     return channel !== undefined && !mayManage(applying, channel, actor)
   }
-  if (presentRulesHold(applying.directory) && held.some(isForbidden))
+  if (coreSupports(applying.directory, 'accessRules') && held.some(isForbidden))
     refuse(
       'forbidden',
       'This group is in a channel whose members you may not change; ask an operator, or a manager of its channels.',
@@ -28,7 +28,7 @@ function channelsHeldBy(applying: Applying, groupId: string, actor: Actor): stri
 function demandRuler({ directory }: Applying, groupId: string, actor: Actor): void {
   const by = directory.people.get(actor.id)
   const hasRule =
-    presentRulesHold(directory) && Object.hasOwn(facilitySettings(directory).factorRules, groupId)
+    coreSupports(directory, 'accessRules') && Object.hasOwn(facilitySettings(directory).factorRules, groupId)
   if (hasRule && !(by && allowed('settings.update', by.role)))
     refuse(
       'forbidden',

@@ -98,9 +98,9 @@ const dropCachedPassword: Handler<{ personId: string }> = (applying, { personId 
 }
 
 export const identityHandlers = {
-  'identity.provision': { apply: provisionAccounts, by: 'node', since: '0.3.0' },
-  'identity.link': { apply: link, by: 'person', since: '0.3.0' },
-  'identity.unlink': { apply: unlink, by: 'person', since: '0.3.0' },
-  'identity.signedIn': { apply: signedIn, by: 'node', since: '0.3.0' },
-  'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node', since: '0.3.0' },
+  'identity.provision': { apply: provisionAccounts, by: 'node', feature: 'externalIdentities' },
+  'identity.link': { apply: link, by: 'person', feature: 'externalIdentities' },
+  'identity.unlink': { apply: unlink, by: 'person', feature: 'externalIdentities' },
+  'identity.signedIn': { apply: signedIn, by: 'node', feature: 'externalIdentities' },
+  'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node', feature: 'externalIdentities' },
 } satisfies Handlers

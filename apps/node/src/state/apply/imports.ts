@@ -213,11 +213,11 @@ function markImportedAsRead(
 }
 
 export const importHandlers = {
-  'import.start': { apply: start, by: 'person', since: '0.3.0' },
-  'import.addPeople': { apply: addPeople, by: 'person', since: '0.3.0' },
-  'import.matchPeople': { apply: matchPeople, by: 'person', since: '0.3.0' },
-  'import.addChannels': { apply: addChannels, by: 'person', since: '0.3.0' },
-  'import.addEntries': { apply: addEntries, by: 'person', since: '0.3.0' },
-  'import.finishChannels': { apply: finishChannels, by: 'person', since: '0.3.0' },
-  'import.end': { apply: end, by: 'node', since: '0.3.0' },
+  'import.start': { apply: start, by: 'person', feature: 'imports' },
+  'import.addPeople': { apply: addPeople, by: 'person', feature: 'imports' },
+  'import.matchPeople': { apply: matchPeople, by: 'person', feature: 'imports' },
+  'import.addChannels': { apply: addChannels, by: 'person', feature: 'imports' },
+  'import.addEntries': { apply: addEntries, by: 'person', feature: 'imports' },
+  'import.finishChannels': { apply: finishChannels, by: 'person', feature: 'imports' },
+  'import.end': { apply: end, by: 'node', feature: 'imports' },
 } satisfies Handlers

@@ -39,5 +39,5 @@ function eventOf(attempt: LdapSyncAttempt): Omit<AuditFields, 'target'> {
 }
 
 export const ldapSyncHandlers = {
-  'ldap.recordSync': { apply: record, by: 'node', since: '0.3.0' },
+  'ldap.recordSync': { apply: record, by: 'node', feature: 'externalIdentities' },
 } satisfies Handlers

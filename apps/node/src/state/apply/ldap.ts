@@ -76,6 +76,6 @@ const remove: Handler<{ version: number }> = (applying, { version }, actor) => {
 }
 
 export const ldapHandlers = {
-  'ldap.set': { apply: set, by: 'person', since: '0.3.0' },
-  'ldap.remove': { apply: remove, by: 'person', since: '0.3.0' },
+  'ldap.set': { apply: set, by: 'person', feature: 'externalIdentities' },
+  'ldap.remove': { apply: remove, by: 'person', feature: 'externalIdentities' },
 } satisfies Handlers

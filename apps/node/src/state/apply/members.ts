@@ -8,8 +8,7 @@ import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { isManager } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { scrubSince } from '../erased.ts'
-import { allNodesKnow, presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { closeCompleteAlarms } from './alarms.ts'
 import { append } from './entries.ts'
 import { dropPreferences } from './preferences.ts'
@@ -35,7 +34,7 @@ export function changeMembers(
   change()
   for (const channel of before) applying.changed('channel', channel.id)
   // Before, everybody read everything.
-  if (!presentRulesHold(applying.directory)) return
+  if (!coreSupports(applying.directory, 'accessRules')) return
   for (const channel of before) settle(applying, channel, { actor, named })
 }
 
@@ -72,7 +71,7 @@ function settle(
   if (channel.kind === 'open' || isManager(before, by)) return
   // The numbers of the named people let an erasure tell namesakes apart.
   const shown = came.filter(({ no }) => no !== by.no).slice(0, namesTold)
-  const personNos = allNodesKnow(directory, scrubSince) ? shown.map(({ no }) => no) : []
+  const personNos = coreSupports(directory, 'nameScrubbing') ? shown.map(({ no }) => no) : []
   const clientId = ['added', applying.auditSeq, channel.no, ...personNos].join('-')
   const body = notice(by, came)
   const text = { kind: 'text', priority: 0, target: null, stored: body, body, files: null } as const
@@ -134,7 +133,7 @@ export function demandManager(
   { actor, byRole }: { actor: Actor; byRole: boolean },
 ): void {
   const person = applying.directory.people.get(actor.id)
-  const may = presentRulesHold(applying.directory)
+  const may = coreSupports(applying.directory, 'accessRules')
     ? mayManage(applying, channel, actor)
     : // The proposer has looked at the role.
       byRole || actor.id === 'system' || (person !== undefined && isManager(channel, person))

@@ -266,8 +266,8 @@ const noteExport: Handler<{ channel: string; from: number | null; to: number | n
 }
 
 export const messageHandlers = {
-  'message.export': { apply: noteExport, by: 'person', since: '0.2.0' },
-  'message.pin': { apply: pin, by: 'person', since: '0.1.1' },
+  'message.export': { apply: noteExport, by: 'person', feature: 'messageExport' },
+  'message.pin': { apply: pin, by: 'person', feature: 'pins' },
   'channel.expire': { apply: expire, by: 'node' },
 } satisfies Handlers
 

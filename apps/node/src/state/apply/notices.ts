@@ -6,5 +6,5 @@ const seen: Handler<{ upTo: number }> = (applying, { upTo }, actor) => {
 }
 
 export const noticeHandlers = {
-  'notice.seen': { apply: seen, by: 'person', since: '0.2.0' },
+  'notice.seen': { apply: seen, by: 'person', feature: 'notices' },
 } satisfies Handlers

@@ -47,6 +47,6 @@ const recordRefusal: Handler<{ name: string; reason: string }> = (applying, { na
 }
 
 export const oidcHandlers = {
-  'oidc.set': { apply: set, by: 'person', since: '0.3.0' },
-  'oidc.recordRefusal': { apply: recordRefusal, by: 'stranger', since: '0.3.0' },
+  'oidc.set': { apply: set, by: 'person', feature: 'externalIdentities' },
+  'oidc.recordRefusal': { apply: recordRefusal, by: 'stranger', feature: 'externalIdentities' },
 } satisfies Handlers

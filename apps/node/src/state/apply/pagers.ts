@@ -53,6 +53,6 @@ const test: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 export const pagerHandlers = {
-  'pager.add': { apply: add, by: 'person', since: '0.3.0' },
-  'pager.test': { apply: test, by: 'person', since: '0.3.0' },
+  'pager.add': { apply: add, by: 'person', feature: 'pagers' },
+  'pager.test': { apply: test, by: 'person', feature: 'pagers' },
 } satisfies Handlers

@@ -13,7 +13,7 @@ import { mayConfirm } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, DeviceRecord, PersonRecord } from '../directory.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { notImportedSql } from '../imports/imported.ts'
 import { messageKey } from '../keys.ts'
 import { tell } from '../notices.ts'
@@ -89,7 +89,7 @@ function changeHands(applying: Applying, { id }: PersonRecord, since: number): v
 
 /** A device is being enrolled. Those of the first release do not count: who set a password then could leave one behind. */
 export function countDevicesFromNow(applying: Applying, { id }: PersonRecord): void {
-  if (!presentRulesHold(applying.directory)) return
+  if (!coreSupports(applying.directory, 'accessRules')) return
   const sql = 'UPDATE person SET heldSince = ? WHERE id = ? AND heldSince IS NULL'
   if (applying.run(sql, applying.at - 1, id).changes > 0) applying.changed('person', id)
 }
@@ -132,7 +132,7 @@ export function passwordChosen(
       applying.get('SELECT 1 FROM factor WHERE personId = ?', person.id) !== undefined ||
       devices.some((each) => isHere(each) && isFormerDevice(applying, person, each.id))
     if (isKnown) openPast(applying, person)
-  } else if (person.mustChange && presentRulesHold(directory)) {
+  } else if (person.mustChange && coreSupports(directory, 'accessRules')) {
     const since = session?.createdAt ?? applying.at
     endWaysIn(applying, person, { since, devices: others, actor })
     changeHands(applying, person, since)
@@ -193,5 +193,5 @@ function demandConfirmer(applying: Applying, person: PersonRecord, { id }: Actor
 }
 
 export const pastHandlers = {
-  'person.confirm': { apply: confirm, by: 'person', since: '0.2.0' },
+  'person.confirm': { apply: confirm, by: 'person', feature: 'accessRules' },
 } satisfies Handlers

@@ -10,8 +10,7 @@ import {
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
-import { scrubSince } from '../erased.ts'
-import { allNodesKnow, presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
@@ -102,7 +101,7 @@ export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
   if (actor.id !== 'system' && (by === undefined || !mayGrant(by.role, p.role)))
     refuse('forbidden', `You may not grant the role ${p.role}.`)
   demandStaffScope(applying, actor, { kind: p.kind, roles: [p.role] })
-  const isPresent = presentRulesHold(applying.directory)
+  const isPresent = coreSupports(applying.directory, 'accessRules')
   if (isPresent && p.kind === 'service' && p.passwordHash !== null) demandSpeaker(by, p.name)
   const isKept =
     !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined)
@@ -172,7 +171,8 @@ function refuseProgram({ name, can }: PersonRecord, why: string): void {
 
 /** A way back into an account ends when somebody else decides about it. */
 function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
-  if (presentRulesHold(applying.directory)) applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
+  if (coreSupports(applying.directory, 'accessRules'))
+    applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
 }
 
 const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
@@ -220,7 +220,7 @@ const eraseAndKeepName: Handler<{ id: string; look?: string }> = (applying, p, a
   erase(applying, p, actor)
   const fileNames = eraseFilesOf(applying, no)
   // Otherwise `person.scrubErased` follows when the last node is updated.
-  if (allNodesKnow(applying.directory, scrubSince)) scrubNames(applying, [person], fileNames)
+  if (coreSupports(applying.directory, 'nameScrubbing')) scrubNames(applying, [person], fileNames)
 }
 
 const nameHash = (name: string): string => createHash('sha256').update(name).digest('hex')
@@ -298,7 +298,7 @@ function setByAnother(
   { person, actor, asked }: { person: PersonRecord; actor: Actor; asked: boolean },
 ): boolean {
   mayChange(applying, actor, person)
-  if (!presentRulesHold(applying.directory)) return asked
+  if (!coreSupports(applying.directory, 'accessRules')) return asked
   if (person.kind === 'person') return true
   demandSpeaker(applying.directory.people.get(actor.id), person.name)
   return false
@@ -325,7 +325,7 @@ const setPassword: Handler<{
   demandSession(applying, p.keepSession)
   const mustChange =
     actor.id === p.id ? p.mustChange : setByAnother(applying, { person, actor, asked: p.mustChange })
-  if (actor.id !== p.id && presentRulesHold(applying.directory)) closePast(applying, person, actor)
+  if (actor.id !== p.id && coreSupports(applying.directory, 'accessRules')) closePast(applying, person, actor)
   applying.run(
     'UPDATE person SET passwordHash = ?, mustChange = ?, failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?',
     p.passwordHash,
@@ -358,7 +358,7 @@ export const personHandlers = {
   'person.resume': { apply: resume, by: 'person' },
   'person.unlock': { apply: unlock, by: 'person' },
   'person.erase': { apply: erase, by: 'person' },
-  'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person', since: '0.2.0' },
+  'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person', feature: 'reservedNames' },
   'person.endSessions': { apply: endAllSessions, by: 'person' },
   'person.setPassword': { apply: setPassword, by: 'person' },
 } satisfies Handlers

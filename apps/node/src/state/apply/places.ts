@@ -3,7 +3,7 @@
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
-import { presentRulesHold } from '../feature-gates.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import type { SessionPayload } from './session-payload.ts'
@@ -23,7 +23,7 @@ export function removeSession(applying: Applying, id: string): void {
 
 /** What was on its way to the log must not undo what has ended its session meanwhile, such as a new password. */
 export function demandSession({ directory }: Applying, id: string | null | undefined): void {
-  if (id != null && presentRulesHold(directory) && !directory.sessions.has(id))
+  if (id != null && coreSupports(directory, 'accessRules') && !directory.sessions.has(id))
     refuse('session-ended', 'This session has ended; sign in again.')
 }
 
@@ -32,7 +32,7 @@ export function demandSession({ directory }: Applying, id: string | null | undef
  * the session that it had.
  */
 export function rememberPlace(applying: Applying, s: SessionPayload): void {
-  if (!presentRulesHold(applying.directory)) return
+  if (!coreSupports(applying.directory, 'accessRules')) return
   const { id, personId, browser = null, shownOn } = s
   const isExpected = isKnownPlace(applying, s) || isFirst(applying, s)
   if (browser !== null) {
@@ -63,7 +63,8 @@ function rememberBrowser(applying: Applying, personId: string, hash: string): vo
 
 /** After the secret was replaced, every place is a new one. */
 export function forgetBrowsers(applying: Applying, personId: string): void {
-  if (presentRulesHold(applying.directory)) applying.run('DELETE FROM browser WHERE personId = ?', personId)
+  if (coreSupports(applying.directory, 'accessRules'))
+    applying.run('DELETE FROM browser WHERE personId = ?', personId)
 }
 
 /** A device was told of when it was enrolled; a program is known by its name and address. */

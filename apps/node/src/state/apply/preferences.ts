@@ -54,5 +54,5 @@ function write(applying: Applying, personId: string, channelId: string, value: o
 }
 
 export const preferenceHandlers = {
-  'preference.setQuietHours': { apply: setQuietHours, by: 'person', since: '0.3.0' },
+  'preference.setQuietHours': { apply: setQuietHours, by: 'person', feature: 'preferences' },
 } satisfies Handlers

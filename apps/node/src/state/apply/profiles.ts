@@ -44,6 +44,6 @@ const clear: Handler<ProfileClear> = (applying, { id, field }, actor) => {
 }
 
 export const profileHandlers = {
-  'profile.update': { apply: update, by: 'person', since: '0.3.0' },
-  'profile.clear': { apply: clear, by: 'person', since: '0.3.0' },
+  'profile.update': { apply: update, by: 'person', feature: 'profiles' },
+  'profile.clear': { apply: clear, by: 'person', feature: 'profiles' },
 } satisfies Handlers

@@ -85,8 +85,8 @@ function current(applying: Applying, id: string): Rotation {
 }
 
 export const rotationHandlers = {
-  'interconnect.begin': { apply: begin, by: 'node', since: '0.2.0' },
-  'interconnect.step': { apply: step, by: 'node', since: '0.2.0' },
-  'interconnect.hurry': { apply: hurry, by: 'node', since: '0.2.0' },
-  'interconnect.end': { apply: end, by: 'node', since: '0.2.0' },
+  'interconnect.begin': { apply: begin, by: 'node', feature: 'keyRotation' },
+  'interconnect.step': { apply: step, by: 'node', feature: 'keyRotation' },
+  'interconnect.hurry': { apply: hurry, by: 'node', feature: 'keyRotation' },
+  'interconnect.end': { apply: end, by: 'node', feature: 'keyRotation' },
 } satisfies Handlers

@@ -103,6 +103,6 @@ export function dropSetAside(applying: Applying, personId: string): void {
 }
 
 export const setAsideHandlers = {
-  'message.setAside': { apply: keep, by: 'node', since: '0.2.0' },
-  'message.settle': { apply: settle, by: 'person', since: '0.2.0' },
+  'message.setAside': { apply: keep, by: 'node', feature: 'edgeNodes' },
+  'message.settle': { apply: settle, by: 'person', feature: 'edgeNodes' },
 } satisfies Handlers

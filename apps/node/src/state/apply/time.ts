@@ -41,6 +41,6 @@ const confirm: Handler<{ at: number }> = (applying, p, actor) => {
 }
 
 export const timeHandlers = {
-  'time.tell': { apply: tell, by: 'node', since: '0.2.0' },
-  'time.confirm': { apply: confirm, by: 'node', since: '0.2.0' },
+  'time.tell': { apply: tell, by: 'node', feature: 'facilityTime' },
+  'time.confirm': { apply: confirm, by: 'node', feature: 'facilityTime' },
 } satisfies Handlers

@@ -1,3 +1,4 @@
+import { features } from '@holdfast/api/contract/features'
 import { expect, test } from 'vitest'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { endless, sessionLife } from '../session-life.ts'
@@ -53,7 +54,7 @@ test('owners and security officers set the CA of an outgoing webhook, once every
   expect(machine.control('token.setPushCa', { program: pump, pushCa: null })).toEqual(done)
   expect(stored()).toBeNull()
   for (const command of ['token.createWithPushCa', 'token.setPushCa'] as const)
-    expect(tokenHandlers[command].since).toBe('0.3.0')
+    expect(features[tokenHandlers[command].feature]).toBe('0.3.0')
 })
 
 test('who may only post reads nothing, whatever others do with the membership', () => {

@@ -220,12 +220,12 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
 }
 
 export const tokenHandlers = {
-  'token.create': { apply: create, by: 'person', since: '0.2.0' },
-  'token.rotate': { apply: rotate, by: 'person', since: '0.2.0' },
-  'token.revoke': { apply: revoke, by: 'person', since: '0.2.0' },
-  'token.createWithPushCa': { apply: createWithPushCa, by: 'person', since: '0.3.0' },
-  'token.setPushCa': { apply: setPushCa, by: 'person', since: '0.3.0' },
-  'token.setSnmpUser': { apply: setSnmpUser, by: 'person', since: '0.3.0' },
-  'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', since: '0.3.0' },
-  'token.setAlarmRule': { apply: setAlarmRule, by: 'person', since: '0.3.0' },
+  'token.create': { apply: create, by: 'person', feature: 'tokens' },
+  'token.rotate': { apply: rotate, by: 'person', feature: 'tokens' },
+  'token.revoke': { apply: revoke, by: 'person', feature: 'tokens' },
+  'token.createWithPushCa': { apply: createWithPushCa, by: 'person', feature: 'webhookCa' },
+  'token.setPushCa': { apply: setPushCa, by: 'person', feature: 'webhookCa' },
+  'token.setSnmpUser': { apply: setSnmpUser, by: 'person', feature: 'alarms' },
+  'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person', feature: 'alarms' },
+  'token.setAlarmRule': { apply: setAlarmRule, by: 'person', feature: 'alarms' },
 } satisfies Handlers

@@ -42,6 +42,6 @@ const setPicture: Handler<{ picture: TopologyPicture | null }> = (applying, { pi
 }
 
 export const topologyHandlers = {
-  'topology.arrange': { apply: arrange, by: 'person', since: '0.2.0' },
-  'topology.setPicture': { apply: setPicture, by: 'person', since: '0.2.0' },
+  'topology.arrange': { apply: arrange, by: 'person', feature: 'topology' },
+  'topology.setPicture': { apply: setPicture, by: 'person', feature: 'topology' },
 } satisfies Handlers

@@ -49,5 +49,5 @@ function headsBefore(applying: Applying, at: number): [channelNo: number, head: 
 }
 
 export const wentBackHandlers = {
-  'state.wentBack': { apply: wentBack, by: 'node', since: '0.2.0' },
+  'state.wentBack': { apply: wentBack, by: 'node', feature: 'rollbackRecords' },
 } satisfies Handlers

@@ -1,5 +1,6 @@
 /** Converts operations between client frames, typed objects and log commands. No other code reads such a command by position. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Feature } from '@holdfast/api/contract/features'
 import { priorities } from '@holdfast/api/contract/names'
 import {
   messageDataFields,
@@ -34,12 +35,11 @@ export interface Operation {
   seen?: number | undefined
 }
 
-/** The first version that knows the generic command. */
-const genericSince = '0.3.0'
-
-/** The version that every core node must run before this operation is proposed. */
-export const versionFor = ({ name, queued }: Operation): string =>
-  queued !== undefined && operations[name].since < genericSince ? genericSince : operations[name].since
+/** The feature that every core node must support before this operation is proposed. */
+export function featureFor({ name, queued }: Operation): Feature {
+  const { feature } = operations[name]
+  return queued !== undefined && feature === 'base' ? 'genericOperations' : feature
+}
 
 /** Includes the operations that end an alarm, because a delay would let the core escalate it. */
 export const isUrgent = ({ name, priority, data }: Operation): boolean =>

@@ -9,7 +9,8 @@ import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { DeviceRecord, Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
-import { pagerSessionId, servesPagers } from '../../../state/pager-session.ts'
+import { supports } from '../../../state/feature-gates.ts'
+import { pagerSessionId } from '../../../state/pager-session.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { credentialHash, newPagerPassword, thumbprintOf, topicOf } from './pager-credential.ts'
 import type { PagerRegistry } from './pager-registry.ts'
@@ -34,7 +35,7 @@ class PagersService implements PagersApi {
     const { directory, proposer } = this.#o
     const server = serverOf(origin)
     const edge = directory.edgeOf(caller.remote)
-    if (edge !== undefined && !servesPagers(edge))
+    if (edge !== undefined && !supports(edge.version, 'pagers'))
       throw new HoldfastError(
         'conflict',
         `Pagers need version 0.3.0 on the edge node ${edge.name}; update it first.`,

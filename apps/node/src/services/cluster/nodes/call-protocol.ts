@@ -1,9 +1,10 @@
 /** The format, limits and errors of a call between nodes; the same on the peer link and on an edge link. */
 import { isErrorCode } from '@holdfast/api/client/errors'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import * as z from 'zod'
 import type { Logger } from '../../../platform/logger.ts'
-import { compareVersions, isVersion } from '../../../platform/versions.ts'
+import { supports } from '../../../state/feature-gates.ts'
 import type { NodeRef } from './node-calls.ts'
 
 /** The peer call, and the kind of `tell` frame in both directions of an edge link. */
@@ -84,10 +85,10 @@ export function valueIn(reply: unknown, node: NodeRef): unknown {
 
 /** An unknown version passes. @throws HoldfastError `conflict` for a version before 0.3.0 */
 export function demandVersion({ name, version }: { name: string; version: string }): void {
-  if (isVersion(version) && compareVersions(version, '0.3.0-0') < 0)
+  if (!supports(version, 'nodeManagement'))
     throw new HoldfastError(
       'conflict',
-      `The node ${name} runs version ${version}. Update it to 0.3.0 or later to manage it from another node.`,
+      `The node ${name} runs version ${version}. Update it to ${features.nodeManagement} or later to manage it from another node.`,
     )
 }
 

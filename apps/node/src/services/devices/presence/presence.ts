@@ -6,7 +6,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { version } from '../../../platform/version.ts'
 import { commandTypes, type SeenCommand } from '../../../state/commands.ts'
 import type { Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
-import { servesPagers } from '../../../state/pager-session.ts'
+import { supports } from '../../../state/feature-gates.ts'
 import {
   type Attendance,
   type ConnectionObserver,
@@ -383,7 +383,9 @@ export class Presence {
     const person = this.told(personId, (nodeId) => nodeId !== edgeId)
     const receiver = this.directory.edges.get(edgeId)
     const isWorker = receiver === undefined
-    const understood = person.devices.filter(({ pager }) => !pager || isWorker || servesPagers(receiver))
+    const understood = person.devices.filter(
+      ({ pager }) => !pager || isWorker || supports(receiver.version, 'pagers'),
+    )
     const devices = understood.map(({ address: _, edge, ...device }) => ({
       ...device,
       ...(isWorker && edge !== undefined && { edge }),

@@ -6,7 +6,7 @@ import type { Logger } from '../../../platform/logger.ts'
 import type { ConnectionsPayload } from '../../../state/apply/device-connections.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { ObservedConnection } from '../presence/attendance.ts'
 import { lastSiteReader } from '../presence/last-sites.ts'
 import type { Presence } from '../presence/presence.ts'
@@ -86,7 +86,7 @@ export class ConnectionRecorder {
 
   async #write(): Promise<void> {
     const { directory, presence, proposer, clock, logger, leads } = this.#o
-    if (!leads() || !allNodesKnow(directory, '0.3.0')) {
+    if (!leads() || !coreSupports(directory, 'deviceMonitoring')) {
       this.#due.clear()
       this.#compared = 'none'
       return

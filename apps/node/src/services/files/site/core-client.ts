@@ -2,7 +2,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Authority } from '../../../data/authority.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Fetches } from '../fetches.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { FileCache } from './file-cache.ts'
@@ -34,14 +34,14 @@ export class CoreClient {
   /** As last heard, so that it is also known during an outage. */
   get isSupported(): boolean {
     return (
-      allNodesKnow(this.#core.directory, '0.3.0') && this.#core.values.read(supportedKey)?.value !== false
+      coreSupports(this.#core.directory, 'siteFiles') && this.#core.values.read(supportedKey)?.value !== false
     )
   }
 
   /** Sends the download records that the core lacks. */
   async report(fetches: Fetches): Promise<void> {
     const { values, directory } = this.#core
-    while (allNodesKnow(directory, '0.3.0')) {
+    while (coreSupports(directory, 'siteFiles')) {
       const rows = fetches.after(Number(values.read(reportedKey)?.value ?? 0), downloadsPerReport)
       const last = rows.at(-1)
       if (this.isProbed && (last === undefined || !this.isSupported)) return

@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost } from '@holdfast/api/contract/messages'
@@ -27,14 +28,14 @@ import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Stored } from '../../../state/apply/entries.ts'
 import { admit, type ConversationAction, firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import {
+  featureFor,
   messageDataOf,
   type Operation,
   operationOf,
   operationText,
-  versionFor,
 } from '../../../state/operations/codec.ts'
 import {
   admitAuthor,
@@ -224,11 +225,11 @@ export class Conversations {
     const person = directory.peopleByNo.get(personNo)
     const acting = isOffline && person ? { ...person, role: 'member' as const } : person
     const by = admit(rule.permission, directory.channelsByNo.get(channelNo), acting)
-    const since = versionFor(operation)
-    if (since !== operations.send.since && !allNodesKnow(directory, since))
+    const feature = featureFor(operation)
+    if (feature !== 'base' && !coreSupports(directory, feature))
       throw new HoldfastError(
         'conflict',
-        `This feature needs version ${since} on every core node; update them first.`,
+        `This feature needs version ${features[feature]} on every core node; update them first.`,
       )
     admitEscalation(directory, operation)
     if (queued !== undefined) admitAuthor(operation, directory.people.get(queued.from)?.no ?? 0, by)

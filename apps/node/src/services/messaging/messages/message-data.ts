@@ -2,16 +2,16 @@
 import { ownText } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import { channelMention, findMentions, type Mentions } from '@holdfast/api/contract/mentions'
-import { carriesMessageData, messageDataSince } from '@holdfast/api/contract/operations'
+import { carriesMessageData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
 
 /** Adds the mentions. While a core node runs an older version, it drops all data instead, so that the text is still sent. */
 export function withMessageData(directory: Directory, operation: Operation): Operation {
   const { name, body, data } = operation
   if ((data === undefined && !body.includes('@')) || !carriesMessageData(name)) return operation
-  if (!allNodesKnow(directory, messageDataSince)) return { ...operation, data: undefined }
+  if (!coreSupports(directory, 'messageData')) return { ...operation, data: undefined }
   const mentions = resolveMentions(directory, operation)
   return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
 }

@@ -5,8 +5,8 @@ import { certainTime, keptFrom } from '../../../state/agreed-time.ts'
 import { retentionRows, timeAtSql } from '../../../state/apply/messages.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { scrubSince, unscrubbedPeople } from '../../../state/erased.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { unscrubbedPeople } from '../../../state/erased.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
@@ -58,7 +58,7 @@ export class Retention {
     try {
       if (
         this.leads() &&
-        allNodesKnow(this.directory, scrubSince) &&
+        coreSupports(this.directory, 'nameScrubbing') &&
         unscrubbedPeople(this.directory).length > 0
       )
         await this.proposer.propose('person.scrubErased', systemActor, {})

@@ -5,7 +5,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { HomePlace } from '../../../data/home-place.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import { caChangeOf, knownNames } from '../../../state/ca-change.ts'
-import { allNodesKnow } from '../../../state/feature-gates.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { createKeyPair } from '../../../trust/ca.ts'
 import { keyHash, publicKeyText, renewalDue } from '../../../trust/certificates.ts'
 import { keepCourierKey } from '../../../trust/edge-key.ts'
@@ -64,7 +64,12 @@ export class EdgeTrust {
     const isPlain = !isOverlap && !this.#wasOverlap && folder.trust.former === null
     if (isPresent && isPlain && serves(node.certificate, ca, { ...names, nowMs })) return false
     // An updated core issues certificates without the URI name that Go rejects, so the same request is worth repeating.
-    const asked = JSON.stringify([keyHash(ca), isOverlap, names, allNodesKnow(directory, '0.3.0')])
+    const asked = JSON.stringify([
+      keyHash(ca),
+      isOverlap,
+      names,
+      coreSupports(directory, 'goCompatibleCertificates'),
+    ])
     if (asked === this.#asked && !renewalDue(node.certificate, nowMs)) return false
     const { request, webKey } = certificateRequest(names)
     const issued = await this.#log.certify(request)

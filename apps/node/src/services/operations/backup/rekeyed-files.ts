@@ -4,12 +4,10 @@
  */
 import { join } from 'node:path'
 import type { BackupContent, BackupFile, BackupList } from '@holdfast/api/contract/backups'
-import { compareVersions, isVersion } from '../../../platform/versions.ts'
+import { supports } from '../../../state/feature-gates.ts'
 import { contentKey, contentSize, identityOf, isWrappedFor } from '../../files/store/age-format.ts'
 import { filesOf, storedHead } from './backup-files.ts'
 import { readHead } from './read-backup.ts'
-
-const fixedIn = '0.3.0'
 
 export interface FileKey {
   secret: string
@@ -33,7 +31,7 @@ export class RekeyedFiles {
     const known: typeof before = new Map()
     for (const backup of list.files) {
       const { files, version, sha256 } = backup
-      if (files !== null && isVersion(version) && compareVersions(version, fixedIn) < 0)
+      if (files !== null && !supports(version, 'immutableBackupFiles'))
         known.set(sha256, before.get(sha256) ?? this.#count(list.folder, backup, files).catch(() => null))
     }
     this.#known = known

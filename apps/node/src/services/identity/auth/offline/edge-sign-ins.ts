@@ -2,9 +2,9 @@ import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import * as z from 'zod'
 import type { Authority } from '../../../../data/authority.ts'
 import type { EdgeLog } from '../../../../edge/edge-log.ts'
-import { compareVersions, isVersion } from '../../../../platform/versions.ts'
+import { isVersion } from '../../../../platform/versions.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { allNodesKnow, followedSetting } from '../../../../state/feature-gates.ts'
+import { coreSupports, followedSetting, supports } from '../../../../state/feature-gates.ts'
 import { hashToken } from '../../../../trust/tokens.ts'
 import type { NodeCalls } from '../../../cluster/nodes/node-calls.ts'
 import { digestOf, maxUsers, type Report, reportOperation } from './report.ts'
@@ -40,7 +40,7 @@ export function edgeSignIns(
       db.prepare("SELECT value ->> '$' FROM setting WHERE key = ?").pluck().get(followedSetting),
     )
     return (
-      isVersion(followed) && compareVersions(followed, '0.3.0-0') >= 0 && allNodesKnow(directory, '0.3.0')
+      isVersion(followed) && supports(followed, 'offlineStaff') && coreSupports(directory, 'offlineStaff')
     )
   }
 

@@ -11,13 +11,12 @@ import type { OfflineSignInApi, OfflineUser, SiteSignIn } from '@holdfast/api/co
 import type { Authority } from '../../../../data/authority.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import { compareVersions, isVersion } from '../../../../platform/versions.ts'
 import { offlineUsersSetting } from '../../../../state/apply/edges.ts'
 import { wasShownOn } from '../../../../state/apply/places.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
-import { allNodesKnow } from '../../../../state/feature-gates.ts'
+import { coreSupports, supports } from '../../../../state/feature-gates.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import type { NodeCalls } from '../../../cluster/nodes/node-calls.ts'
 import { digestOf, type Report, reportOperation, reportSchema } from './report.ts'
@@ -120,8 +119,8 @@ export class SiteReports implements Part, OfflineSignInApi {
   }
 
   #canReport({ version, isRelay, isGateway }: EdgeRecord): boolean {
-    const isOld = isVersion(version) && compareVersions(version, '0.3.0-0') < 0
-    return !isRelay && !isGateway && !isOld && allNodesKnow(this.#o.directory, '0.3.0')
+    const isOld = !supports(version, 'offlineUserReports')
+    return !isRelay && !isGateway && !isOld && coreSupports(this.#o.directory, 'offlineUserReports')
   }
 
   #stored(edgeId: string): Report | null {

@@ -59,7 +59,7 @@ test('an edge node before 0.3.0 gets no alarm records, and the open and newest o
   perform(2, { t: 'acknowledge', seq: open })
   for (let n = 0; n < copiedAlarms + 5; n++) perform(1, { t: 'cancelAlarm', seq: perform(1, { ack }) })
   perform(1, { ack }, 2)
-  expect(connect({ hasAlarms: undefined })).toEqual([])
+  expect(connect({ edgeVersion: undefined, anyKind: undefined, hasAlarms: undefined })).toEqual([])
   connect()
   expect(rows.open()).toMatchObject([{ channelNo: 1, seq: open, taken: { personNo: 2 } }])
   expect(rows.newest(1, 0, 100)).toHaveLength(copiedAlarms + 1)

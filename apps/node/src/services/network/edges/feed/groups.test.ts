@@ -37,7 +37,7 @@ test('an edge node before 0.3.0 gets no groups, and gets them after its update',
   using core = facility()
   using edge = new TestEdge(core)
   const place = edge.state.place.bind(edge.state)
-  edge.state.place = () => ({ ...place(), hasGroups: undefined })
+  edge.state.place = () => ({ ...place(), edgeVersion: undefined, anyKind: undefined, hasGroups: undefined })
   edge.follow(100)
   expect(members(edge)).toEqual([])
   edge.cut()

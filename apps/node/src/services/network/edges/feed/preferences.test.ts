@@ -39,7 +39,12 @@ test('an edge node before 0.3.0 gets no preferences, and gets them after its upd
   using core = facility()
   using edge = new TestEdge(core)
   const place = edge.state.place.bind(edge.state)
-  edge.state.place = () => ({ ...place(), hasPreferences: undefined })
+  edge.state.place = () => ({
+    ...place(),
+    edgeVersion: undefined,
+    anyKind: undefined,
+    hasPreferences: undefined,
+  })
   edge.follow(100)
   expect(owners(edge)).toEqual([])
   edge.cut()

@@ -3,6 +3,7 @@ import { asPlaceholder } from '../../../../edge/link/entry-codec.ts'
 import {
   type Answer,
   columns,
+  edgeVersionOf,
   type Place,
   type StateFrame,
   type WireEntries,
@@ -15,6 +16,7 @@ import { wasShownOn } from '../../../../state/apply/places.ts'
 import { isDirectGroup, peopleIn } from '../../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
 import type { MovedMark } from '../../../../state/effects.ts'
+import { supports } from '../../../../state/feature-gates.ts'
 import { channelNoOf, seqOf } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
@@ -70,9 +72,7 @@ export class Replicator {
   readonly #profiles: ProfileFeed
   /** Null: the edge node is older than 0.3.0. */
   #alarms: AlarmRecords | null = null
-  #takesAnyKind = false
-  #takesPreferences = false
-  #takesGroups = false
+  #edgeVersion = ''
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -115,7 +115,7 @@ export class Replicator {
       place.version === version && place.index <= log.index && feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
-    this.#takesAnyKind = place.anyKind === true
+    this.#edgeVersion = edgeVersionOf(place)
     const isNew = place.index === 0 && place.heads.length === 0
     this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
@@ -128,15 +128,13 @@ export class Replicator {
       if (!due.has(session.id)) this.#met.add(session.personId)
     }
     for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
-    this.#takesPreferences = place.hasPreferences !== undefined
     // An edge node that was just updated has skipped the changes to them.
     if (!isKnown || place.hasPreferences === false)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
-    this.#takesGroups = place.hasGroups !== undefined
     if (isKnown && place.hasGroups === false)
       for (const id of directory.groups.keys()) this.#due.push({ kind: 'group', id })
     this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
-    this.#alarms = place.hasAlarms === undefined ? null : new AlarmRecords(feed, (no) => this.has(no))
+    this.#alarms = supports(this.#edgeVersion, 'alarms') ? new AlarmRecords(feed, (no) => this.has(no)) : null
     if (!isKnown || place.hasAlarms === false)
       for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
     this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
@@ -227,7 +225,7 @@ export class Replicator {
     const isUrgent = kind === 'urgent' || isHeld
     const entries = [...changed, ...this.#entries.take({ isUrgent, at, room: room * compression })]
     if (entries.length > 0)
-      frame.entries = this.#takesAnyKind
+      frame.entries = supports(this.#edgeVersion, 'genericOperations')
         ? entries
         : entries.map(([no, first, list]) => [no, first, list.map(asPlaceholder)])
     const answers = this.#readyAnswers(isHeld)
@@ -319,13 +317,14 @@ export class Replicator {
       const session = directory.sessions.get(id)
       if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
-    } else if (kind === 'preference' && !this.#takesPreferences) return []
-    if (kind === 'group' && !this.#takesGroups) return []
+    } else if (kind === 'preference' && !supports(this.#edgeVersion, 'preferences')) return []
+    if (kind === 'group' && !supports(this.#edgeVersion, 'groupReplication')) return []
     const record = feed.record(kind, id)
     if (record === null) return []
     const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null
     const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
-    if (record[0] === 'channel' && !this.#takesAnyKind) this.#nameGroup(id, record[1])
+    if (record[0] === 'channel' && !supports(this.#edgeVersion, 'groupConversations'))
+      this.#nameGroup(id, record[1])
     return isOthers && record[0] !== 'gone' ? [] : [record]
   }
 

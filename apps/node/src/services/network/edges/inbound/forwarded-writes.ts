@@ -16,7 +16,7 @@ import type {
   PersonRecord,
   SessionRecord,
 } from '../../../../state/directory.ts'
-import { allNodesKnow } from '../../../../state/feature-gates.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
 import { isProvisional } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
@@ -373,7 +373,7 @@ export class ForwardedWrites {
   /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
   #seenBy(writer: Writer | null, channelNo: number): number | undefined {
     const { directory, firstHead, nameAt } = this.#o
-    if (!allNodesKnow(directory, '0.3.0')) return undefined
+    if (!coreSupports(directory, 'editConflicts')) return undefined
     if (writer?.revision === undefined) return firstHead?.(channelNo)
     const { seq, name } = writer.revision
     // After a rollback, the sequence may belong to another entry.

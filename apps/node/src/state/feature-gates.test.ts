@@ -1,0 +1,26 @@
+import { type Feature, features } from '@holdfast/api/contract/features'
+import { expect, test } from 'vitest'
+import { version } from '../platform/version.ts'
+import type { NodeRecord } from './directory.ts'
+import { coreSupports, followedSetting, supports } from './feature-gates.ts'
+
+const nodesOf = (...versions: string[]) =>
+  new Map(versions.map((each, n) => [`n_${n}`, { version: each } as NodeRecord]))
+
+test.each([
+  ['0.2.0', false],
+  ['0.3.0-rc.1', false],
+  ['0.3.0', true],
+  ['0.4.0-rc.1', true],
+  ['0.10.0', true],
+  ['', true],
+])('every gate gives version "%s" a feature of 0.3.0: %s', (other, expected) => {
+  expect(supports(other, 'alarms')).toBe(expected)
+  expect(coreSupports({ nodes: nodesOf(version, other) }, 'alarms')).toBe(expected)
+  const settings = new Map([[followedSetting, { value: other, version: 1 }]])
+  expect(coreSupports({ nodes: nodesOf(''), settings }, 'alarms')).toBe(expected)
+})
+
+test('this version supports every feature; for a release candidate, the new rows must name it', () => {
+  expect((Object.keys(features) as Feature[]).filter((each) => !supports(version, each))).toEqual([])
+})

@@ -1,0 +1,67 @@
+/**
+ * The first version that supports each feature. Every version gate between nodes names a row of this table.
+ *
+ * Never change a released row: the state machine reads it, so replicas would diverge. Versions are in semver order, so a release
+ * candidate lacks the features of its release, unless their rows name the candidate.
+ */
+export const features = {
+  base: '0.1.0',
+  pins: '0.1.1',
+
+  /** The state machine checks who proposes a command, and which history a membership change exposes. */
+  accessRules: '0.2.0',
+  backupManagement: '0.2.0',
+  caReplacement: '0.2.0',
+  cloneDetection: '0.2.0',
+  edgeNodes: '0.2.0',
+  facilityTime: '0.2.0',
+  factors: '0.2.0',
+  files: '0.2.0',
+  grants: '0.2.0',
+  keyPinning: '0.2.0',
+  keyRotation: '0.2.0',
+  messageExport: '0.2.0',
+  notices: '0.2.0',
+  reservedNames: '0.2.0',
+  rollbackRecords: '0.2.0',
+  sessionTracking: '0.2.0',
+  tokens: '0.2.0',
+  topology: '0.2.0',
+
+  alarms: '0.3.0',
+  alertRules: '0.3.0',
+  auditForwarding: '0.3.0',
+  backupTargets: '0.3.0',
+  defaultChannels: '0.3.0',
+  deviceMonitoring: '0.3.0',
+  editConflicts: '0.3.0',
+  externalIdentities: '0.3.0',
+  /** The log command that carries any operation, and entries of any kind at edge nodes. */
+  genericOperations: '0.3.0',
+  /** Certificates of edge nodes omit the URI name that Go rejects. */
+  goCompatibleCertificates: '0.3.0',
+  groupConversations: '0.3.0',
+  groupReplication: '0.3.0',
+  /** Key rotation leaves the files of a backup unchanged. */
+  immutableBackupFiles: '0.3.0',
+  imports: '0.3.0',
+  messageData: '0.3.0',
+  /** Erasing a user also removes the name from notices and files. */
+  nameScrubbing: '0.3.0',
+  nodeManagement: '0.3.0',
+  /** The core creates the direct conversation of a queued message. */
+  offlineDirectChannels: '0.3.0',
+  /** The core limits an offline session of staff to a member's permissions. */
+  offlineStaff: '0.3.0',
+  offlineUserReports: '0.3.0',
+  pagers: '0.3.0',
+  preferences: '0.3.0',
+  profiles: '0.3.0',
+  reactions: '0.3.0',
+  scopedGrants: '0.3.0',
+  siteFiles: '0.3.0',
+  totpResync: '0.3.0',
+  webhookCa: '0.3.0',
+} as const
+
+export type Feature = keyof typeof features
