@@ -1,4 +1,4 @@
-// `npm run migration -- cluster|node NAME`: writes the migration that brings the migrations up to the schema.
+// `npm run migration -- [cluster|node|outbox NAME]`: writes the row types and the missing migration.
 import { usePinnedNode } from './lib/pinned-node.mjs'
 
 usePinnedNode()

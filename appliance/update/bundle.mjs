@@ -135,7 +135,7 @@ function take(from, to) {
   }
 }
 
-/** Names of the migrations that this checkout's version knows, by database. */
+/** Names of the migrations that this checkout's version knows, for each database that a rollback restores. */
 function migrations() {
   const of = (database) =>
     readdirSync(join(root, 'packages/db', database, 'migrations'))

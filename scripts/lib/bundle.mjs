@@ -15,7 +15,7 @@ const { values: other, positionals } = parseArgs({
 const [root = process.cwd(), dist = join(root, 'apps/node/dist')] = positionals
 const bundle = join(dist, 'bundle')
 mkdirSync(dist, { recursive: true })
-for (const database of ['cluster', 'node']) {
+for (const database of ['cluster', 'node', 'outbox']) {
   const migrations = join(dist, database, 'migrations')
   // One that was renamed must not stay beside itself.
   rmSync(migrations, { recursive: true, force: true })

@@ -27,7 +27,7 @@ export function runGroup({ runner, files, tier }) {
       return check('biome', ['check', '--error-on-warnings', '.'])
     case 'typecheck':
       return check('npm', ['run', '--silent', 'typecheck'])
-    // Whether the database schemas are what their migrations make.
+    // Whether the migrations and row types match the database schemas.
     case 'drift':
       return check(pinnedNode, ['scripts/prisma.mjs', 'drift'], { cwd: join(root, 'packages/db') })
     case 'e2e':

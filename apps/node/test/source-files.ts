@@ -26,7 +26,7 @@ const sourceFolders = ['apps', 'packages', 'bench', 'scripts', 'appliance', 'exa
 const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/
 const sourceName = /\.(ts|tsx|mjs|css)$/
 const binaryName = /\.(?:png|bin|gz)$/
-const generatedNames = new Set(['next-env.d.ts'])
+const generatedNames = new Set(['next-env.d.ts', 'rows.generated.ts'])
 
 /** Every hand-written source file of the repository. */
 export function sourceFiles(): SourceFile[] {

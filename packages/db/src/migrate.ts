@@ -44,28 +44,39 @@ interface Applied {
 /**
  * Applies the migrations of `folder` that `db` lacks and returns their names; none when the database is current.
  * `now` gives milliseconds since 1970 for the books.
+ * @param allowNewer accepts the migrations of a later version, for a database whose migrations are all additive
  * @throws MigrationError in one line; the database is unchanged then
  * @throws OpenError when pages of the file are damaged, which opening it does not see
  */
-export function migrate(db: Database.Database, folder: string, now: () => number = Date.now): string[] {
+export function migrate(
+  db: Database.Database,
+  folder: string,
+  now: () => number = Date.now,
+  { allowNewer = false } = {},
+): string[] {
   try {
-    return applyMissing(db, folder, now)
+    return applyMissing(db, folder, now, allowNewer)
   } catch (error) {
     if (!errorCode(error).startsWith('SQLITE_CORRUPT')) throw error
     throw new OpenError(db.name, explain(db.name, error), { cause: error })
   }
 }
 
-function applyMissing(db: Database.Database, folder: string, now: () => number): string[] {
+function applyMissing(
+  db: Database.Database,
+  folder: string,
+  now: () => number,
+  allowNewer: boolean,
+): string[] {
   const known = readMigrations(db.name, folder)
-  if (pending(db, known).length === 0) return []
+  if (pending(db, known, allowNewer).length === 0) return []
   // Tables are rebuilt by dropping them, which must not cascade; the pragma does nothing inside a transaction.
   const foreignKeys = db.pragma('foreign_keys', { simple: true }) === 1
   db.pragma('foreign_keys = OFF')
   try {
     begin(db)
     // Read again under the lock: another process may have migrated meanwhile.
-    const missing = pending(db, known)
+    const missing = pending(db, known, allowNewer)
     db.exec(booksTable)
     for (const migration of missing) apply(db, migration, now)
     checkReferences(db, missing)
@@ -99,8 +110,8 @@ function readMigrations(file: string, folder: string): Migration[] {
 }
 
 /** The known migrations that the database lacks, in order. */
-function pending(db: Database.Database, known: Migration[]): Migration[] {
-  const applied = readApplied(db)
+function pending(db: Database.Database, known: Migration[], allowNewer: boolean): Migration[] {
+  const applied = readApplied(db).filter(({ name }) => !allowNewer || known.some((each) => each.name >= name))
   for (const row of applied) {
     refuseUnfit(
       db,

@@ -6,3 +6,5 @@ const packageFolder = join(import.meta.dirname, '..')
 export const clusterMigrations = join(packageFolder, 'cluster', 'migrations')
 /** Folder of the migrations of node.db. */
 export const nodeMigrations = join(packageFolder, 'node', 'migrations')
+/** Folder of the migrations of outbox.db. */
+export const outboxMigrations = join(packageFolder, 'outbox', 'migrations')

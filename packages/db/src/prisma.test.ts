@@ -1,12 +1,14 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { rowTypes } from '../scripts/row-types.ts'
 import { temporaryFolder } from './folder-fixture.ts'
 import { migrate } from './migrate.ts'
 import { openDatabase } from './open.ts'
 
 const packageFolder = join(import.meta.dirname, '..')
+const schemas = ['cluster', 'node', 'outbox']
 
 function prismaScript(...args: string[]) {
   const run = spawnSync(process.execPath, [join(packageFolder, 'scripts', 'prisma.mjs'), ...args], {
@@ -22,7 +24,7 @@ describe('prisma.mjs', () => {
 
   it('finds a difference, and writes the migration that ends it', () => {
     using home = temporaryFolder()
-    for (const schema of ['cluster', 'node']) {
+    for (const schema of schemas) {
       cpSync(join(packageFolder, schema), join(home.path, schema), { recursive: true })
     }
     const schemaFile = join(home.path, 'node', 'schema.prisma')
@@ -41,9 +43,46 @@ describe('prisma.mjs', () => {
     db.close()
   })
 
+  it('finds stale row types, and regenerates them', () => {
+    using home = temporaryFolder()
+    for (const schema of schemas)
+      cpSync(join(packageFolder, schema), join(home.path, schema), { recursive: true })
+    const file = join(home.path, 'cluster', 'rows.generated.ts')
+    const current = readFileSync(file, 'utf8')
+    writeFileSync(file, current.replace(' | null', ''))
+    expect(prismaScript('drift', `--folder=${home.path}`)).toEqual({
+      status: 1,
+      output: expect.stringContaining('cluster/rows.generated.ts is out of date'),
+    })
+    expect(prismaScript('migration', `--folder=${home.path}`)).toMatchObject({ status: 0 })
+    expect(readFileSync(file, 'utf8')).toBe(current)
+  })
+
+  it.each(schemas)('generates a type for every column of the migrated %s.db', (schema) => {
+    using home = temporaryFolder()
+    const db = openDatabase(join(home.path, 'test.db'), { role: 'writer' })
+    migrate(db, join(packageFolder, schema, 'migrations'))
+    const sql = `SELECT t.name || '.' || c.name || ': '
+        || CASE c.type WHEN 'TEXT' THEN 'string' WHEN 'BLOB' THEN 'Buffer' ELSE 'number' END
+        || iif(c."notnull" OR c.pk, '', ' | null')
+      FROM sqlite_schema t, pragma_table_info(t.name) c WHERE t.name NOT IN ('_prisma_migrations', 'sqlite_sequence')`
+    const migrated = db.prepare(sql).pluck().all()
+    db.close()
+    const types = readFileSync(join(packageFolder, schema, 'rows.generated.ts'), 'utf8')
+    const generated = [...types.matchAll(/(\w+): \{\s+(.*?)\s+\}/gs)].flatMap(([, table, columns = '']) =>
+      columns.split(/\n +/).map((column) => `${table}.${column}`),
+    )
+    expect(generated.toSorted()).toEqual(migrated.toSorted())
+  })
+
+  it('uses mapped column names, and rejects an unsupported type', () => {
+    expect(rowTypes('model A {\n  b Int? @map("c")\n}')).toContain('c: number | null')
+    expect(() => rowTypes('model A {\n  at DateTime\n}')).toThrow('A.at has the unsupported type DateTime')
+  })
+
   it('says how it is used', () => {
     const { status, output } = prismaScript('nonsense')
     expect(status).toBe(2)
-    expect(output).toContain('usage: prisma.mjs drift | migration cluster|node NAME')
+    expect(output).toContain('usage: prisma.mjs drift | migration [cluster|node|outbox NAME]')
   })
 })

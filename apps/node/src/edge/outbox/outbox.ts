@@ -1,9 +1,7 @@
+import { migrate, type OutboxRow, outboxMigrations } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { SessionProof } from '../link/protocol.ts'
-
-/** Changes whenever the tables do. */
-const format = 5
 
 /** Files for a courier whose answers count; the entries of older ones are in newer ones. */
 const keptFiles = 1000
@@ -29,20 +27,7 @@ export interface Batch {
 export type QueuedCount = [personNo: number, channelNo: number, entries: number]
 
 /** An entry that waits for the line. */
-export interface QueuedWrite {
-  /** Its place: entries leave in this order. */
-  n: number
-  personNo: number
-  channelNo: number
-  /** A command of the log. */
-  command: string
-  /** When it was written, ms since 1970. */
-  at: number
-  /** Of its writer's device, over what it says; null: none was asked for. */
-  proof: string | null
-  /** A Writer as JSON; null: it is not known. */
-  writer: string | null
-}
+export type QueuedWrite = Omit<OutboxRow<'waiting'>, 'clientId' | 'isUrgent'>
 /** The proof of a device over an entry. */
 export interface Signed {
   personNo: number
@@ -66,18 +51,8 @@ export class Outbox {
 
   constructor(db: Database.Database) {
     this.#db = db
-    if (db.pragma('user_version', { simple: true }) === 4)
-      db.exec('BEGIN; ALTER TABLE waiting ADD COLUMN writer TEXT; PRAGMA user_version = 5; COMMIT')
-    db.exec(`
-      CREATE TABLE IF NOT EXISTS waiting (n INTEGER PRIMARY KEY AUTOINCREMENT, personNo INTEGER NOT NULL, channelNo INTEGER NOT NULL, clientId TEXT NOT NULL,
-        command TEXT NOT NULL, at INTEGER NOT NULL, isUrgent INTEGER NOT NULL, proof TEXT, writer TEXT, UNIQUE (personNo, clientId)) STRICT;
-      CREATE INDEX IF NOT EXISTS urgent ON waiting (personNo, channelNo, n) WHERE isUrgent = 1;
-      CREATE TABLE IF NOT EXISTS voice (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL, proof TEXT, nonce TEXT NOT NULL) STRICT, WITHOUT ROWID;
-      CREATE TABLE IF NOT EXISTS ended (tokenHash TEXT PRIMARY KEY, personNo INTEGER NOT NULL) STRICT, WITHOUT ROWID;
-      CREATE TABLE IF NOT EXISTS moved (channelNo INTEGER, personNo INTEGER, PRIMARY KEY (channelNo, personNo)) STRICT, WITHOUT ROWID;
-      CREATE TABLE IF NOT EXISTS carried (no INTEGER PRIMARY KEY, id TEXT NOT NULL) STRICT;
-      PRAGMA user_version = ${format};
-    `)
+    // A rolled-back update keeps this database.
+    migrate(db, outboxMigrations, Date.now, { allowNewer: true })
   }
 
   /**

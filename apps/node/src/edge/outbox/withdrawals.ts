@@ -23,10 +23,7 @@ export class Withdrawals {
   constructor(db: Database.Database, replica: Pick<Replica, 'all' | 'placeOf'>) {
     this.#db = db
     this.#replica = replica
-    db.exec(`
-      CREATE TABLE IF NOT EXISTS withdrawn (personNo INTEGER, clientId TEXT, deletion INTEGER NOT NULL, PRIMARY KEY (personNo, clientId)) STRICT, WITHOUT ROWID;
-      DELETE FROM withdrawn WHERE deletion NOT IN (SELECT n FROM waiting);
-    `)
+    db.exec('DELETE FROM withdrawn WHERE deletion NOT IN (SELECT n FROM waiting)')
     const byKey = 'WHERE personNo = @personNo AND clientId = @clientId'
     this.#queued = db.prepare(`SELECT n FROM waiting ${byKey}`).pluck()
     this.#withdrawn = db.prepare(
@@ -60,7 +57,9 @@ export class Withdrawals {
         ? other.personNo === personNo && other.clientId === target.clientId
         : other.queued?.from === queued?.from && other.queued?.id === target.clientId
     })
-    this.#db.prepare('INSERT OR REPLACE INTO withdrawn VALUES (?, ?, ?)').run(personNo, target.clientId, n)
+    this.#db
+      .prepare('INSERT OR REPLACE INTO withdrawn (personNo, clientId, deletion) VALUES (?, ?, ?)')
+      .run(personNo, target.clientId, n)
     return cancelled.map((row) => row.n)
   }
 

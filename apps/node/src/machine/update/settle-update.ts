@@ -6,7 +6,7 @@ import { syncFolder } from '../../platform/files.ts'
 import type { Slot } from '../release.ts'
 import type { UpdateJournal, UpdateState } from './update-state.ts'
 
-/** What migrations change; the rest of the data folder reads the same in every version. */
+/** A rollback restores these. It keeps outbox.db, which has the only copy of messages queued during the trial. */
 const databases = ['cluster.db', 'node.db']
 const sideFiles = ['-wal', '-shm']
 
