@@ -17,6 +17,9 @@ const jobLimits = {
 /** These conditions fail many jobs at once, and the node already reports each of them. */
 const outageCodes: readonly ErrorCode[] = ['no-quorum', 'read-only', 'disk-full', 'shutting-down']
 
+/** A failure that the part logs and alerts by itself, with better advice. The job lists it and backs off. */
+export class ReportedError extends Error {}
+
 export interface JobSpec {
   /** Public: it appears in `holdfast node jobs`, the metrics and the alert's code. */
   name: string
@@ -94,7 +97,13 @@ export class Job {
   /** Like `wake`, but skips the backoff, because the cause of the failure may have been fixed. */
   retry(): void {
     this.#isRetryRequested = true
+    this.resetBackoff()
     this.#schedule(0)
+  }
+
+  /** The next failure counts as the first, for example because a run has made progress. */
+  resetBackoff(): void {
+    this.#failures = 0
   }
 
   /** Resolves after a run that began after this call. Never rejects. */
@@ -154,10 +163,11 @@ export class Job {
       this.#reset()
     } catch (error) {
       if (signal.aborted) return
-      const isOutage = error instanceof HoldfastError && outageCodes.includes(error.code)
+      const isReported =
+        error instanceof ReportedError || (error instanceof HoldfastError && outageCodes.includes(error.code))
       this.#failures += 1
-      this.#record(error, isOutage ? 'debug' : 'warn')
-      if (isOutage) return
+      this.#record(error, isReported ? 'debug' : 'warn')
+      if (isReported) return
       this.#failingSince ??= clock.monotonic()
       if (clock.monotonic() - this.#failingSince >= alertAfterMs) this.#raiseAlert()
     }
