@@ -5,6 +5,7 @@ import { SettingsFile } from '../config/settings-file.ts'
 import type { Authority } from '../data/authority.ts'
 import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
+import { AlarmFrames } from '../gateway/alarm-frames.ts'
 import { gatewayPart } from '../gateway/gateway-part.ts'
 import { appliancePaths } from '../machine/paths.ts'
 import { readRelease } from '../machine/release.ts'
@@ -120,6 +121,7 @@ export function sharedServices(
     gateway,
     alarmAges,
     liveAlarms,
+    alarmFrames: new AlarmFrames({ board: liveAlarms, fanOut: gateway.fanOut, directory, clock }),
     /** The `AlarmFeed` of this process. */
     alarmFeed: new AlarmRinger(machineClock),
     nodeCalls: new NodeCalls(core),

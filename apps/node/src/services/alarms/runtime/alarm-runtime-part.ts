@@ -1,16 +1,21 @@
-import type { Part } from '../data/part.ts'
-import type { Standing } from '../data/standing.ts'
-import type { Clock } from '../platform/clock.ts'
-import type { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
-import type { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
-import { AlarmRepeats, type AlarmRepeatsOptions } from '../services/alarms/runtime/alarm-repeats.ts'
-import type { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
-import { Escalator, type EscalatorOptions } from '../services/alarms/runtime/escalator.ts'
-import { AlarmFrames } from './alarm-frames.ts'
-import type { Gateway } from './gateway.ts'
+import type { AlarmView } from '@holdfast/api/contract/alarms'
+import type { Part } from '../../../data/part.ts'
+import type { Standing } from '../../../data/standing.ts'
+import type { Clock } from '../../../platform/clock.ts'
+import type { AlarmAges } from './alarm-ages.ts'
+import type { AlarmBoard, BoardListener } from './alarm-board.ts'
+import { AlarmRepeats, type AlarmRepeatsOptions } from './alarm-repeats.ts'
+import type { AlarmRinger } from './alarm-ringer.ts'
+import { Escalator, type EscalatorOptions } from './escalator.ts'
 
 /** The resolution of deadlines, repeats and reminders. */
 const tickMs = 250
+
+/** Sends alarms to the connected clients. */
+interface AlarmOutput extends BoardListener {
+  ring(personNo: number, alarms: readonly AlarmView[]): void
+  sendCountsIfDue(): void
+}
 
 interface AlarmRuntimeOptions
   extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing'>,
@@ -18,18 +23,17 @@ interface AlarmRuntimeOptions
   liveAlarms: AlarmBoard
   alarmAges: AlarmAges
   alarmFeed: AlarmRinger
-  gateway: Pick<Gateway, 'fanOut'>
+  alarmFrames: AlarmOutput
   standing: Standing
   clock: Clock
 }
 
 /**
- * Runs the open alarms: frames, repeats, escalation and expiry. See services/alarms/runtime/DESIGN.md.
+ * Runs the open alarms: frames, repeats, escalation and expiry. See DESIGN.md.
  * @param isWorker a worker process only rings its own connections
  */
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
-  const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, gateway, standing } = options
-  const frames = new AlarmFrames({ ...options, board, fanOut: gateway.fanOut })
+  const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
   const listeners = [frames, new AlarmRepeats({ ...options, board, ringer })]
   const escalator = isWorker || standing.isGateway ? null : new Escalator({ ...options, board, ages })
   let timer: NodeJS.Timeout | undefined
