@@ -1,6 +1,7 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
-import type { EdgeLog, LinkState } from '../edge/edge-log.ts'
+import type { EdgeLog } from '../edge/edge-log.ts'
+import type { LinkState } from '../edge/link/link-status.ts'
 import type { BesideLog } from '../log/beside/beside-log.ts'
 import type { PeerLinks } from '../peer/peer-links.ts'
 import type { Clock } from '../platform/clock.ts'

@@ -24,13 +24,17 @@ export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNam
 /** The certificate with which an edge node serves its clients: home issues it, and the next one before it ends. */
 export class EdgeTrust {
   readonly #core: Pick<Authority, 'folder' | 'directory'>
-  readonly #log: Pick<EdgeLog, 'certify'>
+  readonly #log: Pick<EdgeLog, 'requests'>
   readonly #home: HomePlace
   /** What home has answered to since the start: it leaves out names that are taken. */
   #asked = ''
   #wasOverlap = false
 
-  constructor(core: Pick<Authority, 'folder' | 'directory'>, log: Pick<EdgeLog, 'certify'>, home: HomePlace) {
+  constructor(
+    core: Pick<Authority, 'folder' | 'directory'>,
+    log: Pick<EdgeLog, 'requests'>,
+    home: HomePlace,
+  ) {
     this.#core = core
     this.#log = log
     this.#home = home
@@ -72,7 +76,7 @@ export class EdgeTrust {
     ])
     if (asked === this.#asked && !renewalDue(node.certificate, nowMs)) return false
     const { request, webKey } = certificateRequest(names)
-    const issued = await this.#log.certify(request)
+    const issued = await this.#log.requests.certify(request)
     if (issued === null) return false
     // A node at home may not have the new CA yet.
     if (keyHash(issued.ca) !== keyHash(ca)) return false
