@@ -47,7 +47,7 @@ export class ConversationFrames {
     const { gateway } = this.o
     const refuse = (error: HoldfastError) => {
       connection.order?.refused(id, error)
-      gateway.fail(connection, error, id)
+      gateway.replies.fail(connection, error, id)
     }
     try {
       connection.order?.admit(id)
@@ -60,7 +60,7 @@ export class ConversationFrames {
         const text = stored.pending
           ? pendingText(this.o.directory, stored.pending, signs ? { sign: true } : {})
           : ackText(id, channel, stored, at)
-        if (connection.push(text)) gateway.due(connection)
+        gateway.replies.push(connection, text)
       })
       connection.inflight += 1
     } catch (error) {
@@ -100,7 +100,7 @@ export class ConversationFrames {
       }
       connection.send(id === undefined ? { t: 'synced' } : { t: 'synced', id })
     } catch (error) {
-      this.o.gateway.fail(connection, asRefusal(error), id)
+      this.o.gateway.replies.fail(connection, asRefusal(error), id)
     }
   }
 
@@ -114,7 +114,7 @@ export class ConversationFrames {
       const page = await this.o.conversations.page(connection.personNo, channel, range)
       this.answer(connection, pageText(connection, page, id))
     } catch (error) {
-      this.o.gateway.fail(connection, asRefusal(error), id)
+      this.o.gateway.replies.fail(connection, asRefusal(error), id)
     }
   }
 }

@@ -6,12 +6,12 @@
 
 import { shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { closeCodes, type HomeLine, protocolVersion, type ServerFrame } from '@holdfast/api/contract/frames'
+import { closeCodes, protocolVersion, type ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { RawData, WebSocket } from 'ws'
 import type { Listeners } from '../data/changes.ts'
 import type { Part, Status } from '../data/part.ts'
-import { type Home, homeLine } from '../data/standing.ts'
+import type { Home } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Metrics } from '../platform/metrics.ts'
@@ -23,22 +23,20 @@ import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
-import type { MovedMark, PendingEffect } from '../state/effects.ts'
+import { tellMembership, tellReceipt } from './channel-frames.ts'
 import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
 import { FanOut } from './fan-out.ts'
 import { type Frames, parseFrames } from './frames.ts'
-import { knowsKind, lineNotice, pendingText, tellApplied, tellChannel, tellPending } from './home-notices.ts'
+import { lineNotice, queuedEntryListeners, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
-import { type People, presenceFrame } from './presence-frames.ts'
+import { PresenceFeed } from './presence-feed.ts'
+import { Replies } from './replies.ts'
 
 /** How often timeouts, silent and lagging connections are looked at. */
 const sweepMs = 1000
 /** Bad frames after which a connection is closed. */
 const maxFaults = 20
-
-/** How long a list of everybody's presence is good for the next who asks, unless it changes. */
-const presenceMs = 1000
 
 export interface GatewayOptions {
   node: { id: string; name: string; version: string }
@@ -70,11 +68,10 @@ export class Gateway implements Part {
   readonly connections = new Set<Connection>()
   private readonly options: GatewayOptions
   private readonly bySocket = new WeakMap<WebSocket, Connection>()
-  private readonly dirty = new Set<Connection>()
+  readonly replies: Replies
   readonly pace: Pace
   private readonly clientFrames: ClientFrames
-  private everybody: { at: number; frame: Buffer } | null = null
-  private flushTimer: NodeJS.Immediate | null = null
+  private readonly presenceFeed: PresenceFeed
   /** Entries that wait for home, as the clients know. */
   private toldWaiting = 0
   private sweeper: NodeJS.Timeout | null = null
@@ -85,40 +82,25 @@ export class Gateway implements Part {
     this.fanOut = new FanOut(options.directory, options.slices)
     this.pace = new Pace({ budgets: options.budgets, fanOut: this.fanOut })
     this.clientFrames = new ClientFrames(options)
+    this.replies = new Replies(this.fanOut)
+    this.presenceFeed = new PresenceFeed({ ...options, pace: this.pace })
+    const audience = { ...options, fanOut: this.fanOut, replies: this.replies }
     const revalidate = () => this.revalidate()
     this.committed = {
       branch: () => this.otherBranch(),
       channel: (ids) => {
-        for (const id of ids) this.channelChanged(id)
+        for (const id of ids) tellMembership(audience, id)
       },
       provisionalEnded: (all) => this.fanOut.endProvisional(all),
       entries: (all) => {
         for (const entries of all) this.fanOut.entries(entries)
       },
       marks: (all) => {
-        for (const { marks } of all) for (const mark of marks) this.marked(mark)
+        for (const { marks } of all) for (const mark of marks) tellReceipt(audience, mark)
       },
-      pending: (all) => {
-        this.flush() // Senders first: their answer may ask for a signature.
-        for (const entry of all) tellChannel(this.fanOut, entry, pendingText(options.directory, entry))
-      },
-      stored: (all) => {
-        for (const { entry, seq, at } of all) this.acknowledge(entry, seq, at)
-        for (const { entry } of all) tellApplied(this.fanOut, options.directory, entry)
-      },
-      refused: (all) => {
-        for (const { entry, code, message } of all) {
-          const text = pendingText(options.directory, entry, { refused: true })
-          for (const connection of this.fanOut.ofPerson(entry.personNo)) {
-            this.fail(connection, new HoldfastError(code, message), entry.clientId)
-            // They may not be in the channel any more.
-            if (knowsKind(connection, entry)) connection.push(text)
-          }
-          tellChannel(this.fanOut, entry, text)
-        }
-      },
+      ...queuedEntryListeners(audience),
       // Entries and acknowledgements leave together.
-      any: () => this.flush(),
+      any: () => this.replies.flush(),
       session: (ids) => {
         if (ids.some((id) => !options.directory.sessions.has(id))) revalidate()
       },
@@ -132,7 +114,7 @@ export class Gateway implements Part {
 
   start(): void {
     this.sweeper = setInterval(() => this.sweep(), sweepMs)
-    this.options.presence.onChange((people) => this.presenceChanged(people))
+    this.options.presence.onChange((people) => this.presenceFeed.changed(people, this.connections))
   }
 
   stop(): void {
@@ -195,12 +177,6 @@ export class Gateway implements Part {
     })
   }
 
-  /** Marks a connection as having something to send at the end of this turn. */
-  due(connection: Connection): void {
-    this.dirty.add(connection)
-    this.flushTimer ??= setImmediate(() => this.flush())
-  }
-
   /** Ids of the sessions that have connections. */
   *openSessions(): Iterable<string> {
     for (const { sessionId } of this.connections) if (sessionId !== '') yield sessionId
@@ -208,25 +184,6 @@ export class Gateway implements Part {
 
   status(): Pick<Status, 'connections' | 'deliveries'> {
     return { connections: this.connections.size, deliveries: this.fanOut.deliveries }
-  }
-
-  /** Channel rows or membership changed: those who came and went are told, and those who stay. */
-  private channelChanged(channelId: string): void {
-    const channelNo = this.options.directory.channels.get(channelId)?.no
-    if (channelNo === undefined) return
-    const { joined, left } = this.fanOut.membershipChanged(channelNo)
-    const goneText = JSON.stringify({
-      t: 'channel',
-      change: 'removed',
-      channel: { id: channelId },
-    } satisfies ServerFrame)
-    for (const connection of left) connection.sendText(goneText)
-    const came = new Set(joined)
-    for (const connection of this.fanOut.ofChannel(channelNo)) {
-      const state = this.options.channelViews.one(channelId, connection.personNo)
-      if (state)
-        connection.send({ t: 'channel', change: came.has(connection) ? 'added' : 'updated', channel: state })
-    }
   }
 
   /**
@@ -290,20 +247,8 @@ export class Gateway implements Part {
       connection.lastRead = tellPending(connection, home, this.options.directory)
   }
 
-  /** The sender of what waited here may have come back since, without having seen it arrive. */
-  private acknowledge({ channelNo, personNo, clientId }: PendingEffect, seq: number, at: number): void {
-    const channel = this.options.directory.channelsByNo.get(channelNo)?.id ?? ''
-    const text = JSON.stringify({ t: 'ack', id: clientId, channel, seq, at } satisfies ServerFrame)
-    for (const connection of this.fanOut.ofPerson(personNo)) if (connection.push(text)) this.due(connection)
-  }
-
   get home(): Home | null {
     return this.options.home
-  }
-
-  /** Of an edge node: how its line to home is. */
-  get homeLine(): HomeLine | null {
-    return this.options.home && homeLine(this.options.home.state)
   }
 
   /** The line of this edge node was cut, or is back, or something more waits for it. */
@@ -312,18 +257,6 @@ export class Gateway implements Part {
     if (home === null) return
     this.toldWaiting = home.state.waiting
     this.broadcast(lineNotice(home.state))
-  }
-
-  fail(connection: Connection, error: HoldfastError, id?: number | string): void {
-    const { code, message, retryAfterMs } = error
-    const frame: ServerFrame = {
-      t: 'error',
-      code,
-      message,
-      ...(id !== undefined && { id }),
-      ...(retryAfterMs !== null && { retryAfterMs }),
-    }
-    if (connection.push(connection.encode(frame))) this.due(connection)
   }
 
   close(connection: Connection, code: number, reason: string): void {
@@ -347,7 +280,7 @@ export class Gateway implements Part {
     }
     const frames = parseFrames(data, isBinary)
     if (frames instanceof HoldfastError) {
-      this.fail(connection, frames)
+      this.replies.fail(connection, frames)
       this.close(connection, closeCodes.badFrame, frames.message)
       return
     }
@@ -371,7 +304,7 @@ export class Gateway implements Part {
       rest: () => (personId && !connection.isSentAway ? this.options.budgets.step(personId, 'frame') : 0),
       done: () => {
         isOver = true
-        if (connection.wantsPresence) this.sendPresence(connection)
+        if (connection.wantsPresence) this.presenceFeed.send(connection)
         if (isHeld) connection.release()
       },
     })
@@ -387,7 +320,7 @@ export class Gateway implements Part {
     if (connection.isSentAway) return
     const fault = this.clientFrames.handle(connection, frame)
     if (fault === null || connection.closed) return
-    this.fail(connection, fault.error, fault.id)
+    this.replies.fail(connection, fault.error, fault.id)
     if (!fault.counts) return
     connection.faults += 1
     if (connection.faults > maxFaults) this.close(connection, closeCodes.badFrame, 'too many bad frames')
@@ -409,59 +342,11 @@ export class Gateway implements Part {
     if (connection.closed) return
     connection.closed = true
     this.connections.delete(connection)
-    this.dirty.delete(connection)
+    this.replies.forget(connection)
     if (connection.personNo === 0) return
     this.pace.left(connection)
     this.fanOut.remove(connection)
     this.options.presence.disconnected(connection)
-  }
-
-  private flush(): void {
-    if (this.flushTimer) clearImmediate(this.flushTimer)
-    this.flushTimer = null
-    for (const connection of this.dirty) {
-      this.fanOut.cork(connection)
-      connection.flush()
-    }
-    this.dirty.clear()
-    this.fanOut.uncork()
-  }
-
-  /**
-   * The person's own devices are told, and those who wrote what was received or read, who get all marks of a commit as one
-   * message. Others ask when they want to know.
-   */
-  private marked({ channelNo, personNo, delivered, read, authors }: MovedMark): void {
-    const channel = this.options.directory.channelsByNo.get(channelNo)
-    const person = this.options.directory.peopleByNo.get(personNo)
-    if (!channel || !person) return
-    const text = JSON.stringify({
-      t: 'marks',
-      channel: channel.id,
-      person: person.id,
-      delivered,
-      read,
-    } satisfies ServerFrame)
-    for (const connection of this.fanOut.ofPeople(channelNo, new Set([personNo, ...authors])))
-      if (connection.keepsUp() && connection.push(text)) this.due(connection)
-  }
-
-  /** Everybody's presence; the same bytes serve all who ask within a second. */
-  private sendPresence(connection: Connection): void {
-    connection.wantsPresence = false
-    const { clock, presence } = this.options
-    const now = clock.monotonic()
-    if (this.everybody === null || now - this.everybody.at > presenceMs)
-      this.everybody = { at: now, frame: presenceFrame(presence.list()) }
-    this.pace.answered(connection, this.everybody.frame.length)
-    connection.sendFrame(this.everybody.frame)
-  }
-
-  private presenceChanged(people: People): void {
-    this.everybody = null
-    const frame = presenceFrame(people)
-    const watching = [...this.connections].filter(({ watchesPresence }) => watchesPresence)
-    this.options.slices.each('presence', watching, (connection) => connection.sendFrame(frame))
   }
 
   /** Closes connections that did not authenticate or fell silent, and resyncs lagging ones once they have drained. */
@@ -485,7 +370,7 @@ export class Gateway implements Part {
           t: 'resync',
           reason: 'This connection was too slow and missed entries. Sync to fetch them.',
         })
-        if (connection.watchesPresence) this.sendPresence(connection)
+        if (connection.watchesPresence) this.presenceFeed.send(connection)
       }
       if (connection.faults > 0 && now % 60_000 < sweepMs) connection.faults -= 1
     }

@@ -1,13 +1,16 @@
 /** What the clients of an edge node are told of its line to the facility, and of what waits for it. */
 
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
 import { kindNumber, operations, ruleOf } from '@holdfast/api/contract/operations'
+import type { Listeners } from '../data/changes.ts'
 import { type Home, homeLine } from '../data/standing.ts'
 import type { LinkState } from '../edge/link/link-status.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'
+import type { Audience } from './channel-frames.ts'
 import type { Connection } from './connection.ts'
 import type { FanOut } from './fan-out.ts'
 
@@ -49,11 +52,11 @@ export function pendingText(
   } satisfies ServerFrame)
 }
 
-export const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boolean =>
+const knowsKind = ({ kinds }: Connection, { name }: PendingEffect): boolean =>
   kinds.includes(operations[name].kind)
 
 /** Sends the `pending` frame of a queued operation to the channel's clients that know its kind; if it is private, only to its author's. */
-export function tellChannel(fanOut: FanOut, entry: PendingEffect, text: string): void {
+function tellChannel(fanOut: FanOut, entry: PendingEffect, text: string): void {
   const { kind, isPrivate } = ruleOf(entry.name)
   if (!isPrivate) fanOut.toChannel(entry.channelNo, text, undefined, kind)
   else
@@ -62,7 +65,7 @@ export function tellChannel(fanOut: FanOut, entry: PendingEffect, text: string):
 }
 
 /** An entry ends the `pending` frame of its operation. An operation that stores none needs a frame of its own. */
-export function tellApplied(fanOut: FanOut, directory: Directory, entry: PendingEffect): void {
+function tellApplied(fanOut: FanOut, directory: Directory, entry: PendingEffect): void {
   if (kindNumber(operations[entry.name].kind) < 0)
     tellChannel(fanOut, entry, pendingText(directory, entry, { applied: true }))
 }
@@ -78,3 +81,31 @@ export async function tellPending(connection: Connection, home: Home, directory:
     connection.sendText(pendingText(directory, entry, isToSign ? { sign: true } : {}))
   }
 }
+
+/** Tells clients when an entry is queued at this edge node, and when the core stores or rejects it. */
+export const queuedEntryListeners = ({ directory, fanOut, replies }: Audience): Listeners => ({
+  pending: (all) => {
+    replies.flush() // Senders first: their answer may ask for a signature.
+    for (const entry of all) tellChannel(fanOut, entry, pendingText(directory, entry))
+  },
+  stored: (all) => {
+    for (const { entry, seq, at } of all) {
+      // The sender may have reconnected without having seen the entry arrive.
+      const channel = directory.channelsByNo.get(entry.channelNo)?.id ?? ''
+      const text = JSON.stringify({ t: 'ack', id: entry.clientId, channel, seq, at } satisfies ServerFrame)
+      for (const connection of fanOut.ofPerson(entry.personNo)) replies.push(connection, text)
+    }
+    for (const { entry } of all) tellApplied(fanOut, directory, entry)
+  },
+  refused: (all) => {
+    for (const { entry, code, message } of all) {
+      const text = pendingText(directory, entry, { refused: true })
+      for (const connection of fanOut.ofPerson(entry.personNo)) {
+        replies.fail(connection, new HoldfastError(code, message), entry.clientId)
+        // They may not be in the channel any more.
+        if (knowsKind(connection, entry)) connection.push(text)
+      }
+      tellChannel(fanOut, entry, text)
+    }
+  },
+})

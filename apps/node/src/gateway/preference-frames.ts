@@ -9,7 +9,7 @@ import type { Connection } from './connection.ts'
 import type { Gateway } from './gateway.ts'
 
 interface Options {
-  gateway: Pick<Gateway, 'fanOut' | 'due'>
+  gateway: Pick<Gateway, 'fanOut' | 'replies'>
   directory: Directory
   views: Pick<ChannelViews, 'one' | 'accountPreferences'>
 }
@@ -34,5 +34,5 @@ export function tellPreference({ gateway, directory, views }: Options, id: strin
     : preferencesFrame(views, personId)
   const text = JSON.stringify(frame)
   // Queued like the `ack`, so that both arrive in one WebSocket message.
-  for (const connection of connections) if (connection.push(text)) gateway.due(connection)
+  for (const connection of connections) gateway.replies.push(connection, text)
 }

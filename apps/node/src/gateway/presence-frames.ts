@@ -1,14 +1,6 @@
-import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Part } from '../data/part.ts'
 import type { Presence } from '../services/devices/presence/presence.ts'
-import { textFrame } from './connection.ts'
 import type { Frames } from './frames.ts'
-
-export type People = Extract<ServerFrame, { t: 'presence' }>['people']
-
-export function presenceFrame(people: People): Buffer {
-  return textFrame(JSON.stringify({ t: 'presence', people } satisfies ServerFrame))
-}
 
 /** Frames about who is here. */
 const presenceFrames = (presence: Presence): Frames => ({

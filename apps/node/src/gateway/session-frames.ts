@@ -2,6 +2,7 @@ import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { isFirstReleaseAgent } from '@holdfast/api/contract/old-clients'
 import type { Standing } from '../data/standing.ts'
+import { homeLine } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
@@ -75,7 +76,7 @@ export class SessionFrames {
       connection.listens = listens(person)
       connection.branch = this.o.channelViews.branch()
       connection.groups = this.o.directory.groupIdsOf(person.id)
-      const { nodes, homeLine } = gateway
+      const { nodes, home } = gateway
       gateway.ready(connection, {
         t: 'ready',
         person: {
@@ -95,7 +96,7 @@ export class SessionFrames {
         branch: connection.branch,
         ...(frame.branch !== undefined && this.o.channelViews.keeps(frame.branch) && { whole: true }),
         ...(nodes.length > 0 && { nodes }),
-        ...(homeLine !== null && { home: homeLine }),
+        ...(home !== null && { home: homeLine(home.state) }),
       })
       if (knowsPreferences(connection)) connection.send(preferencesFrame(this.o.channelViews, person.id))
     } catch (error) {

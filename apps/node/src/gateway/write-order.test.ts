@@ -53,7 +53,10 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const fail: Gateway['fail'] = (_to, { code, message }, id = '') =>
     void down.push({ t: 'error', code, message, id })
   const { frames } = new ConversationFrames({
-    gateway: { fail, due: () => {}, home: null } as unknown as Gateway,
+    gateway: {
+      replies: { fail, push: (to: Connection, text: string) => to.push(text) },
+      home: null,
+    } as unknown as Gateway,
     directory: {} as Directory,
     conversations: { perform: send } as unknown as Conversations,
     typing: { tell: () => {} },

@@ -1,0 +1,55 @@
+import type { ServerFrame } from '@holdfast/api/contract/frames'
+import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
+import type { Directory } from '../state/directory.ts'
+import type { MovedMark } from '../state/effects.ts'
+import type { FanOut } from './fan-out.ts'
+import type { Replies } from './replies.ts'
+
+/** The means to find a channel's clients and send them frames. */
+export interface Audience {
+  directory: Directory
+  channelViews: Pick<ChannelViews, 'one'>
+  fanOut: FanOut
+  replies: Replies
+}
+
+/** Channel rows or membership changed: those who came and went are told, and those who stay. */
+export function tellMembership({ directory, channelViews, fanOut }: Audience, channelId: string): void {
+  const channelNo = directory.channels.get(channelId)?.no
+  if (channelNo === undefined) return
+  const { joined, left } = fanOut.membershipChanged(channelNo)
+  const goneText = JSON.stringify({
+    t: 'channel',
+    change: 'removed',
+    channel: { id: channelId },
+  } satisfies ServerFrame)
+  for (const connection of left) connection.sendText(goneText)
+  const came = new Set(joined)
+  for (const connection of fanOut.ofChannel(channelNo)) {
+    const state = channelViews.one(channelId, connection.personNo)
+    if (state)
+      connection.send({ t: 'channel', change: came.has(connection) ? 'added' : 'updated', channel: state })
+  }
+}
+
+/**
+ * The person's own devices are told, and those who wrote what was received or read, who get all marks of a commit as one
+ * message. Others ask when they want to know.
+ */
+export function tellReceipt(
+  { directory, fanOut, replies }: Audience,
+  { channelNo, personNo, delivered, read, authors }: MovedMark,
+): void {
+  const channel = directory.channelsByNo.get(channelNo)
+  const person = directory.peopleByNo.get(personNo)
+  if (!channel || !person) return
+  const text = JSON.stringify({
+    t: 'marks',
+    channel: channel.id,
+    person: person.id,
+    delivered,
+    read,
+  } satisfies ServerFrame)
+  for (const connection of fanOut.ofPeople(channelNo, new Set([personNo, ...authors])))
+    if (connection.keepsUp()) replies.push(connection, text)
+}
