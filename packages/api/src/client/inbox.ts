@@ -1,0 +1,149 @@
+import type { ChannelState, ClientFrame, Entry, ServerFrame } from '../contract/frames.ts'
+import { ChannelTable } from './channel-table.ts'
+import type { ClientEmitter } from './client-emitter.ts'
+import type { ClientOptions } from './client-options.ts'
+import type { ReadyFrame } from './connection.ts'
+import { EntryFeed, type Gap } from './entry-feed.ts'
+import type { Marks } from './marks.ts'
+import type { Outbox } from './outbox.ts'
+import { type BranchOf, Places } from './places.ts'
+import type { Requests } from './requests.ts'
+import { syncFrames } from './sync-frames.ts'
+
+interface Parts {
+  events: ClientEmitter
+  marks: Marks
+  outbox: Pick<Outbox, 'goBack'>
+  requests: Pick<Requests, 'nextId'>
+  write: (frame: ClientFrame) => void
+}
+
+/** The receiving side of a client: the user's channels, the position in each, and their sync after a reconnect or rollback. */
+export class Inbox {
+  readonly #options: ClientOptions
+  readonly #parts: Parts
+  readonly #channels = new ChannelTable()
+  readonly #places: Places
+  readonly #feed: EntryFeed
+  readonly channels: Pick<ChannelTable, 'byId' | 'isBehind'> = this.#channels
+  readonly feed: Pick<EntryFeed, 'pump' | 'page' | 'refused' | 'stop'>
+  #syncsUnanswered = 0
+  /** What another branch took back, until a node has answered that it knows. */
+  #undone: Gap[] = []
+
+  constructor(options: ClientOptions, parts: Parts) {
+    const { events, requests, write } = parts
+    this.#options = options
+    this.#parts = parts
+    this.#places = new Places(options)
+    this.#feed = new EntryFeed({
+      nextRequestId: () => requests.nextId(),
+      request: write,
+      deliver: (entry) => this.#deliver(entry),
+      ready: () => events.has('entry'),
+      onGap: (gap) => events.publish('gap', gap),
+      onFailure: events.failed,
+    })
+    this.feed = this.#feed
+  }
+
+  get branch(): string | null {
+    return this.#places.branch
+  }
+
+  /** Whether a request awaits the node's answer. */
+  get isOwed(): boolean {
+    return this.#syncsUnanswered > 0 || this.#feed.isOwed
+  }
+
+  positions(): Record<string, number> {
+    return { ...this.#places.unused, ...this.#feed.positions() }
+  }
+
+  ready(frame: ReadyFrame): void {
+    this.goTo(frame)
+    const missing = this.#channels.reset(frame.channels)
+    for (const channel of frame.channels) this.#follow(channel)
+    this.#places.begun()
+    for (const id of missing) {
+      this.#feed.unfollow(id, { resume: true })
+      this.#parts.events.publish('channel', { t: 'channel', change: 'removed', channel: { id } })
+    }
+    this.#parts.marks.reconcile(frame.channels)
+    this.sync()
+  }
+
+  entry({ t: _, ...entry }: Extract<ServerFrame, { t: 'entry' }>, user: ReadyFrame['person'] | null): void {
+    this.#channels.grow(entry, user)
+    this.#feed.entry(entry)
+  }
+
+  channelChanged(frame: Extract<ServerFrame, { t: 'channel' }>): void {
+    if (frame.change === 'removed') this.#removed(frame.channel.id)
+    else {
+      this.#channels.set(frame.channel)
+      if (frame.change === 'added') this.#follow(frame.channel)
+      this.#parts.events.publish('channel', frame)
+    }
+  }
+
+  /** Counts a `synced` frame, and returns whether the sync is complete. */
+  synced(): boolean {
+    this.#syncsUnanswered = Math.max(0, this.#syncsUnanswered - 1)
+    if (this.#syncsUnanswered > 0) return false
+    this.#undone = []
+    this.#feed.synced()
+    return true
+  }
+
+  connectionLost(): void {
+    this.#syncsUnanswered = 0
+    this.#feed.connectionLost()
+  }
+
+  /** On another branch all positions return to the last entry that both branches share. */
+  goTo(frame: BranchOf): void {
+    const change = this.#places.take(frame)
+    if (!change) return
+    const { shared, undone, whole, ...names } = change
+    if (whole) {
+      this.#parts.events.publish('branch', { ...names, undone })
+      return
+    }
+    this.#channels.goBack()
+    this.#parts.marks.goBack(shared)
+    this.#parts.outbox.goBack(shared)
+    const gone = this.#feed.goBack(shared, undone)
+    this.#undone.push(...gone)
+    this.#parts.events.publish('branch', { ...names, undone: gone })
+  }
+
+  /** Asks for what was missed; each frame is answered with a `synced`. */
+  sync(): void {
+    const frames = syncFrames(this.#feed.syncPositions(), this.#undone)
+    this.#syncsUnanswered = frames.length
+    for (const frame of frames) this.#parts.write(frame)
+  }
+
+  #follow(channel: ChannelState): void {
+    if (this.#options.follow?.(channel) === false) return
+    this.#feed.follow(channel, this.#places.start(channel))
+  }
+
+  #deliver(entry: Entry): Promise<void> | undefined {
+    const pending = this.#parts.events.emit('entry', entry, this.#parts.events.failed)
+    if (this.#options.markDelivered === false) return pending
+    const { past } = this.#places
+    const mark = (): undefined => {
+      if (past === this.#places.past) this.#parts.marks.note(entry.channel, { delivered: entry.seq })
+    }
+    return pending ? pending.then(mark) : mark()
+  }
+
+  #removed(id: string): void {
+    this.#channels.remove(id)
+    this.#feed.unfollow(id)
+    this.#parts.marks.forget(id)
+    this.#parts.events.publish('channel', { t: 'channel', change: 'removed', channel: { id } })
+  }
+}
