@@ -35,21 +35,23 @@ export type AuditForwardingSet = z.infer<typeof auditForwardingSet>
 
 export const auditForwardingTest = z.object({ server: logServer })
 
-export interface LogServerProblem {
-  code:
-    | 'name'
-    | 'refused'
-    | 'unreachable'
-    | 'timeout'
-    | 'not-tls'
-    | 'tls'
-    | 'unknown-ca'
-    | 'wrong-host'
-    | 'expired'
-    | 'not-yet-valid'
-    | 'closed'
-  message: string
-}
+const logServerProblemSchema = z.object({
+  code: z.enum([
+    'name',
+    'refused',
+    'unreachable',
+    'timeout',
+    'not-tls',
+    'tls',
+    'unknown-ca',
+    'wrong-host',
+    'expired',
+    'not-yet-valid',
+    'closed',
+  ]),
+  message: z.string(),
+})
+export type LogServerProblem = z.infer<typeof logServerProblemSchema>
 
 export interface ForwardingFailure extends LogServerProblem {
   /** The first failed attempt since the last delivery. */
@@ -69,12 +71,13 @@ export interface AuditForwardingStatus {
   failure: ForwardingFailure | null
 }
 
-export interface LogServerTest {
+export const logServerTestSchema = z.object({
   /** Name of the node that connected. */
-  node: string
+  node: z.string(),
   /** Null: the test passed. */
-  problem: LogServerProblem | null
-}
+  problem: logServerProblemSchema.nullable(),
+})
+export type LogServerTest = z.infer<typeof logServerTestSchema>
 
 export interface AuditForwardingApi {
   status(): AuditForwardingStatus

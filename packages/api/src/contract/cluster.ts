@@ -213,37 +213,44 @@ export interface CarriedOut {
 }
 
 /** What a new node gets on joining. Passes only over TLS that the code's fingerprint vouches for. */
-export interface Admission {
-  facility: string
-  generation: string
+export const admissionSchema = z.object({
+  facility: z.string(),
+  generation: z.string(),
   /** etcd's first start: NAME=URL,NAME=URL. */
-  initialCluster: string
+  initialCluster: z.string(),
   /**
    * The facility's authority, and the new node's certificate for clients by it; all PEM. Its key is given over the peer link, to
    * nodes that vote. A member before 0.2.0 gives the key, and no certificate.
    */
-  authority: { certificate: string; key: string | null; issued?: string | null }
+  authority: z.object({
+    certificate: z.string(),
+    key: z.string().nullable(),
+    issued: z.string().nullable().exactOptional(),
+  }),
   /**
    * The authority between the nodes, and the new node's certificate by it; all PEM. Its key is given over the peer link, to nodes
    * that vote. A member before 0.2.0 gives the key, and nothing but the first two.
    */
-  interconnect: {
-    certificate: string
-    key: string | null
-    bridge?: string | null
-    former?: string | null
-    issued?: string | null
-  }
-  peers: {
-    nodeId: string
-    name: string
-    address: string
-    httpsPort: number
-    peerPort: number
-    /** SHA-256 of the public key by which it is known, hex; null: it has none yet. */
-    peerKey: string | null
-  }[]
-}
+  interconnect: z.object({
+    certificate: z.string(),
+    key: z.string().nullable(),
+    bridge: z.string().nullable().exactOptional(),
+    former: z.string().nullable().exactOptional(),
+    issued: z.string().nullable().exactOptional(),
+  }),
+  peers: z.array(
+    z.object({
+      nodeId: z.string(),
+      name: z.string(),
+      address: z.string(),
+      httpsPort: z.number(),
+      peerPort: z.number(),
+      /** SHA-256 of the public key by which it is known, hex; null: it has none yet. */
+      peerKey: z.string().nullable(),
+    }),
+  ),
+})
+export type Admission = z.infer<typeof admissionSchema>
 
 /** What recovering from lost quorum would mean. */
 export interface RecoveryPlan {

@@ -196,17 +196,18 @@ export interface PresenceState {
 }
 
 /** The line of an edge node to the facility. Times are milliseconds since 1970. */
-export interface HomeLine {
-  isConnected: boolean
+export const homeLineSchema = z.object({
+  isConnected: z.boolean(),
   /** Since when it is so; absent when it never was since the node's start. */
-  since?: number
+  since: z.number().exactOptional(),
   /** Entries that wait at the site. */
-  waiting: number
+  waiting: z.number(),
   /** Why the facility does not accept the site any more: nothing is taken there, and what waits has to be carried. */
-  refused?: string
+  refused: z.string().exactOptional(),
   /** While it is cut: until when members can sign in at the site. */
-  signInUntil?: number
-}
+  signInUntil: z.number().exactOptional(),
+})
+export type HomeLine = z.infer<typeof homeLineSchema>
 
 export type ServerFrame =
   | {

@@ -59,16 +59,18 @@ export type ImportReportQuery = z.output<typeof importReportQuery>
  * `start` is accepted whenever the upload is complete, `hasUpload` is true and no job runs, so it also resumes a
  * `failed` import.
  */
-export type ImportState =
-  | 'uploading'
-  | 'uploaded'
-  | 'reading'
-  | 'planning'
-  | 'planned'
-  | 'importing'
-  | 'done'
-  | 'failed'
-  | 'cancelled'
+const importStateSchema = z.enum([
+  'uploading',
+  'uploaded',
+  'reading',
+  'planning',
+  'planned',
+  'importing',
+  'done',
+  'failed',
+  'cancelled',
+])
+export type ImportState = z.infer<typeof importStateSchema>
 
 /** Whether a job is at work, so that the status keeps changing. */
 export const isImportRunning = (state: ImportState): boolean =>
@@ -86,58 +88,63 @@ export const importKinds = [
 ] as const
 export type ImportKind = (typeof importKinds)[number]
 
-export interface ImportCount {
+const importCountSchema = z.object({
   /** Created by this import; in a dry run, to be created. */
-  added: number
+  added: z.number(),
   /** Already present: from an earlier import, or a matched person. */
-  existing: number
-}
+  existing: z.number(),
+})
+export type ImportCount = z.infer<typeof importCountSchema>
 
 /** Replies count as messages. */
-export type ImportCounts = Record<ImportKind, ImportCount>
-
-export interface ImportView {
-  id: string
-  format: 'mattermost'
-  fileName: string
-  size: number
-  uploadedBytes: number
-  /** False once the uploaded file has been deleted from the node. */
-  hasUpload: boolean
-  /** Name of the node that holds the upload and runs the job. */
-  node: string
-  state: ImportState
-  dryRun: boolean
-  matchPeople: boolean
-  source: string
-  /** Name of the owner who uploaded or last started it. */
-  by: string
-  createdAt: number
-  finishedAt: number | null
-  /** Of the current state: bytes while `uploading` and `reading`, entries while `planning` and `importing`. */
-  progress: { done: number; total: number } | null
-  /** Null until the export has been read. */
-  counts: ImportCounts | null
-  /** Numbers of report rows, including those beyond `importLimits.reportRows`. */
-  reportCounts: Record<ImportReportLevel, number>
-  /** Consequences to read before the real run, such as messages that retention would delete. In English. */
-  warnings: string[]
-  /** Why it `failed`, in English. */
-  error: string | null
-}
+const importCountsSchema = z.record(z.enum(importKinds), importCountSchema)
+export type ImportCounts = z.infer<typeof importCountsSchema>
 
 /** `skipped`: not imported. `changed`: imported differently, for example under another name. */
-export type ImportReportLevel = 'skipped' | 'changed'
+const importReportLevelSchema = z.enum(['skipped', 'changed'])
+export type ImportReportLevel = z.infer<typeof importReportLevelSchema>
 
-export interface ImportReportRow {
-  level: ImportReportLevel
+export const importViewSchema = z.object({
+  id: z.string(),
+  format: z.literal('mattermost'),
+  fileName: z.string(),
+  size: z.number(),
+  uploadedBytes: z.number(),
+  /** False once the uploaded file has been deleted from the node. */
+  hasUpload: z.boolean(),
+  /** Name of the node that holds the upload and runs the job. */
+  node: z.string(),
+  state: importStateSchema,
+  dryRun: z.boolean(),
+  matchPeople: z.boolean(),
+  source: z.string(),
+  /** Name of the owner who uploaded or last started it. */
+  by: z.string(),
+  createdAt: z.number(),
+  finishedAt: z.number().nullable(),
+  /** Of the current state: bytes while `uploading` and `reading`, entries while `planning` and `importing`. */
+  progress: z.object({ done: z.number(), total: z.number() }).nullable(),
+  /** Null until the export has been read. */
+  counts: importCountsSchema.nullable(),
+  /** Numbers of report rows, including those beyond `importLimits.reportRows`. */
+  reportCounts: z.record(importReportLevelSchema, z.number()),
+  /** Consequences to read before the real run, such as messages that retention would delete. In English. */
+  warnings: z.array(z.string()),
+  /** Why it `failed`, in English. */
+  error: z.string().nullable(),
+})
+export type ImportView = z.infer<typeof importViewSchema>
+
+export const importReportRowSchema = z.object({
+  level: importReportLevelSchema,
   /** Line of the JSONL file; null if the row concerns no single line. */
-  line: number | null
+  line: z.number().nullable(),
   /** The item, such as `user ann` or `attachment data/a.png`. Never message text. */
-  item: string
+  item: z.string(),
   /** In English. */
-  reason: string
-}
+  reason: z.string(),
+})
+export type ImportReportRow = z.infer<typeof importReportRowSchema>
 
 export interface ImportsApi {
   /** Begins an upload, or returns the import that already holds all or part of this file. */

@@ -2,7 +2,6 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
-import type { TimeView } from './time.ts'
 
 /** A network change is reverted unless it is confirmed within this time. */
 export const confirmWithinMs = 60_000
@@ -49,51 +48,57 @@ export const networkToken = z.object({ token: z.string().max(64) })
 export const timeServersChange = nodeTarget.extend({ version, servers: timeServersSchema })
 export const powerInput = nodeTarget.extend({ action: powerActionSchema })
 
-export type MachinePlatform = 'appliance' | 'debian' | 'container' | 'kubernetes' | 'other'
+export const machinePlatformSchema = z.enum(['appliance', 'debian', 'container', 'kubernetes', 'other'])
+export type MachinePlatform = z.infer<typeof machinePlatformSchema>
 
-export interface NetworkCard {
-  name: string
-  mac: string
-  hasLink: boolean
+const networkCardSchema = z.object({
+  name: z.string(),
+  mac: z.string(),
+  hasLink: z.boolean(),
   /** In Mbit/s; null: unknown. */
-  speed: number | null
+  speed: z.number().nullable(),
   /** The addresses in use, with prefix length. */
-  addresses: string[]
-}
+  addresses: z.array(z.string()),
+})
+export type NetworkCard = z.infer<typeof networkCardSchema>
 
-export interface NetworkView {
-  platform: MachinePlatform
+export const networkViewSchema = z.object({
+  platform: machinePlatformSchema,
   /** While a change is pending, `settings` are the pending ones. They are null except on the appliance. */
-  cards: (NetworkCard & { settings: CardSettings | null })[]
+  cards: z.array(networkCardSchema.extend({ settings: cardSettingsSchema.nullable() })),
   /** Detects concurrent edits. */
-  version: string
+  version: z.string(),
   /** One static address applies to every card, as set by 0.1.0, 0.2.0 or a set-up file that names no card. */
-  hasSharedAddress: boolean
+  hasSharedAddress: z.boolean(),
   /** The latest change since the machine booted. */
-  change: {
-    id: string
-    state: 'pending' | 'confirmed' | 'reverted' | 'failed'
-    /** A pending change can be confirmed once it is in effect. */
-    isApplied: boolean
-    remainingMs: number
-    problem: string | null
-  } | null
-}
+  change: z
+    .object({
+      id: z.string(),
+      state: z.enum(['pending', 'confirmed', 'reverted', 'failed']),
+      /** A pending change can be confirmed once it is in effect. */
+      isApplied: z.boolean(),
+      remainingMs: z.number(),
+      problem: z.string().nullable(),
+    })
+    .nullable(),
+})
+export type NetworkView = z.infer<typeof networkViewSchema>
 
-export interface TimeServersView {
-  platform: MachinePlatform
+export const timeServersViewSchema = z.object({
+  platform: machinePlatformSchema,
   /** The configured servers; empty except on the appliance. */
-  servers: string[]
+  servers: z.array(z.string()),
   /** Detects concurrent edits. */
-  version: string
+  version: z.string(),
   /** The server that is being polled, which may come from DHCP; null: none or unknown. */
-  current: string | null
-  status: TimeView['timeServer']
+  current: z.string().nullable(),
+  status: z.enum(['reached', 'not-reached', 'none']),
   /** The machine's clock. */
-  clock: number
+  clock: z.number(),
   /** The latest change since the node started; null: none. */
-  change: { isPending: boolean; problem: string | null } | null
-}
+  change: z.object({ isPending: z.boolean(), problem: z.string().nullable() }).nullable(),
+})
+export type TimeServersView = z.infer<typeof timeServersViewSchema>
 
 export interface MachineApi {
   network(target: NodeTarget): Promise<NetworkView>

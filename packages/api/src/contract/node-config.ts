@@ -3,38 +3,42 @@ import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
 
-export type SettingValue = string | number | string[] | null
-export type SettingSource = 'default' | 'file' | 'variable' | 'flag'
+const settingValueSchema = z.union([z.string(), z.number(), z.array(z.string())]).nullable()
+export type SettingValue = z.infer<typeof settingValueSchema>
+const settingSourceSchema = z.enum(['default', 'file', 'variable', 'flag'])
+export type SettingSource = z.infer<typeof settingSourceSchema>
 
-export interface NodeSetting {
-  key: string
+export const nodeSettingSchema = z.object({
+  key: z.string(),
   /** With Markdown code spans. */
-  description: string
+  description: z.string(),
   /** The effective value. */
-  value: SettingValue
+  value: settingValueSchema,
   /** The value for the next start. */
-  configured: SettingValue
-  default: SettingValue
+  configured: settingValueSchema,
+  default: settingValueSchema,
   /** Source of `configured`. */
-  source: SettingSource
-  locked: boolean
+  source: settingSourceSchema,
+  locked: z.boolean(),
   /** Why the API cannot change the setting, and where it is set instead. */
-  lockReason: string | null
+  lockReason: z.string().nullable(),
   /** A saved change takes effect at the next restart. */
-  restartPending: boolean
-  appliesImmediately: boolean
+  restartPending: z.boolean(),
+  appliesImmediately: z.boolean(),
   /** The allowed values of an enumeration. */
-  choices: string[] | null
-}
+  choices: z.array(z.string()).nullable(),
+})
+export type NodeSetting = z.infer<typeof nodeSettingSchema>
 
-export interface NodeConfigView {
-  node: string
-  settings: NodeSetting[]
+export const nodeConfigViewSchema = z.object({
+  node: z.string(),
+  settings: z.array(nodeSettingSchema),
   /** Why holdfast.json is unusable. No setting can be changed until it is corrected. */
-  fileError: string | null
+  fileError: z.string().nullable(),
   /** When the generated metrics token was created; null: there is none. */
-  metricsTokenCreatedAt: number | null
-}
+  metricsTokenCreatedAt: z.number().nullable(),
+})
+export type NodeConfigView = z.infer<typeof nodeConfigViewSchema>
 
 /** A value in the notation of flags and variables. */
 export const settingText = (value: SettingValue): string =>
@@ -63,56 +67,63 @@ export const inputKinds = {
 export type InputKey = keyof typeof inputKinds
 export const inputKeys = Object.keys(inputKinds) as InputKey[]
 
-export type DropReason =
-  | 'unknown-sender'
-  | 'unauthenticated'
-  | 'too-many-connections'
-  | 'refused-envelope'
-  | 'malformed'
-  | 'too-large'
-  | 'empty'
-  | 'severity'
-  | 'repeat'
-  | 'rate-limit'
-  | 'not-stored'
-  | 'truncated'
-  | 'attachment'
+const dropReasonSchema = z.enum([
+  'unknown-sender',
+  'unauthenticated',
+  'too-many-connections',
+  'refused-envelope',
+  'malformed',
+  'too-large',
+  'empty',
+  'severity',
+  'repeat',
+  'rate-limit',
+  'not-stored',
+  'truncated',
+  'attachment',
+])
+export type DropReason = z.infer<typeof dropReasonSchema>
 
-export interface RefusedSender {
-  address: string
-  reason: DropReason
-  count: number
-  lastAt: number
-}
+const refusedSenderSchema = z.object({
+  address: z.string(),
+  reason: dropReasonSchema,
+  count: z.number(),
+  lastAt: z.number(),
+})
+export type RefusedSender = z.infer<typeof refusedSenderSchema>
 
 /** Traffic since the node started. It has no content, because staff may not be members of the channels. */
-export interface InputActivity {
-  lastReceived: { at: number; address: string; program: string } | null
+const inputActivitySchema = z.object({
+  lastReceived: z.object({ at: z.number(), address: z.string(), program: z.string() }).nullable(),
   /** The most recent first. */
-  refused: RefusedSender[]
-}
+  refused: z.array(refusedSenderSchema),
+})
+export type InputActivity = z.infer<typeof inputActivitySchema>
 
-export interface InputView extends InputActivity {
-  key: InputKey
+const inputViewSchema = inputActivitySchema.extend({
+  key: z.enum(inputKeys),
   /** 0: off. */
-  port: number
-  configuredPort: number
-  state: 'off' | 'listening' | 'failed'
+  port: z.number(),
+  configuredPort: z.number(),
+  state: z.enum(['off', 'listening', 'failed']),
   /** Why the port could not be opened. */
-  error: string | null
-  lockReason: string | null
-}
+  error: z.string().nullable(),
+  lockReason: z.string().nullable(),
+})
+export type InputView = z.infer<typeof inputViewSchema>
 
-export type Platform = 'appliance' | 'package' | 'container' | 'program'
+const platformSchema = z.enum(['appliance', 'package', 'container', 'program'])
+export type Platform = z.infer<typeof platformSchema>
 
-export interface InputsView {
-  node: string
-  platform: Platform
+export const inputsViewSchema = z.object({
+  node: z.string(),
+  platform: platformSchema,
   /** The node's addresses that devices can send to. */
-  addresses: string[]
+  addresses: z.array(z.string()),
   /** Null on a gateway or an edge node before 0.3.0, which have no inputs. */
-  inputs: InputView[] | null
-}
+  inputs: z.array(inputViewSchema).nullable(),
+})
+export type InputsView = z.infer<typeof inputsViewSchema>
 
 export interface NodeConfigApi {
   get(target: NodeTarget): Promise<NodeConfigView>

@@ -1,7 +1,7 @@
 /** A node's own log, and its support bundle. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
-import type { ChartsView, NodeStatusView } from './node-status.ts'
+import { chartsViewSchema, nodeStatusViewSchema } from './node-status.ts'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
 import { oneLine, printable } from './printable.ts'
 
@@ -32,33 +32,36 @@ export const logQuery = z
 export type LogQuery = z.output<typeof logQuery>
 export const nodeLogQuery = logQuery.safeExtend(nodeTarget.shape)
 
-export interface LogLine {
+const logLineSchema = z.object({
   /** Unique on its node; increases in the order of writing, whatever the clock does. */
-  position: number
-  at: number
-  level: LogLineLevel
-  message: string
-  fields: Record<string, unknown>
-}
+  position: z.number(),
+  at: z.number(),
+  level: z.enum(logLineLevels),
+  message: z.string(),
+  fields: z.record(z.string(), z.unknown()),
+})
+export type LogLine = z.infer<typeof logLineSchema>
 
-export interface LogPage {
+export const logPageSchema = z.object({
   /** Oldest first. */
-  lines: LogLine[]
+  lines: z.array(logLineSchema),
   /** Pass as `before` for earlier lines; null: there are none, or the query had `after`. */
-  older: number | null
+  older: z.number().nullable(),
   /** Pass as `after` for later lines. */
-  newer: number
+  newer: z.number(),
   /** The page is full, so the next one can be requested at once. */
-  isFull: boolean
-}
+  isFull: z.boolean(),
+})
+export type LogPage = z.infer<typeof logPageSchema>
 
 /** A support bundle without its log lines, which are read page by page. */
-export interface SupportReport extends NodeStatusView {
-  versions: Record<string, string>
-  machine: { cpus: number; memoryBytes: number; loadAverage: number[] }
-  settings: Record<string, unknown>
-  charts: ChartsView
-}
+export const supportReportSchema = nodeStatusViewSchema.extend({
+  versions: z.record(z.string(), z.string()),
+  machine: z.object({ cpus: z.number(), memoryBytes: z.number(), loadAverage: z.array(z.number()) }),
+  settings: z.record(z.string(), z.unknown()),
+  charts: chartsViewSchema,
+})
+export type SupportReport = z.infer<typeof supportReportSchema>
 
 export interface NodeLogsApi {
   read(input: LogQuery & NodeTarget): Promise<LogPage>

@@ -1,7 +1,7 @@
 /** One node's status, disk and charts. */
 import * as z from 'zod'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
-import type { StatusView } from './overview.ts'
+import { statusViewSchema } from './overview.ts'
 
 export const chartRanges = ['live', 'hour', 'day', 'month', 'year'] as const
 export type ChartRange = (typeof chartRanges)[number]
@@ -24,38 +24,45 @@ export const chartsQuery = z.object({ range: z.enum(chartRanges) })
 export type ChartsQuery = z.infer<typeof chartsQuery>
 export const nodeChartsQuery = chartsQuery.extend(nodeTarget.shape)
 
-export interface ChartsView {
+export const chartsViewSchema = z.object({
   /** Start of the first interval. */
-  from: number
-  stepMs: number
+  from: z.number(),
+  stepMs: z.number(),
   /** The mean of each interval, oldest first; null: nothing was measured. */
-  series: Record<ChartMetric, (number | null)[]>
-}
+  series: z.record(z.enum(chartMetrics), z.array(z.number().nullable())),
+})
+export type ChartsView = z.infer<typeof chartsViewSchema>
 
 /** Bytes on the data disk. `other` is the rest of the data folder. */
-export type DiskUsage = Record<'database' | 'files' | 'backups' | 'audit' | 'logs' | 'other', number>
+const diskUsageSchema = z.record(
+  z.enum(['database', 'files', 'backups', 'audit', 'logs', 'other']),
+  z.number(),
+)
+export type DiskUsage = z.infer<typeof diskUsageSchema>
 
 /** Null: the platform does not show the value to an unprivileged process. */
-export interface DiskHealth {
+const diskHealthSchema = z.object({
   /** Kernel name of the block device, such as `sda3`. */
-  device: string | null
-  isReadOnly: boolean
+  device: z.string().nullable(),
+  isReadOnly: z.boolean(),
   /** Commands that the underlying SCSI or SATA disks have failed since boot. */
-  ioErrors: number | null
+  ioErrors: z.number().nullable(),
   /** Errors that ext4 has recorded since its last file system check. */
-  fileSystemErrors: number | null
+  fileSystemErrors: z.number().nullable(),
   /** Duration of the latest test flush. */
-  flushMs: number | null
+  flushMs: z.number().nullable(),
   /** Error code of the latest test write, such as `EIO`; null: it succeeded. */
-  writeError: string | null
-}
+  writeError: z.string().nullable(),
+})
+export type DiskHealth = z.infer<typeof diskHealthSchema>
 
-export interface NodeStatusView {
-  role: 'single' | 'leader' | 'follower' | 'edge' | 'gateway'
-  status: Omit<StatusView, 'history'>
+export const nodeStatusViewSchema = z.object({
+  role: z.enum(['single', 'leader', 'follower', 'edge', 'gateway']),
+  status: statusViewSchema.omit({ history: true }),
   /** `usage` is null until the first measurement has finished. */
-  disk: { usage: DiskUsage | null; health: DiskHealth }
-}
+  disk: z.object({ usage: diskUsageSchema.nullable(), health: diskHealthSchema }),
+})
+export type NodeStatusView = z.infer<typeof nodeStatusViewSchema>
 
 export interface NodeStatusApi {
   get(input: NodeTarget): Promise<NodeStatusView>

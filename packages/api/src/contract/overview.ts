@@ -1,88 +1,95 @@
 /** The state of a node: views, and the service behind the procedures. */
-import type { HomeLine } from './frames.ts'
+import * as z from 'zod'
+import { homeLineSchema } from './frames.ts'
 
-export interface Alert {
-  level: 'info' | 'warning' | 'alert'
-  code: string
-  message: string
-  since: number
-}
+const alertSchema = z.object({
+  level: z.enum(['info', 'warning', 'alert']),
+  code: z.string(),
+  message: z.string(),
+  since: z.number(),
+})
+export type Alert = z.infer<typeof alertSchema>
 
 /** One moment of the node, for Overview. Rates are per second over the last interval. */
-export interface LiveSample {
-  at: number
-  messagesPerSecond: number
-  deliveriesPerSecond: number
-  commandsPerSecond: number
-  connections: number
-  peopleOnline: number
+const liveSampleSchema = z.object({
+  at: z.number(),
+  messagesPerSecond: z.number(),
+  deliveriesPerSecond: z.number(),
+  commandsPerSecond: z.number(),
+  connections: z.number(),
+  peopleOnline: z.number(),
   /** Median and 99th percentile of the time from a send frame to its acknowledgement, in ms; null without sends. */
-  ackP50Ms: number | null
-  ackP99Ms: number | null
-  rssBytes: number
-  cpuPercent: number
-  eventLoopP99Ms: number
-  logIndex: number
-}
+  ackP50Ms: z.number().nullable(),
+  ackP99Ms: z.number().nullable(),
+  rssBytes: z.number(),
+  cpuPercent: z.number(),
+  eventLoopP99Ms: z.number(),
+  logIndex: z.number(),
+})
+export type LiveSample = z.infer<typeof liveSampleSchema>
 
 /** How long messages take, and where the time goes: means of the last quarter of a minute, ms. */
-export interface Pace {
+const paceSchema = z.object({
   /** From a send frame to its acknowledgement; null: nothing was sent. */
-  ackMs: number | null
+  ackMs: z.number().nullable(),
   /**
    * A change waits in the node for its batch · the cluster's log (Raft) confirms it · it is applied · it is put on the disk.
    * Null: there was none.
    */
-  stages: { wait: number; log: number; apply: number; flush: number } | null
+  stages: z.object({ wait: z.number(), log: z.number(), apply: z.number(), flush: z.number() }).nullable(),
   /** How long the etcd of each member takes to answer this node, and to write to its disk; null: not known. */
-  members: { name: string; answerMs: number | null; flushMs: number | null }[]
+  members: z.array(
+    z.object({ name: z.string(), answerMs: z.number().nullable(), flushMs: z.number().nullable() }),
+  ),
   /** What makes them slow, in one line; null: they are not. */
-  slow: string | null
-}
+  slow: z.string().nullable(),
+})
+export type Pace = z.infer<typeof paceSchema>
 
-export interface StatusView {
-  facility: string
-  nodeId: string
-  nodeName: string
-  version: string
-  mode: 'single' | 'cluster'
-  caFingerprint: string
-  startedAt: number
-  now: number
+export const statusViewSchema = z.object({
+  facility: z.string(),
+  nodeId: z.string(),
+  nodeName: z.string(),
+  version: z.string(),
+  mode: z.enum(['single', 'cluster']),
+  caFingerprint: z.string(),
+  startedAt: z.number(),
+  now: z.number(),
   /** Programs are not counted. */
-  people: number
-  devices: {
-    approved: number
-    pending: number
+  people: z.number(),
+  devices: z.object({
+    approved: z.number(),
+    pending: z.number(),
     /** Approved devices that are not connected. Absent before version 0.3. */
-    offline?: number
+    offline: z.number().exactOptional(),
     /** Offline devices that have an offline alert set. Absent before version 0.3. */
-    offlineWatched?: number
-  }
-  channels: number
-  messages: number
+    offlineWatched: z.number().exactOptional(),
+  }),
+  channels: z.number(),
+  messages: z.number(),
   /** Those of messages, and the bytes of their content. Absent before version 0.2. */
-  files?: { count: number; bytes: number }
+  files: z.object({ count: z.number(), bytes: z.number() }).exactOptional(),
   /** Of the database. */
-  dataBytes: number
-  diskFreeBytes: number
-  diskTotalBytes: number
-  logIndex: number
-  stateChain: string
-  auditEvents: number
-  auditHead: string
-  searchLag: number
-  addresses: string[]
-  certificateExpiresAt: number
-  alerts: Alert[]
+  dataBytes: z.number(),
+  diskFreeBytes: z.number(),
+  diskTotalBytes: z.number(),
+  logIndex: z.number(),
+  stateChain: z.string(),
+  auditEvents: z.number(),
+  auditHead: z.string(),
+  searchLag: z.number(),
+  addresses: z.array(z.string()),
+  certificateExpiresAt: z.number(),
+  alerts: z.array(alertSchema),
   /** Absent before version 0.2. */
-  pace?: Pace
+  pace: paceSchema.exactOptional(),
   /** Of an edge node: how its line to the facility is. It knows nothing of the audit log, files and backups. */
-  home?: HomeLine
-  sample: LiveSample
+  home: homeLineSchema.exactOptional(),
+  sample: liveSampleSchema,
   /** The newest samples, oldest first, one a second, at most 300. */
-  history: LiveSample[]
-}
+  history: z.array(liveSampleSchema),
+})
+export type StatusView = z.infer<typeof statusViewSchema>
 
 export interface OverviewApi {
   status(): Promise<StatusView>

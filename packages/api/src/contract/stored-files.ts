@@ -31,11 +31,12 @@ export const heldDecision = z.object({
 })
 export type HeldDecision = z.infer<typeof heldDecision>
 
-export interface ScannerState {
-  answers: boolean
+const scannerStateSchema = z.object({
+  answers: z.boolean(),
   /** When its signatures were made; null: it is not known. */
-  signaturesAt: number | null
-}
+  signaturesAt: z.number().nullable(),
+})
+export type ScannerState = z.infer<typeof scannerStateSchema>
 
 export interface StoredFileDetail extends StoredFile {
   /** Messages that carry it; the newest of them are in `uses`. */
@@ -75,39 +76,42 @@ export interface FileUsage {
   personBytes: number | null
 }
 
-export interface RunningUpload {
-  id: string
-  personName: string
-  size: number
+const runningUploadSchema = z.object({
+  id: z.string(),
+  personName: z.string(),
+  size: z.number(),
   /** Bytes that are stored. */
-  done: number
+  done: z.number(),
   /** When it is given up, unless it goes on. */
-  expiresAt: number
-}
+  expiresAt: z.number(),
+})
+export type RunningUpload = z.infer<typeof runningUploadSchema>
 
 /** One pass over the files of a node; each is read about once a month. */
-export interface FileCheck {
-  startedAt: number
+const fileCheckSchema = z.object({
+  startedAt: z.number(),
   /** Null: it is under way. */
-  finishedAt: number | null
-  files: number
-  bytes: number
+  finishedAt: z.number().nullable(),
+  files: z.number(),
+  bytes: z.number(),
   /** Found damaged or missing, and fetched from another node. */
-  repaired: number
+  repaired: z.number(),
   /** Ids of those that no node has any more. */
-  lost: string[]
-}
+  lost: z.array(z.string()),
+})
+export type FileCheck = z.infer<typeof fileCheckSchema>
 
-export interface FilesAtNode {
-  files: number
+export const filesAtNodeSchema = z.object({
+  files: z.number(),
   /** Known to the log, and not here yet. */
-  missing: number
-  uploads: RunningUpload[]
+  missing: z.number(),
+  uploads: z.array(runningUploadSchema),
   /** Null: files that are uploaded here are not checked for malware. */
-  scanner: ScannerState | null
+  scanner: scannerStateSchema.nullable(),
   /** The newest; null: there was none yet. */
-  check: FileCheck | null
-}
+  check: fileCheckSchema.nullable(),
+})
+export type FilesAtNode = z.infer<typeof filesAtNodeSchema>
 
 export interface StoredFilesApi {
   /** Files without their previews, the largest first. `text` is looked for in the names of people and channels. */
