@@ -1,4 +1,4 @@
-import type { AlarmView } from '@holdfast/api/contract/alarms'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
