@@ -9,7 +9,8 @@ import { idOf, TestMachine } from '../state/machine-fixture.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { CourierFrames } from './courier/courier-frames.ts'
 import type { EdgeThreadCalls } from './edge-thread-calls.ts'
-import { columns, entryNameSql, type StateFrame, unknownWriter, unreturnedFile } from './link/protocol.ts'
+import { entryNameSql, type StateFrame, unknownWriter, unreturnedFile } from './link/protocol.ts'
+import { columnsOf } from './link/replicated-tables.ts'
 import type { QueuedWrite } from './outbox/outbox.ts'
 import { QueuedWrites, type QueuedWritesOptions } from './outbox/queued-writes.ts'
 
@@ -36,7 +37,10 @@ test('regression: nothing is stored behind a frame that could not be, until home
 
 test('regression: a courier carries a sign-out behind what was written, and home does not undo it meanwhile', async () => {
   const { db, store } = await startStore()
-  const [sessionId, sessions] = [idOf('s', 1), db.prepare(`SELECT ${columns.session} FROM session`).raw()]
+  const [sessionId, sessions] = [
+    idOf('s', 1),
+    db.prepare(`SELECT ${columnsOf('session')} FROM session`).raw(),
+  ]
   const session = sessions.get() as unknown[]
   const command = JSON.stringify([0, 1, 2, 'last', 'text', 0, null])
   const entry = { personNo: 2, channelNo: 1, clientId: 'last', command, at: 1, isUrgent: false }

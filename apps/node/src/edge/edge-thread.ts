@@ -7,7 +7,8 @@ import { purgeWal, textTables } from '../log/wal-purge.ts'
 import { answerCalls } from '../platform/thread-calls.ts'
 import { parseOperation } from '../state/operations/codec.ts'
 import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
-import { columns, type StateFrame, type WireRecord } from './link/protocol.ts'
+import type { StateFrame, WireRecord } from './link/protocol.ts'
+import { columnsOf } from './link/replicated-tables.ts'
 import { Outbox, type QueuedCount } from './outbox/outbox.ts'
 import { keepUnreturned } from './outbox/undelivered-file.ts'
 import { Withdrawals } from './outbox/withdrawals.ts'
@@ -58,7 +59,7 @@ function withoutSignedOut(frame: StateFrame): StateFrame {
   if (frame.records === undefined) return frame
   const hashes = new Set<unknown>(outbox.signedOut())
   const isKept = (record: WireRecord) =>
-    record[0] !== 'session' || !hashes.has(record[1][columns.session.indexOf('tokenHash')])
+    record[0] !== 'session' || !hashes.has(record[1][columnsOf('session').indexOf('tokenHash')])
   return { ...frame, records: frame.records.filter(isKept) }
 }
 

@@ -62,6 +62,9 @@ export const features = {
   siteFiles: '0.3.0',
   totpResync: '0.3.0',
   webhookCa: '0.3.0',
+
+  /** An undelivered message stores its whole operation, and staff can resend a program's. */
+  undeliveredOperations: '0.4.0',
 } as const
 
 export type Feature = keyof typeof features

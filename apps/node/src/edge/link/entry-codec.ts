@@ -1,18 +1,13 @@
 /** The compact form of an entry on the link. No other code reads it by position. */
 import { entryKinds } from '@holdfast/api/contract/names'
-import type { EntryFields } from '../../state/entry-text.ts'
+import type { Row } from '@holdfast/db'
 import { isFirstReleaseKind } from '../../state/operations/placeholders.ts'
 
 /** Null and 0 are omitted at the end. */
 export type WireEntry = (string | number | null)[]
 
 /** An edit has the current text, files and data of its target; its `body` is null when a later edit replaces them. */
-export interface ReplicatedEntry extends Omit<EntryFields, 'key' | 'fromId' | 'lostNode' | 'body'> {
-  sender: number
-  body: string | null
-  /** Number of the edge node that forwarded it. */
-  edge: number | null
-}
+export type ReplicatedEntry = Omit<Row<'message'>, 'key' | 'body'> & { body: string | null }
 
 /** @param frameAt the time of the frame, from which the entry's time is counted */
 export function encodeEntry(entry: ReplicatedEntry, frameAt: number): WireEntry {

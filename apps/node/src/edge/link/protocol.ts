@@ -12,100 +12,18 @@
  *
  * Binary frames are connections within the line (line-streams.ts), and both ends send the most urgent first (paced-line.ts).
  */
+
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
-import { alarmColumns } from '../../state/alarms/alarm-rows.ts'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
 import type { WireEntry } from './entry-codec.ts'
+import { columnsOf, type ReplicatedKind, replicatedKinds } from './replicated-tables.ts'
 
 export const edgePath = '/edge/v1'
 /** In the data folder of an edge node: what a restored home cannot take back. */
 export const unreturnedFile = 'unreturned.jsonl'
-
-/** Columns of the records that leave home. Passwords, factors and addresses of people do not. */
-export const columns = {
-  setting: ['key', 'value', 'version', 'updatedAt'],
-  node: [
-    'id',
-    'name',
-    'site',
-    'fingerprint',
-    'certificate',
-    'addedAt',
-    'address',
-    'httpsPort',
-    'peerPort',
-    'version',
-  ],
-  person: [
-    'id',
-    'no',
-    'name',
-    'displayName',
-    'role',
-    'kind',
-    'status',
-    'mustChange',
-    'createdAt',
-    'updatedAt',
-    'factorAskedAt',
-    'factorOverdue',
-    'can',
-    'networks',
-    'pastClosedAt',
-  ],
-  /** For mentions. The channels that hold a group come with their resolved members instead. */
-  group: ['id', 'name', 'createdAt'],
-  device: [
-    'id',
-    'personId',
-    'name',
-    'platform',
-    'site',
-    'thumbprint',
-    'publicKey',
-    'status',
-    'expiresAt',
-    'enrolledAt',
-  ],
-  session: [
-    'id',
-    'personId',
-    'tokenHash',
-    'deviceId',
-    'createdAt',
-    'expiresAt',
-    'provenAt',
-    'shownOn',
-    'usedAt',
-  ],
-  /** Without head and lastAt: at the edge they follow from the entries that it has. */
-  channel: [
-    'id',
-    'no',
-    'kind',
-    'name',
-    'topic',
-    'directKey',
-    'floor',
-    'retentionDays',
-    'fileRetentionDays',
-    'archivedAt',
-    'createdBy',
-    'createdAt',
-  ],
-  former_edge: ['id', 'no', 'name', 'removedAt', 'trustedAt', 'lostAt'],
-  profile: ['id', 'picture', 'status'],
-  picture: ['id', 'digest', 'data'],
-  set_aside: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
-  preference: ['personId', 'channelId', 'value'],
-  alarm_recipients: ['id', 'people'],
-  alarm: alarmColumns,
-  acknowledgement: ['personNo', 'alarmId', 'at', 'site'],
-} as const
-export type ReplicatedKind = keyof typeof columns
 
 export type WireRecord =
   | [kind: Exclude<ReplicatedKind, 'channel' | 'group'>, values: unknown[]]
@@ -145,6 +63,8 @@ export interface StateFrame {
   live?: true
   /** Version of home; all records come, and those that do not are gone. */
   all?: string
+  /** With `all`: the `edgeVersion` that determined the tables and columns. */
+  copiedFor?: string | undefined
   branches?: WireBranches
   /** Entries after these are no more at home. */
   back?: [channelNo: number, head: number][]
@@ -172,6 +92,12 @@ export type CoreFrame = HelloFrame | { t: 'known' } | LineFrame | StateFrame | T
 export const edgeVersionOf = ({ edgeVersion, anyKind }: Place): string =>
   edgeVersion ?? (anyKind ? features.genericOperations : features.edgeNodes)
 
+/** Whether the edge node was updated since its last full copy, to a version that receives more tables or columns. */
+export function lacksColumns(place: Place): boolean {
+  const count = (version: string) => replicatedKinds.flatMap((kind) => columnsOf(kind, version)).length
+  return count(edgeVersionOf({ ...place, edgeVersion: place.copiedFor })) < count(edgeVersionOf(place))
+}
+
 /** What an edge has. */
 export interface Place {
   index: number
@@ -179,6 +105,8 @@ export interface Place {
   version: string
   /** The edge node's own version, which a courier has no handshake to report. Read it with `edgeVersionOf`. */
   edgeVersion?: string | undefined
+  /** `copiedFor` of its last full copy. Absent if either node ran a version before 0.4.0 then. */
+  copiedFor?: string | undefined
   /** True from 0.3.0 on. */
   anyKind?: boolean | undefined
   /** Whether it has any `preference` record. Absent before 0.3.0. */

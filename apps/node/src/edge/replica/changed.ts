@@ -1,11 +1,11 @@
 import type { Effect } from '../../state/effects.ts'
-import { columns, type ReplicatedKind } from '../link/protocol.ts'
+import { type ReplicatedKind, replicatedKinds } from '../link/replicated-tables.ts'
 
 /** What a transaction has changed. */
 export class Changed {
   /** The kinds in the order in which memory can read them. */
   readonly #ids = new Map<ReplicatedKind | 'branch', Set<string>>(
-    [...(Object.keys(columns) as ReplicatedKind[]), 'branch' as const].map((kind) => [kind, new Set()]),
+    [...replicatedKinds, 'branch' as const].map((kind) => [kind, new Set()]),
   )
   readonly more: Effect[] = []
   /** Messages have become stale. */

@@ -1,4 +1,5 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { version } from '../../platform/version.ts'
 import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
@@ -13,15 +14,14 @@ import type { MarkRow } from '../../state/mark-row.ts'
 import { profilesPlace } from '../../state/profiles.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
+import type { Place, StateFrame, WireBranches, WireEntries, WireRecord } from '../link/protocol.ts'
 import {
-  columns,
-  type Place,
+  columnsOf,
+  encodedTables,
   type ReplicatedKind,
-  type StateFrame,
-  type WireBranches,
-  type WireEntries,
-  type WireRecord,
-} from '../link/protocol.ts'
+  replicated,
+  replicatedKinds,
+} from '../link/replicated-tables.ts'
 import { newestOf } from '../outbox/write-context.ts'
 import { invalidatePassword } from '../sessions/session-store.ts'
 import { Changed } from './changed.ts'
@@ -29,30 +29,6 @@ import { channelLists } from './channel-lists.ts'
 import { clearGroupSql, fillGroupSql } from './group-members.ts'
 import { StaleEntries } from './stale-entries.ts'
 
-/** Kinds whose records can be gone; people and channels only when home is set back. */
-const transient = [
-  'group',
-  'session',
-  'device',
-  'node',
-  'setting',
-  'former_edge',
-  'set_aside',
-  'preference',
-  'profile',
-  'alarm',
-  'alarm_recipients',
-  'acknowledgement',
-] as const
-/** What no two records of a kind have at the same time. */
-const unique: { readonly [Kind in ReplicatedKind]?: string } = {
-  node: 'name',
-  person: 'name',
-  group: 'name',
-  device: 'thumbprint',
-  session: 'tokenHash',
-  channel: 'name',
-}
 /** A setting of this edge node alone: why the core no longer accepts it. */
 const refusedSetting = 'refused'
 const lostNodeSql = `SELECT ${lostNodeOf('message')} AS name FROM message WHERE key = ?`
@@ -113,6 +89,7 @@ export class Replica implements RowReader {
       ...(left.length > 0 && { left }),
       ...newestOf(this),
       edgeVersion: version,
+      copiedFor: this.#ownSetting('copiedFor') ?? undefined,
       anyKind: true,
       hasAlarms: this.all('SELECT 1 FROM alarm LIMIT 1').length > 0,
       hasGroups: this.all('SELECT 1 FROM "group" LIMIT 1').length > 0,
@@ -187,13 +164,15 @@ export class Replica implements RowReader {
     const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
     if (moved.length > 0) changed.more.push({ e: 'marks', marks: moved })
     if (all !== undefined) this.#setOwn(followedSetting, all)
+    if (frame.copiedFor !== undefined) this.#setOwn('copiedFor', frame.copiedFor)
     if (index !== undefined) this.#run('UPDATE applied SET "index" = ?, at = ?', index, at)
   }
 
   /** All records come, and those that do not are gone. */
   #forgetRecords(changed: Changed): void {
     this.#run('DELETE FROM group_member')
-    for (const kind of transient) {
+    for (const kind of replicatedKinds) {
+      if (replicated[kind].keepsRows) continue
       changed.noteAll(kind, this.all(`SELECT ${idSql(kind)} AS id FROM "${kind}"`))
       this.#run(`DELETE FROM "${kind}"`)
     }
@@ -266,7 +245,8 @@ export class Replica implements RowReader {
       return
     }
     const [kind, values] = record
-    const names: readonly string[] = columns[kind]
+    // An older core omits the columns that were added since.
+    const names: readonly string[] = columnsOf(kind).slice(0, values.length)
     const id = recordId(kind, names, values)
     this.#makeRoom(kind, id, values)
     if (kind === 'person')
@@ -293,9 +273,9 @@ export class Replica implements RowReader {
 
   /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */
   #makeRoom(kind: ReplicatedKind, id: string, values: readonly unknown[]): void {
-    const column = unique[kind]
+    const column = replicated[kind].unique
     if (column === undefined) return
-    const names: readonly string[] = columns[kind]
+    const names: readonly string[] = columnsOf(kind)
     const free = kind === 'channel' ? 'NULL' : "'former ' || id"
     this.#run(
       `UPDATE "${kind}" SET "${column}" = ${free} WHERE "${column}" = ? AND id <> ?`,
@@ -310,8 +290,8 @@ export class Replica implements RowReader {
     [, values, ...lists]: Extract<WireRecord, { 0: 'channel' }>,
     changed: Changed,
   ): void {
-    const no = Number(values[columns.channel.indexOf('no')])
-    const floor = Number(values[columns.channel.indexOf('floor')])
+    const no = Number(values[columnsOf('channel').indexOf('no')])
+    const floor = Number(values[columnsOf('channel').indexOf('floor')])
     for (const [i, replace] of this.#lists.entries()) replace({ id, no }, lists[i] ?? [])
     this.#run('DELETE FROM message WHERE key > ? AND key < ?', messageKey(no, 0), messageKey(no, floor))
     for (const alarm of removeAlarms(this, no, 0, floor)) changed.note('alarm', alarm)
@@ -431,11 +411,10 @@ export class Replica implements RowReader {
 }
 
 /** The columns that an edit or a deletion replaces. */
-type Content = { body: string; files: string | null; data: string | null }
+type Content = Row<'message', 'body' | 'files' | 'data'>
 
 const revisingKinds = kindsWith('revises')
-const entryColumns =
-  'key, sender, clientId, at, kind, priority, target, revision, body, files, writtenAt, edge, data'
+const entryColumns = encodedTables.message.columns.join(', ')
 const insertEntrySql = `INSERT OR REPLACE INTO message (${entryColumns}) VALUES (${entryColumns.replaceAll(/\w+/g, '@$&')})`
 
 const upsert = (table: ReplicatedKind, names: readonly string[]): string =>

@@ -1,44 +1,17 @@
 /** Reads the tables `alarm`, `alarm_recipients` and `acknowledgement`, on core and edge nodes. */
+
 import type { AckRequest, AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
+import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { RowReader } from '../authors.ts'
 import { messageKey } from '../keys.ts'
 import type { Acknowledgement, Alarm, AlarmSource } from './alarm.ts'
 
-export const alarmColumns = [
-  'id',
-  'channelNo',
-  'seq',
-  'senderNo',
-  'alarmKey',
-  'priority',
-  'at',
-  'withinMs',
-  'ackFrom',
-  'escalates',
-  'step',
-  'grouped',
-  'isMixed',
-  'reminders',
-  'reminderId',
-  'takenBy',
-  'takenAt',
-  'closeReason',
-  'closedBy',
-  'closedAt',
-] as const
-
-interface AlarmRow extends Omit<Alarm, 'ack' | 'isMixed' | 'taken' | 'closed'> {
-  withinMs: number
+interface AlarmRow extends Row<'alarm'> {
   ackFrom: AckRequest['from']
-  isMixed: number
-  takenBy: number | null
-  takenAt: number | null
   closeReason: CloseReason | null
-  closedBy: number | null
-  closedAt: number | null
 }
 
 export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): AlarmRow => ({

@@ -3,7 +3,7 @@
 import type { Acknowledgement, Alarm, AlarmEvent, AlarmStore } from '../alarms/alarm.ts'
 import { admitAlarmOperation, admitEscalation, audienceOf, notAnAlarm } from '../alarms/alarm-access.ts'
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
-import { AlarmRows, alarmColumns, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
+import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { AlarmRules, alarmToJoin } from '../alarms/alarm-rules.ts'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
@@ -13,7 +13,8 @@ import { channelNoOf, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
 
-const storeSql = `INSERT OR REPLACE INTO alarm (${alarmColumns.join(', ')}) VALUES (${alarmColumns.map((name) => `@${name}`).join(', ')})`
+/** `@id, @channelNo, …`: a named parameter for each column of the table. */
+let parameters: string | undefined
 
 class StoredAlarms extends AlarmRows implements AlarmStore {
   readonly rules: AlarmRules
@@ -53,7 +54,11 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
   }
 
   #write(alarm: Alarm): void {
-    this.#applying.run(storeSql, alarmRowOf(alarm))
+    parameters ??= this.#applying
+      .all<{ name: string }>("SELECT name FROM pragma_table_info('alarm') ORDER BY cid")
+      .map(({ name }) => `@${name}`)
+      .join(', ')
+    this.#applying.run(`INSERT OR REPLACE INTO alarm VALUES (${parameters})`, alarmRowOf(alarm))
     this.#applying.changed('alarm', alarm.id)
   }
 

@@ -1,5 +1,7 @@
 /** The records that an edge node needs to accept a program's posts during an outage, even the first. See DESIGN.md. */
-import { columns, type WireRecord } from '../../../edge/link/protocol.ts'
+
+import type { WireRecord } from '../../../edge/link/protocol.ts'
+import { columnsOf } from '../../../edge/link/replicated-tables.ts'
 import { deviceRuleKey, deviceRuleOf, programOfDeviceRule } from '../../../state/device-rule.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { programOfSnmpUser, snmpUserKey, snmpUserOf } from '../../../state/snmp-user.ts'
@@ -52,7 +54,7 @@ export class SitePrograms {
     if (!this.#postsAtSite(session.personId)) return []
     // The edge node deletes sessions that do not name it when the link returns.
     const row = { ...session, tokenHash: verifierOf(session.tokenHash), shownOn: `${this.#o.edgeId} ` }
-    return [['session', columns.session.map((name) => row[name])]]
+    return [['session', columnsOf('session').map((name) => row[name])]]
   }
 
   /** A device's alarm rule, or the keys of its SNMPv3 user; null: this is another setting. */
@@ -66,7 +68,7 @@ export class SitePrograms {
       (ruled === null ? snmpUsers?.forEdge(program) : deviceRuleOf(directory, program))
     if (!value) return [['gone', 'setting', key]]
     const row = { key, value: JSON.stringify(value), version: 1, updatedAt: 0 }
-    return [['setting', columns.setting.map((name) => row[name])]]
+    return [['setting', columnsOf('setting').map((name) => row[name])]]
   }
 
   #postsAtSite(personId: string): boolean {

@@ -60,10 +60,10 @@ test('an edge node before 0.3.0 gets no alarm records, and the open and newest o
   for (let n = 0; n < copiedAlarms + 5; n++) perform(1, { t: 'cancelAlarm', seq: perform(1, { ack }) })
   perform(1, { ack }, 2)
   expect(connect({ edgeVersion: undefined, anyKind: undefined, hasAlarms: undefined })).toEqual([])
-  connect()
+  connect({ edgeVersion: undefined })
   expect(rows.open()).toMatchObject([{ channelNo: 1, seq: open, taken: { personNo: 2 } }])
   expect(rows.newest(1, 0, 100)).toHaveLength(copiedAlarms + 1)
-  expect(connect()).toEqual([])
+  expect(connect({ edgeVersion: undefined })).toEqual([])
 })
 
 test('a further acknowledgement costs one record, and retention removes the alarm at the site', () => {

@@ -3,13 +3,17 @@ import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import type Database from 'better-sqlite3'
 import { encodeEntry, type ReplicatedEntry } from '../../../../edge/link/entry-codec.ts'
 import {
-  columns,
   entryNameSql,
-  type ReplicatedKind,
   type WireBranches,
   type WireEntries,
   type WireRecord,
 } from '../../../../edge/link/protocol.ts'
+import {
+  columnsOf,
+  type ReplicatedKind,
+  replicated,
+  replicatedKinds,
+} from '../../../../edge/link/replicated-tables.ts'
 import { channelLists } from '../../../../edge/replica/channel-lists.ts'
 import { groupMembersSql } from '../../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../../state/agreed-time.ts'
@@ -26,24 +30,6 @@ import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
 const openSettings: ReadonlySet<string> = new Set(['facility', 'domain', 'policy', caSetting, alarmSenderKey])
 /** So many are looked through: behind more, an urgent one is late anyhow. */
 const urgentWithin = 5000
-/** Records in the order in which an edge can store them. */
-const kinds = [
-  'setting',
-  'node',
-  'former_edge',
-  'person',
-  'profile',
-  'picture',
-  'group',
-  'device',
-  'session',
-  'channel',
-  'set_aside',
-  'preference',
-  'alarm_recipients',
-  'alarm',
-  'acknowledgement',
-] as const satisfies ReplicatedKind[]
 
 /** A record that changed; `messages` names rows of messages by their keys, `FIRST-LAST`. */
 export interface Change {
@@ -70,7 +56,7 @@ export class Feed {
   readonly #at: Database.Statement
   readonly #revision: Database.Statement
   readonly #urgent: Database.Statement
-  readonly #rows: { [Kind in ReplicatedKind]: Database.Statement }
+  readonly #rows = new Map<ReplicatedKind, Database.Statement>()
 
   constructor(db: Database.Database, directory: Directory) {
     this.alarms = AlarmRows.of(db)
@@ -102,28 +88,9 @@ export class Feed {
         'SELECT key FROM message WHERE key > ? AND key <= ? AND priority = ? ORDER BY key DESC LIMIT 1',
       )
       .pluck()
-    const row = (kind: ReplicatedKind) =>
-      db
-        .prepare(
-          `SELECT ${columns[kind].map((name) => `"${name}"`).join(', ')} FROM "${kind}" WHERE ${hasKeySql(kind)}`,
-        )
-        .raw()
-    this.#rows = {
-      setting: row('setting'),
-      node: row('node'),
-      person: row('person'),
-      profile: row('profile'),
-      picture: row('picture'),
-      group: row('group'),
-      device: row('device'),
-      session: row('session'),
-      channel: row('channel'),
-      former_edge: row('former_edge'),
-      set_aside: row('set_aside'),
-      preference: row('preference'),
-      alarm_recipients: row('alarm_recipients'),
-      alarm: row('alarm'),
-      acknowledgement: row('acknowledgement'),
+    for (const kind of replicatedKinds) {
+      const names = columnsOf(kind).map((name) => `"${name}"`)
+      this.#rows.set(kind, db.prepare(`SELECT ${names} FROM "${kind}" WHERE ${hasKeySql(kind)}`).raw())
     }
   }
 
@@ -147,7 +114,7 @@ export class Feed {
   /** What changed after one index, up to another. */
   changes(after: number, until: number): Change[] {
     const rows = this.#changed.all(after, until) as Change[]
-    return inOrder(rows.filter(({ kind }) => kind === 'messages' || kind in columns))
+    return inOrder(rows.filter(({ kind }) => kind === 'messages' || kind in replicated))
   }
 
   /**
@@ -161,32 +128,29 @@ export class Feed {
 
   /** All records, and the entries that were changed: an edge may have them as they were. */
   everything(): Change[] {
-    const { settings, nodes, people, channels } = this.#directory
+    const { settings, sessions, channels } = this.#directory
     const of = (kind: ReplicatedKind, ids: Iterable<string>) => [...ids].map((id) => ({ kind, id }))
-    return [
+    return inOrder([
+      ...replicatedKinds.flatMap((kind) => (replicated[kind].scope === 'all' ? this.allOf(kind) : [])),
       ...of('setting', settings.keys()),
-      ...of('node', nodes.keys()),
-      ...of('former_edge', this.#db.prepare('SELECT id FROM former_edge').pluck().all() as string[]),
-      ...of('person', people.keys()),
-      ...of('group', this.#directory.groups.keys()),
-      ...of('session', this.#directory.sessions.keys()),
+      ...of('session', sessions.keys()),
       ...of('channel', channels.keys()),
       ...this.changes(-1, Number.MAX_SAFE_INTEGER).filter(({ kind }) => kind === 'messages'),
-    ]
+    ])
   }
 
-  /** Every record of a kind that memory does not hold. */
-  allOf(kind: 'profile' | 'picture'): Change[] {
-    return this.#db.prepare(`SELECT '${kind}' AS kind, id FROM ${kind}`).all() as Change[]
+  allOf(kind: ReplicatedKind): Change[] {
+    const sql = `SELECT '${kind}' AS kind, ${idSql(kind)} AS id FROM "${kind}" ORDER BY rowid`
+    return this.#db.prepare(sql).all() as Change[]
   }
 
-  /** A user's undelivered messages or preferences. */
-  recordsOf(kind: 'set_aside' | 'preference', personId: string): Change[] {
-    const ids = this.#db
-      .prepare(`SELECT ${idSql(kind)} FROM ${kind} WHERE personId = ?`)
-      .pluck()
-      .all(personId) as string[]
-    return ids.map((id) => ({ kind, id }))
+  /** A user's records in the tables of a scope. */
+  recordsOf(scope: 'signedIn' | 'siteUsers', personId: string): Change[] {
+    return replicatedKinds.flatMap((kind) => {
+      if (replicated[kind].scope !== scope) return []
+      const sql = `SELECT '${kind}' AS kind, ${idSql(kind)} AS id FROM "${kind}" WHERE personId = ?`
+      return this.#db.prepare(sql).all(personId) as Change[]
+    })
   }
 
   /** Ids of the users who have signed in at an edge node and have an approved device, so they can do so again during an outage. */
@@ -203,7 +167,7 @@ export class Feed {
   /** A record as it is now, or that it is gone; null: it does not leave home. */
   record(kind: ReplicatedKind, id: string): WireRecord | null {
     if (kind === 'setting' && !openSettings.has(id) && channelOfPolicyKey(id) === null) return null
-    const values = this.#rows[kind].get(...keyOf(kind, id)) as unknown[] | undefined
+    const values = this.#rows.get(kind)?.get(...keyOf(kind, id)) as unknown[] | undefined
     if (values === undefined) return ['gone', kind, id]
     if (kind === 'group') return [kind, values, this.#db.prepare(groupMembersSql).pluck().all(id) as number[]]
     if (kind !== 'channel') return [kind, values]
@@ -285,6 +249,7 @@ export class Feed {
 }
 
 const inOrder = (changes: Change[]): Change[] => {
-  const rank = ({ kind }: Change) => (kind === 'messages' ? kinds.length : kinds.indexOf(kind))
+  const rank = ({ kind }: Change) =>
+    kind === 'messages' ? replicatedKinds.length : replicatedKinds.indexOf(kind)
   return changes.toSorted((a, b) => rank(a) - rank(b))
 }

@@ -33,7 +33,7 @@ test.each(['1', 'another version'])(
   },
 )
 
-test('an edge node before 0.3.0 gets no groups, and gets them after its update', () => {
+test('an edge node before 0.3.0 gets no groups, and gets them after its update to 0.3.0', () => {
   using core = facility()
   using edge = new TestEdge(core)
   const place = edge.state.place.bind(edge.state)
@@ -41,7 +41,7 @@ test('an edge node before 0.3.0 gets no groups, and gets them after its update',
   edge.follow(100)
   expect(members(edge)).toEqual([])
   edge.cut()
-  edge.state.place = place
+  edge.state.place = () => ({ ...place(), edgeVersion: undefined })
   edge.follow(100)
   expect(members(edge)).toEqual([anna])
 })

@@ -8,7 +8,6 @@ import type { Change, Feed } from './feed.ts'
 export class ProfileFeed {
   readonly #feed: Feed
   readonly #pictures = new Set<string>()
-  #isWanted = false
 
   constructor(feed: Feed) {
     this.#feed = feed
@@ -20,7 +19,6 @@ export class ProfileFeed {
    */
   begin({ profiles, index }: Place, isKnown: boolean): Change[] {
     const feed = this.#feed
-    this.#isWanted = profiles !== undefined
     if (profiles === undefined) return []
     for (const id of profiles.missingPictures) this.#pictures.add(id)
     if (profiles.isEmpty) return [...feed.allOf('profile'), ...feed.allOf('picture')]
@@ -31,7 +29,7 @@ export class ProfileFeed {
 
   /** The records to send at once for a change. */
   records(kind: 'profile' | 'picture', id: string): WireRecord[] {
-    const record = this.#isWanted ? this.#feed.record(kind, id) : null
+    const record = this.#feed.record(kind, id)
     if (record?.[0] !== 'picture') return record === null ? [] : [record]
     this.#pictures.add(id)
     return []

@@ -3,7 +3,7 @@ import type { LineClass } from '@holdfast/api/contract/edges'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
-import { columns, type ReplicatedKind } from '../../../../edge/link/protocol.ts'
+import { columnsOf, type ReplicatedKind } from '../../../../edge/link/replicated-tables.ts'
 import { beginRun } from '../../../../state/branches.ts'
 import { sensibleCommand } from '../../../../state/command-fixture.ts'
 import { systemActor } from '../../../../state/commands.ts'
@@ -14,7 +14,7 @@ import { edgeId, TestEdge } from './replicator-fixture.ts'
 
 const rows = ({ db }: TestMachine, sql: string) => db.prepare(sql).raw().all()
 const select = (kind: ReplicatedKind, except: readonly string[] = []) =>
-  `SELECT ${columns[kind]
+  `SELECT ${columnsOf(kind)
     .filter((name) => !except.includes(name))
     .map((name) => `"${name}"`)
     .join(', ')} FROM "${kind}" ORDER BY 1`

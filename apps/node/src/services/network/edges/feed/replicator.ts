@@ -2,13 +2,14 @@ import type { LineClass } from '@holdfast/api/contract/edges'
 import { asPlaceholder } from '../../../../edge/link/entry-codec.ts'
 import {
   type Answer,
-  columns,
   edgeVersionOf,
+  lacksColumns,
   type Place,
   type StateFrame,
   type WireEntries,
   type WireRecord,
 } from '../../../../edge/link/protocol.ts'
+import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { alarmPolicyKey, channelOfPolicyKey } from '../../../../state/alarm-policy.ts'
@@ -70,8 +71,7 @@ export class Replicator {
   readonly #entries: ChannelCursors
   readonly #programs: SitePrograms
   readonly #profiles: ProfileFeed
-  /** Null: the edge node is older than 0.3.0. */
-  #alarms: AlarmRecords | null = null
+  readonly #alarms: AlarmRecords
   #edgeVersion = ''
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
@@ -92,7 +92,7 @@ export class Replicator {
   /** Numbers of channels whose marks the edge lacks. */
   #unmarked: number[] = []
   #answers: { answer: Answer; about: About }[] = []
-  #first: Pick<StateFrame, 'all' | 'branches' | 'back' | 'edgeNo' | 'records'> = {}
+  #first: Pick<StateFrame, 'all' | 'copiedFor' | 'branches' | 'back' | 'edgeNo' | 'records'> = {}
   #isLive = false
 
   constructor(options: ReplicatorOptions) {
@@ -101,6 +101,7 @@ export class Replicator {
     this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors(options)
     this.#profiles = new ProfileFeed(options.feed)
+    this.#alarms = new AlarmRecords(options.feed, (no) => this.has(no))
   }
 
   /** Undefined once it was removed. */
@@ -112,7 +113,10 @@ export class Replicator {
   begin(place: Place): void {
     const { feed, log, directory, edgeId, version, clock } = this.#o
     const isKnown =
-      place.version === version && place.index <= log.index && feed.knowsSince(place.branch, place.index)
+      place.version === version &&
+      !lacksColumns(place) &&
+      place.index <= log.index &&
+      feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
     this.#edgeVersion = edgeVersionOf(place)
@@ -130,11 +134,9 @@ export class Replicator {
     for (const personId of feed.offlineUsersOf(edgeId)) this.#people.add(personId)
     // An edge node that was just updated has skipped the changes to them.
     if (!isKnown || place.hasPreferences === false)
-      for (const personId of this.#people) this.#due.push(...feed.recordsOf('preference', personId))
-    if (isKnown && place.hasGroups === false)
-      for (const id of directory.groups.keys()) this.#due.push({ kind: 'group', id })
-    this.#first = { ...(!isKnown && { all: version }), ...this.#pastOf(place) }
-    this.#alarms = supports(this.#edgeVersion, 'alarms') ? new AlarmRecords(feed, (no) => this.has(no)) : null
+      for (const personId of this.#people) this.#due.push(...feed.recordsOf('siteUsers', personId))
+    if (isKnown && place.hasGroups === false) this.#due.push(...feed.allOf('group'))
+    this.#first = { ...(!isKnown && { all: version, copiedFor: place.edgeVersion }), ...this.#pastOf(place) }
     if (!isKnown || place.hasAlarms === false)
       for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
     this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
@@ -213,7 +215,7 @@ export class Replicator {
       const { kind: of, id } = this.#due[taken] as Change
       const found = of === 'messages' ? [] : this.#records(of, id)
       if (of === 'messages') this.#again.push(id)
-      records.push(...found)
+      records.push(...found.map((record) => this.#forVersion(record)))
       left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
     }
     this.#due.splice(0, taken)
@@ -249,7 +251,13 @@ export class Replicator {
 
   #morePictures(): StateFrame | null {
     const record = this.#isLive && this.#due.length === 0 ? this.#profiles.nextPicture() : null
-    return record && { t: 'state', at: this.#o.clock.now(), records: [record], index: this.#wholeIndex() }
+    if (record === null) return null
+    return {
+      t: 'state',
+      at: this.#o.clock.now(),
+      records: [this.#forVersion(record)],
+      index: this.#wholeIndex(),
+    }
   }
 
   #moreMarks(room: number): StateFrame | null {
@@ -293,10 +301,19 @@ export class Replicator {
     return ready.map(({ answer }) => answer)
   }
 
+  /** An edge node fails on a record with more columns than its version has. */
+  #forVersion(record: WireRecord): WireRecord {
+    if (record[0] !== 'gone' && record[0] !== 'left')
+      record[1].length = columnsOf(record[0], this.#edgeVersion).length
+    return record
+  }
+
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
     const { feed, directory, edgeId } = this.#o
+    const { since, scope } = replicated[kind]
+    if (!supports(this.#edgeVersion, since)) return []
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
-    if (isAlarmKind(kind)) return this.#alarms?.records(kind, id) ?? []
+    if (isAlarmKind(kind)) return this.#alarms.records(kind, id)
     if (kind === 'channel') {
       const channel = directory.channels.get(id)
       if (channel === undefined) return []
@@ -317,11 +334,10 @@ export class Replicator {
       const session = directory.sessions.get(id)
       if (session !== undefined && !wasShownOn(session, edgeId)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
-    } else if (kind === 'preference' && !supports(this.#edgeVersion, 'preferences')) return []
-    if (kind === 'group' && !supports(this.#edgeVersion, 'groupReplication')) return []
+    }
     const record = feed.record(kind, id)
     if (record === null) return []
-    const owners = kind === 'set_aside' ? this.#met : kind === 'preference' ? this.#people : null
+    const owners = scope === 'signedIn' ? this.#met : scope === 'siteUsers' ? this.#people : null
     const isOthers = owners?.has(keyOf(kind, id)[0] ?? '') === false
     if (record[0] === 'channel' && !supports(this.#edgeVersion, 'groupConversations'))
       this.#nameGroup(id, record[1])
@@ -336,7 +352,7 @@ export class Replicator {
     const name = peopleIn(directory, channel)
       .map((person) => person.name)
       .join(',')
-    for (const column of ['name', 'directKey'] as const) values[columns.channel.indexOf(column)] = name
+    for (const column of ['name', 'directKey'] as const) values[columnsOf('channel').indexOf(column)] = name
   }
 
   /**
@@ -349,8 +365,8 @@ export class Replicator {
     this.#met.add(personId)
     for (const device of directory.devices.values())
       if (device.personId === personId) this.#due.push({ kind: 'device', id: device.id })
-    for (const kind of ['set_aside', 'preference'] as const)
-      this.#due.push(...this.#o.feed.recordsOf(kind, personId))
+    for (const scope of ['signedIn', 'siteUsers'] as const)
+      this.#due.push(...this.#o.feed.recordsOf(scope, personId))
     for (const channel of directory.channelsOf(directory.people.get(personId)?.no ?? 0))
       if (!this.has(channel.no) && this.#isInScope(channel))
         this.#due.push({ kind: 'channel', id: channel.id })
@@ -390,8 +406,7 @@ export class Replicator {
   }
 
   #copyAlarms(channel: ChannelRecord): void {
-    for (const change of this.#alarms?.allOf(channel.no, this.#beforeDays(channel) + 1) ?? [])
-      this.#due.push(change)
+    for (const change of this.#alarms.allOf(channel.no, this.#beforeDays(channel) + 1)) this.#due.push(change)
   }
 
   /** The last sequence before the edge's days, counted back from a time: by default from its invitation, before which it gets nothing. */
@@ -452,6 +467,4 @@ export class Replicator {
 
 /** About what it takes on the line. */
 const sizeOf = (record: WireRecord): number =>
-  record[0] === 'set_aside'
-    ? recordBytes + String(record[1][columns.set_aside.indexOf('body')]).length / compression
-    : recordBytes
+  record[0] === 'set_aside' ? recordBytes + record[1].join('').length / compression : recordBytes

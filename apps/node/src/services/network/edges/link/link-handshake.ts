@@ -41,6 +41,7 @@ export const placeSchema = z.object({
     heads: z.array(z.tuple([z.int().min(0), z.int().min(0)])),
     at: z.number().optional(),
     edgeVersion: z.string().max(40).optional(),
+    copiedFor: z.string().max(40).optional(),
     anyKind: z.boolean().optional(),
     hasAlarms: z.boolean().optional(),
     hasPreferences: z.boolean().optional(),

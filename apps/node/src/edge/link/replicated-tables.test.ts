@@ -1,0 +1,75 @@
+import { spawnSync } from 'node:child_process'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryFolder } from '@holdfast/db/folder-fixture'
+import { expect, test } from 'vitest'
+import { repoRoot } from '../../../test/source-files.ts'
+import { columnsOf, replicatedKinds } from './replicated-tables.ts'
+
+/** The tables and columns that each release sends and expects, in its order. */
+const released = {
+  '0.2.0': [
+    'setting: key value version updatedAt',
+    'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',
+    'former_edge: id no name removedAt trustedAt lostAt',
+    'person: id no name displayName role kind status mustChange createdAt updatedAt factorAskedAt factorOverdue can networks pastClosedAt',
+    'device: id personId name platform site thumbprint publicKey status expiresAt enrolledAt',
+    'session: id personId tokenHash deviceId createdAt expiresAt provenAt shownOn usedAt',
+    'channel: id no kind name topic directKey floor retentionDays fileRetentionDays archivedAt createdBy createdAt',
+    'set_aside: personId clientId channelId body priority at node reason',
+  ],
+  '0.3.0': [
+    'setting: key value version updatedAt',
+    'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',
+    'former_edge: id no name removedAt trustedAt lostAt',
+    'person: id no name displayName role kind status mustChange createdAt updatedAt factorAskedAt factorOverdue can networks pastClosedAt',
+    'profile: id picture status',
+    'picture: id digest data',
+    'group: id name createdAt',
+    'device: id personId name platform site thumbprint publicKey status expiresAt enrolledAt',
+    'session: id personId tokenHash deviceId createdAt expiresAt provenAt shownOn usedAt',
+    'channel: id no kind name topic directKey floor retentionDays fileRetentionDays archivedAt createdBy createdAt',
+    'set_aside: personId clientId channelId body priority at node reason',
+    'preference: personId channelId value',
+    'alarm_recipients: id people',
+    'alarm: id channelNo seq senderNo alarmKey priority at withinMs ackFrom escalates step grouped isMixed reminders reminderId takenBy takenAt closeReason closedBy closedAt',
+    'acknowledgement: personNo alarmId at site',
+  ],
+}
+
+test.each(Object.entries(released))('the wire format for %s is unchanged', (version, tables) => {
+  const sent = replicatedKinds.filter((kind) => columnsOf(kind, version).length > 0)
+  expect(sent.map((kind) => `${kind}: ${columnsOf(kind, version).join(' ')}`)).toEqual(tables)
+  for (const kind of sent) {
+    const columns = columnsOf(kind, version)
+    expect(columnsOf(kind).slice(0, columns.length)).toEqual(columns)
+  }
+})
+
+test('a column or table that is neither replicated nor excluded does not compile', () => {
+  using folder = temporaryFolder()
+  cpSync(join(repoRoot, 'packages/db'), folder.path, { recursive: true })
+  const rows = join(folder.path, 'cluster/rows.generated.ts')
+  const extended = readFileSync(rows, 'utf8')
+    .replaceAll(/ (set_aside|message|factor): \{/g, '$& extra: string;')
+    .replace('Tables {', '$& poll: { id: string };')
+  writeFileSync(rows, extended)
+  const project = {
+    extends: join(repoRoot, 'tsconfig.base.json'),
+    compilerOptions: {
+      paths: { '@holdfast/db': ['./src/rows.ts'] },
+      typeRoots: [join(repoRoot, 'node_modules/@types')],
+    },
+    files: [join(import.meta.dirname, 'replicated-tables.ts')],
+  }
+  writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(project))
+  const { stdout } = spawnSync(join(repoRoot, 'node_modules/.bin/tsc'), ['-p', folder.path], {
+    encoding: 'utf8',
+  })
+  const error = /replicated-tables\.ts.*/.exec(stdout)?.[0] ?? stdout
+  expect(error.match(/"[\w.]+"/g)?.toSorted(), stdout).toEqual([
+    '"message.extra"',
+    '"poll"',
+    '"set_aside.extra"',
+  ])
+}, 60_000)

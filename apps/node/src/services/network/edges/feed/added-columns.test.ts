@@ -1,0 +1,55 @@
+import { expect, test, vi } from 'vitest'
+import { systemActor } from '../../../../state/commands.ts'
+import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
+import { placeSchema } from '../link/link-handshake.ts'
+import { edgeId, TestEdge } from './replicator-fixture.ts'
+
+const valuesOf030 = [idOf('p', 2), 'm1', idOf('c', 1), '**Pump 3**', 0, 1, 'far', null]
+const values = [...valuesOf030, 'markdown', '{"t":"send"}']
+
+/** A user who has signed in at the edge node has 1 undelivered message. */
+function facility(): TestMachine {
+  const core = new TestMachine().setUp().populate()
+  core.machine.startRun('run')
+  core.control('edge.invite', {
+    id: edgeId,
+    name: 'far',
+    hash: 'far',
+    lifeMs: 9e9,
+    channels: null,
+    days: null,
+  })
+  core.control('edge.shown', { edge: edgeId, session: idOf('s', 1) }, systemActor)
+  core.db.prepare(`INSERT INTO set_aside VALUES (${values.map(() => '?')})`).run(values)
+  return core
+}
+
+const stored = ({ machine }: TestEdge) => machine.db.prepare('SELECT * FROM set_aside').raw().all()
+
+test('regression: an undelivered message has its format and operation at the edge node', () => {
+  using core = facility()
+  using edge = new TestEdge(core)
+  edge.follow(100)
+  expect(stored(edge)).toEqual([values])
+})
+
+test('an edge node of 0.3.0 receives its own columns, and 1 full copy after its update', () => {
+  using core = facility()
+  using edge = new TestEdge(core)
+  const place = edge.state.place.bind(edge.state)
+  const store = vi.spyOn(edge.state, 'store')
+  const connect = (edgeVersion?: string) => {
+    edge.state.place = () => placeSchema.parse({ t: 'place', place: { ...place(), edgeVersion } }).place
+    store.mockClear()
+    edge.cut()
+    edge.follow(100)
+    return store.mock.calls.flat(2).flatMap(({ records = [] }) => records)
+  }
+  expect(connect()).toContainEqual(['set_aside', valuesOf030])
+  expect(stored(edge)).toEqual([[...valuesOf030, null, null]])
+  expect(connect()).toEqual([])
+  connect('0.4.0')
+  expect(stored(edge)).toEqual([values])
+  expect(connect('0.4.0')).toEqual([])
+  expect(connect('0.4.1')).toEqual([])
+})
