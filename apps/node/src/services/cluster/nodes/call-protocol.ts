@@ -3,9 +3,9 @@ import { isErrorCode } from '@holdfast/api/client/errors'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
 import * as z from 'zod'
+import type { NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { supports } from '../../../state/feature-gates.ts'
-import type { NodeRef } from './node-calls.ts'
 
 /** The peer call, and the kind of `tell` frame in both directions of an edge link. */
 export const callKind = 'node.call'

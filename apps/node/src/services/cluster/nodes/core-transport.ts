@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
+import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
 import { PeerError } from '../../../peer/errors.ts'
@@ -20,7 +21,6 @@ import {
   valueIn,
 } from './call-protocol.ts'
 import type { EdgeCalls } from './edge-calls.ts'
-import type { NodeCalls, NodeRef } from './node-calls.ts'
 
 interface Options {
   nodeCalls: NodeCalls

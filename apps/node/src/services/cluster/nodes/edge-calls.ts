@@ -1,6 +1,7 @@
 /** Calls over an edge link. They go in one direction only: the core calls, and the edge node replies. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import type { Logger } from '../../../platform/logger.ts'
@@ -17,7 +18,6 @@ import {
   unreachable,
   valueIn,
 } from './call-protocol.ts'
-import type { NodeCalls, NodeRef } from './node-calls.ts'
 
 const requestFrame = callSchema.extend({ n: z.int() })
 const replyFrame = z.object({ n: z.int(), reply: z.unknown() })

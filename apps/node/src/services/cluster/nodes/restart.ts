@@ -4,6 +4,7 @@ import type { NodesApi, NodeTarget, RestartInput, RestartPlan } from '@holdfast/
 import { quorumOf } from '@holdfast/api/contract/quorum'
 import * as z from 'zod'
 import { ConfigError } from '../../../config/errors.ts'
+import type { NodeCalls, NodeOperation, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -11,7 +12,6 @@ import type { Logger } from '../../../platform/logger.ts'
 import { addressesOf } from '../../../platform/networks.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import type { NodeCalls, NodeOperation, NodeRef } from './node-calls.ts'
 
 interface Options {
   nodeCalls: NodeCalls

@@ -10,9 +10,9 @@ import {
 } from '@holdfast/api/contract/imports'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
+import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import { callerActor } from '../../../state/commands.ts'
-import type { NodeCalls } from '../../cluster/nodes/node-calls.ts'
 import { stageExport } from './mattermost/stage-export.ts'
 import { alreadyRunning, NodeImports, type NodeImportsOptions, noSuchImport } from './node-imports.ts'
 

@@ -1,7 +1,7 @@
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
+import type { NodeCalls, NodeOperation } from '../../../data/calls/node-calls.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
-import type { NodeCalls, NodeOperation } from '../../cluster/nodes/node-calls.ts'
 import { collectorLimits } from './collector.ts'
 
 export interface NodeAlertsOptions {

@@ -1,12 +1,12 @@
 import { pagerPlatform } from '@holdfast/api/contract/pager-link'
 import * as z from 'zod'
 import type { Authority } from '../../../../data/authority.ts'
+import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { EdgeLog } from '../../../../edge/edge-log.ts'
 import { isVersion } from '../../../../platform/versions.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { coreSupports, followedSetting, supports } from '../../../../state/feature-gates.ts'
 import { hashToken } from '../../../../trust/tokens.ts'
-import type { NodeCalls } from '../../../cluster/nodes/node-calls.ts'
 import { digestOf, maxUsers, type Report, reportOperation } from './report.ts'
 
 export interface SignedIn {

@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, test } from 'vitest'
-import { EtcdError } from '../log/etcd/errors.ts'
-import { PeerError } from '../peer/errors.ts'
+import { EtcdError } from '../../log/etcd/errors.ts'
+import { PeerError } from '../../peer/errors.ts'
 import { leaderOperation } from './leader-operation.ts'
 
 const failing = (error: Error) => leaderOperation('tower-1', () => Promise.reject(error))

@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { EtcdError } from '../log/etcd/errors.ts'
-import { PeerError } from '../peer/errors.ts'
+import { EtcdError } from '../../log/etcd/errors.ts'
+import { PeerError } from '../../peer/errors.ts'
 
 /**
  * Runs an operation of the leader, here or over the peer link, and says in the API's terms why it failed. The leader or its etcd

@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ZodType } from 'zod'
-import type { DataFolder } from '../../../data/data-folder.ts'
-import type { Directory } from '../../../state/directory.ts'
+import type { Directory } from '../../state/directory.ts'
+import type { DataFolder } from '../data-folder.ts'
 
 export interface NodeRef {
   id: string
