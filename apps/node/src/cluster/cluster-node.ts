@@ -18,6 +18,7 @@ import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { downloadSnapshot } from '../peer/snapshot-receiver.ts'
 import { raftUrl } from '../platform/addresses.ts'
 import type { Clock } from '../platform/clock.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { NodeRecord } from '../state/directory.ts'
 import { interconnectPaths } from '../trust/interconnect.ts'
@@ -93,8 +94,8 @@ export class ClusterNode {
   private duties: LeaderTasks | null = null
   private core: Authority | null = null
   private hooks: ClusterHooks = { writable: () => {}, unfit: () => {} }
-  private timer: NodeJS.Timeout | null = null
-  private announcing = false
+  private readonly monitor = new Job({ name: 'member-monitor', everyMs: tickMs, run: () => this.tick() })
+  private readonly record = new Job({ name: 'member-record', everyMs: tickMs, run: () => this.announce() })
   private recoveryWritten = false
   private divergenceNoted = false
   private fenced: string | null
@@ -148,7 +149,7 @@ export class ClusterNode {
         this.hooks.writable(writable, reason)
         if (!writable) return
         this.ownAddress.confirm()
-        void this.announce()
+        void this.record.runNow()
         // Not earlier: after an interrupted start this must be done again.
         folder.membership.tookPart(membership.generation)
       },
@@ -225,6 +226,11 @@ export class ClusterNode {
     })
     this.calls[compareCall] = this.check.answer
     this.links.onStale(() => void this.check.meet().catch(ignore))
+  }
+
+  /** Complete after `start`. */
+  get jobs(): Job[] {
+    return [this.monitor, this.record, ...(this.duties?.jobs ?? [])]
   }
 
   get generation(): string {
@@ -307,12 +313,10 @@ export class ClusterNode {
       logger,
       hasState: (nodeId) => this.hasState(nodeId),
     })
-    this.duties.start()
     this.shownBranch = hearProofs(this, core)
     this.links.start()
     this.setPeers()
     this.generations.look()
-    this.timer = setInterval(() => this.tick(), tickMs)
     if (this.fenced === null) this.check.start()
     this.hooks.unfit(this.unfitBecause)
     // What happened before listeners were registered.
@@ -320,11 +324,9 @@ export class ClusterNode {
   }
 
   async stop(): Promise<void> {
-    if (this.timer) clearInterval(this.timer)
     this.check.stop()
     this.places.keep()
     this.probe.stop()
-    this.duties?.stop()
     this.restorer.stop()
     this.links.stop()
     await this.server?.[Symbol.asyncDispose]()
@@ -424,31 +426,23 @@ export class ClusterNode {
   }
 
   private tick(): void {
+    this.server?.recheck()
     this.probe.look()
     if (this.core !== null) this.divergence.look(this.core, this.peers(), this.etcdMembers)
     this.places.keep()
-    void this.announce()
   }
 
   /** Keeps this node's own row up to date, and writes what happened while nothing could be written. */
   private async announce(): Promise<void> {
     const { core, log, row } = this
-    if (core === null || row === null || this.announcing || !log.writable || this.unfitBecause !== null)
-      return
-    this.announcing = true
-    try {
-      if (!this.recoveryWritten) this.recoveryWritten = await finishRecovery(core, this)
-      if (!this.divergenceNoted) {
-        await noteDivergence(core)
-        await setLeftMessagesAside(core)
-      }
-      this.divergenceNoted = true
-      await row.update()
-    } catch (error) {
-      this.o.logger.debug({ err: error }, "could not update this node's cluster record; retrying")
-    } finally {
-      this.announcing = false
+    if (core === null || row === null || !log.writable || this.unfitBecause !== null) return
+    if (!this.recoveryWritten) this.recoveryWritten = await finishRecovery(core, this)
+    if (!this.divergenceNoted) {
+      await noteDivergence(core)
+      await setLeftMessagesAside(core)
     }
+    this.divergenceNoted = true
+    await row.update()
   }
 
   /** Reports the result of a state that was received from another node. */

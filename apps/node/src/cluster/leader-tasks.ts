@@ -1,13 +1,15 @@
+import { EtcdError } from '../log/etcd/errors.ts'
 import type { EtcdMember } from '../log/etcd/etcd-client.ts'
 import type { EtcdLog } from '../log/etcd/etcd-log.ts'
 import { raftUrl } from '../platform/addresses.ts'
+import type { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Directory } from '../state/directory.ts'
+import { quorumJob } from './quorum-job.ts'
 import { SpaceRecovery } from './recovery/space-recovery.ts'
 
 const tickMs = 1000
-/** Ticks between compactions of the log. */
-const compactTicks = 10
+const compactMs = 10_000
 /** Entries are kept for an absent node while the log is smaller than this, bytes. */
 const keptLogBytes = 512 * 1024 * 1024
 /** And for no longer than this, ms. */
@@ -15,14 +17,11 @@ const keptLogMs = 24 * 3600_000
 
 /** What the leader does for all: new members become voters, the log stays small. */
 export class LeaderTasks {
+  readonly jobs: Job[]
   private readonly log: EtcdLog
   private readonly directory: Directory
   private readonly logger: Logger
   private readonly hasState: (nodeId: string) => Promise<boolean>
-  private readonly space: SpaceRecovery
-  private timer: NodeJS.Timeout | null = null
-  private ticks = 0
-  private busy = false
   private compacted = 0
   private known: EtcdMember[] = []
 
@@ -37,7 +36,16 @@ export class LeaderTasks {
     this.log = options.log
     this.directory = options.directory
     this.logger = options.logger
-    this.space = new SpaceRecovery(options.log, options.logger)
+    this.jobs = [
+      new SpaceRecovery(this.log, this.logger).job,
+      quorumJob(this.log, { name: 'raft-membership', everyMs: tickMs, run: () => this.reconcile() }),
+      quorumJob(this.log, {
+        name: 'raft-compaction',
+        everyMs: compactMs,
+        leaderOnly: true,
+        run: () => this.compact(),
+      }),
+    ]
   }
 
   /** etcd's members as last seen by this node. */
@@ -45,38 +53,22 @@ export class LeaderTasks {
     return this.known
   }
 
-  start(): void {
-    this.timer = setInterval(() => void this.tick(), tickMs)
-  }
-
-  stop(): void {
-    if (this.timer) clearInterval(this.timer)
-  }
-
-  private async tick(): Promise<void> {
-    if (this.busy) return
-    this.busy = true
-    this.ticks += 1
-    try {
-      // Every member does this, not only the leader.
-      await this.space.tick()
-      this.known = await this.log.client.members(false)
-      if (!this.log.leads) return
-      await this.promote()
-      await this.dismiss()
-      if (this.ticks % compactTicks === 0) await this.compact()
-    } catch (error) {
-      this.logger.debug({ err: error }, 'a leader task failed; retrying')
-    } finally {
-      this.busy = false
-    }
+  private async reconcile(): Promise<void> {
+    // Every member needs the list, not only the leader.
+    this.known = await this.log.client.members(false)
+    if (!this.log.leads) return
+    await this.promote()
+    await this.dismiss().catch((error) => {
+      // etcd refuses a removal while it would endanger the quorum.
+      if (!(error instanceof EtcdError && error.unhealthy)) throw error
+    })
   }
 
   private async promote(): Promise<void> {
     for (const member of this.known) {
       if (!member.learner || member.name === '') continue
       // A node restarts when it has received the state; as a voter it would be missing meanwhile.
-      if (!(await this.hasState(member.name))) continue
+      if (!(await this.hasState(member.name).catch(() => false))) continue
       await this.log.client.promote(member.id)
       this.logger.info({ node: member.name }, 'promoted a learner to voter')
     }

@@ -1,15 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Authority } from '../data/authority.ts'
 import { Alerts } from '../platform/alerts.ts'
 import { systemClock } from '../platform/clock.ts'
+import { startJobs } from '../platform/jobs/jobs-fixture.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { MemberAlerts } from './member-alerts.ts'
 
-test('regression: a node that the cluster went on without is not told to throw away what only it took', () => {
-  vi.useFakeTimers()
+test('regression: a node that the cluster went on without is not told to throw away what only it took', async () => {
   const alerts = new Alerts(systemClock)
   const holds: { reason: string | null } = { reason: null }
   const log = { etcdTrouble: { ends: 5, text: 'it panicked' }, writable: false, reason: null }
@@ -18,20 +18,16 @@ test('regression: a node that the cluster went on without is not told to throw a
     { alerts, holds, folder } as unknown as Authority,
     { log, ownAddress: { lost: null } } as unknown as ClusterNode,
   )
-  onTestFinished(() => {
-    part.stop()
-    rmSync(folder.path, { recursive: true })
-    vi.useRealTimers()
-  })
-  const told = () => {
-    vi.advanceTimersByTime(1000)
+  onTestFinished(() => rmSync(folder.path, { recursive: true }))
+  const { clock } = startJobs(part)
+  const told = async () => {
+    await clock.advance(1000)
     return alerts.list().map(({ message }) => message)
   }
-  part.start()
-  expect(told()).toEqual([expect.stringContaining('join it again with its existing data folder')])
+  expect(await told()).toEqual([expect.stringContaining('join it again with its existing data folder')])
   alerts.raise('alert', 'quorum', 'The node has just started.')
   holds.reason = 'The cluster was recovered without this node.'
-  expect(told()).toEqual([])
+  expect(await told()).toEqual([])
   writeFileSync(join(folder.path, 'unreturned.jsonl'), '{}\n')
-  expect(told()).toEqual([expect.stringContaining('unreturned.jsonl on this node')])
+  expect(await told()).toEqual([expect.stringContaining('unreturned.jsonl on this node')])
 })

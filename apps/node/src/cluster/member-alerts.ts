@@ -4,6 +4,7 @@ import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
 import { unreturnedFile } from '../edge/link/protocol.ts'
 import { remedyOf } from '../log/etcd/etcd-remedy.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
 const lookMs = 1000
@@ -11,21 +12,13 @@ const lookMs = 1000
 /** Looks once a second at what keeps this member from taking part or waits for its operator, and says what to do about it. */
 export class MemberAlerts implements Part {
   readonly name = 'member-alerts'
+  readonly jobs = [new Job({ name: 'member-alerts', everyMs: lookMs, run: () => this.#look() })]
   readonly #core: Authority
   readonly #cluster: ClusterNode
-  #timer: NodeJS.Timeout | null = null
 
   constructor(core: Authority, cluster: ClusterNode) {
     this.#core = core
     this.#cluster = cluster
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => this.#look(), lookMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
   }
 
   #look(): void {

@@ -48,6 +48,10 @@ export class MemberPart implements Part {
     this.#o = options
   }
 
+  get jobs() {
+    return this.#o.cluster.jobs
+  }
+
   async start(): Promise<void> {
     const { cluster, core, httpsPort } = this.#o
     await cluster.start(

@@ -1,6 +1,7 @@
 import { migrate, nodeMigrations } from '@holdfast/db'
 import Database from 'better-sqlite3'
-import { afterEach, expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
+import { startJobs } from '../platform/jobs/jobs-fixture.ts'
 import { NodeValues } from './node-values.ts'
 
 const clock = { now: () => 5 }
@@ -8,38 +9,38 @@ const clock = { now: () => 5 }
 const large = 'x'.repeat(200_000)
 
 function fullDatabase() {
-  vi.useFakeTimers()
   const db = new Database(':memory:')
   migrate(db, nodeMigrations)
   db.pragma('max_page_count = 1')
+  const values = new NodeValues(db, clock)
+  const jobs = startJobs({ jobs: [values.job] })
   return {
     db,
-    values: new NodeValues(db, clock),
+    values,
+    retry: () => jobs.clock.advance(5000),
     stored: (key: string) => new NodeValues(db, clock).read(key)?.value,
     makeRoom: () => db.pragma('max_page_count = 10000'),
   }
 }
 
-afterEach(() => void vi.useRealTimers())
-
-test('what a node finds out counts at once on a full disk, and is stored when there is room', () => {
-  const { values, stored, makeRoom } = fullDatabase()
+test('what a node finds out counts at once on a full disk, and is stored when there is room', async () => {
+  const { values, stored, makeRoom, retry } = fullDatabase()
   values.note('holds', large)
-  vi.runOnlyPendingTimers()
+  await retry()
   expect([values.read('holds')?.value, stored('holds')]).toEqual([large, undefined])
   makeRoom()
-  vi.runOnlyPendingTimers()
+  await retry()
   expect(stored('holds')).toBe(large)
 })
 
-test('what waited for room does not undo what came after it', () => {
-  const { values, stored, makeRoom } = fullDatabase()
+test('what waited for room does not undo what came after it', async () => {
+  const { values, stored, makeRoom, retry } = fullDatabase()
   values.note('written', large)
   values.note('forgotten', large)
   makeRoom()
   values.write('written', 'newer')
   values.forget('forgotten')
-  vi.runOnlyPendingTimers()
+  await retry()
   expect([stored('written'), stored('forgotten')]).toEqual(['newer', undefined])
 })
 

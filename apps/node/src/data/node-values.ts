@@ -1,6 +1,7 @@
 import type Database from 'better-sqlite3'
 import type { Clock } from '../platform/clock.ts'
 import { isDiskFull } from '../platform/disk.ts'
+import { Job } from '../platform/jobs/job.ts'
 
 /** Between two tries to write what a full disk did not take. */
 const againMs = 5000
@@ -17,11 +18,12 @@ interface Row {
  * itself, where nobody could be told: they count at once, and reach the disk when it has room.
  */
 export class NodeValues {
+  /** It runs for `Host.values`, so `note` and `forget` must use that instance. */
+  readonly job = new Job({ name: 'deferred-writes', everyMs: againMs, run: () => this.#tryAgain() })
   readonly #db: Database.Database
   readonly #clock: Pick<Clock, 'now'>
   /** What waits for room, by key; null: its removal does. */
   readonly #unwritten = new Map<string, Row | null>()
-  #again: NodeJS.Timeout | null = null
 
   constructor(db: Database.Database, clock: Pick<Clock, 'now'>) {
     this.#db = db
@@ -75,12 +77,10 @@ export class NodeValues {
     } catch (error) {
       if (!mayWait || !isDiskFull(error)) throw error
       this.#unwritten.set(key, row)
-      this.#again ??= setTimeout(() => this.#tryAgain(), againMs).unref()
     }
   }
 
   #tryAgain(): void {
-    this.#again = null
-    if (this.#db.open) for (const [key, row] of [...this.#unwritten]) this.#storeOrWait(key, row)
+    for (const [key, row] of [...this.#unwritten]) this.#storeOrWait(key, row)
   }
 }

@@ -89,6 +89,10 @@ export class Web implements Part {
     }
   }
 
+  get jobs() {
+    return this.#server?.jobs ?? []
+  }
+
   async start(): Promise<void> {
     const { metricsTokenFile: file } = this.#o.config
     this.#server = this.#build(file === null ? null : await readSecretFile(file, 'the metrics token'))

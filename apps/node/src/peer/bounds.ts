@@ -46,8 +46,7 @@ export const peerBounds = {
   /** A member that is silent for so long is gone. */
   silenceMs: 3000,
   /** Wait before a channel is opened again: doubles from the least to the most, less up to a half by chance. */
-  backOffMinMs: 200,
-  backOffMaxMs: 5000,
+  backoff: { firstMs: 200, maxMs: 5000 },
   /** Pings whose clock readings are kept; the one with the shortest round trip is believed (RFC 5905, section 10). */
   clockSamples: 8,
   /** Frames against the schema after which a channel is closed. */

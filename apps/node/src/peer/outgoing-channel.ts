@@ -3,6 +3,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http'
 import type { createConnection } from 'node:net'
 import { WebSocket } from 'ws'
 import type { Clock } from '../platform/clock.ts'
+import { backoffMs } from '../platform/jobs/backoff.ts'
 import { peerBounds } from './bounds.ts'
 import { ClockSkew } from './clock-skew.ts'
 import { faultOf, type PeerFault } from './errors.ts'
@@ -44,7 +45,7 @@ export class OutgoingChannel {
   #queue: OutgoingQueue | null = null
   #droppedBefore = 0
   #retry: NodeJS.Timeout | null = null
-  #backOffMs: number = peerBounds.backOffMinMs
+  #failures = 0
   #heardAt = 0
   #pingedAt = Number.NEGATIVE_INFINITY
   #pingId = 0
@@ -157,7 +158,7 @@ export class OutgoingChannel {
     if (sentAt === undefined) return
     this.#pings.delete(frame.id)
     this.rttMs = this.skew.add({ sentAt, heardAt, received: frame.received, sent: frame.sent })
-    this.#backOffMs = peerBounds.backOffMinMs
+    this.#failures = 0
   }
 
   /** The member answered the opening with something else than a channel. */
@@ -188,8 +189,8 @@ export class OutgoingChannel {
     this.#forget()
     this.problem = problem
     if (this.#closed || this.#retry) return
-    const waitMs = this.#backOffMs * (1 - this.#options.random() / 2)
-    this.#backOffMs = Math.min(this.#backOffMs * 2, peerBounds.backOffMaxMs)
+    this.#failures += 1
+    const waitMs = backoffMs(peerBounds.backoff, this.#failures) * (1 - this.#options.random() / 2)
     this.#retry = setTimeout(() => {
       this.#retry = null
       this.open()

@@ -84,7 +84,6 @@ export class TestPeer implements AsyncDisposable {
       snapshots: noSnapshots,
       unfit: () => null,
       acceptChannel: (socket, from) => this.links.accept(socket, from.nodeId),
-      recheckMs: 20,
       ...overrides.server,
     })
   }

@@ -73,8 +73,6 @@ export interface PeerServerOptions {
   /** Takes over the channel that a member opened. */
   acceptChannel: (socket: WebSocket, from: PeerCaller) => void
   logger: Logger
-  /** How often what is under way is judged again. */
-  recheckMs?: number
   /** A reader of a snapshot that takes nothing for so long is cut. */
   snapshotStallMs?: number
 }
@@ -102,7 +100,6 @@ interface Refused {
   headers: Record<string, string>
 }
 
-const defaultRecheckMs = 1000
 const everyIpv4 = '0.0.0.0'
 /** A body over the bound is read to its end if it is not over this multiple. */
 const discardFactor = 8
@@ -122,7 +119,6 @@ export class PeerServer implements AsyncDisposable {
   readonly #sockets = new Set<Duplex>()
   readonly #loggedAt = new Map<string, number>()
   #server: Server | null = null
-  #recheck: NodeJS.Timeout | null = null
   #stopping = false
   #generation = ''
 
@@ -135,7 +131,7 @@ export class PeerServer implements AsyncDisposable {
    * @throws PeerListenError
    */
   async start(): Promise<{ port: number }> {
-    const { host, port, material, recheckMs } = this.#options
+    const { host, port, material } = this.#options
     const server = createServer({
       ...peerContext(material()),
       requestCert: true,
@@ -169,7 +165,6 @@ export class PeerServer implements AsyncDisposable {
     server.on('error', (error) => this.#options.logger.error({ err: error }, 'the peer server failed'))
     this.#server = server
     this.#generation = this.#options.generation()
-    this.#recheck = setInterval(() => this.recheck(), recheckMs ?? defaultRecheckMs)
     return { port: (server.address() as AddressInfo).port }
   }
 
@@ -192,7 +187,6 @@ export class PeerServer implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stopping = true
-    if (this.#recheck) clearInterval(this.#recheck)
     const server = this.#server
     this.#server = null
     if (server === null) return

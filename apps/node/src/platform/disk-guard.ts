@@ -5,6 +5,7 @@ import { sizeText } from '@holdfast/api/contract/size-text'
 import type { Alerts } from './alerts.ts'
 import { type DiskLevel, type DiskSpace, diskLevel, diskSpace, isShortOfFiles } from './disk.ts'
 import { freeBytes } from './free-bytes.ts'
+import { Job } from './jobs/job.ts'
 import type { Logger } from './logger.ts'
 
 const checkMs = 2000
@@ -33,8 +34,8 @@ export class DiskGuard {
   private readonly logger: Logger
   private readonly listeners: ((level: DiskLevel, message: string) => unknown)[] = []
   private level: DiskLevel = 'ok'
-  private timer: NodeJS.Timeout | null = null
-  private checking: Promise<void> | null = null
+  private readonly job = new Job({ name: 'disk-space', everyMs: checkMs, run: () => this.look() })
+  readonly jobs = [this.job]
 
   constructor(options: { dataDir: string; alerts: Alerts; logger: Logger }) {
     this.dataDir = options.dataDir
@@ -49,13 +50,12 @@ export class DiskGuard {
   }
 
   async start(): Promise<void> {
-    await this.check()
-    this.timer = setInterval(() => void this.check(), checkMs)
+    // A failure must not prevent the start; the job reports it if it persists.
+    await this.look().catch(() => {})
   }
 
-  async stop(): Promise<void> {
-    if (this.timer) clearInterval(this.timer)
-    await this.checking
+  stop(): Promise<void> {
+    return this.job.stop()
   }
 
   status(): { disk: DiskSpace } {
@@ -78,25 +78,14 @@ export class DiskGuard {
     this.enter('full')
   }
 
-  private check(): Promise<void> {
-    this.checking ??= this.look().finally(() => {
-      this.checking = null
-    })
-    return this.checking
-  }
-
   private async look(): Promise<void> {
-    try {
-      const before = this.level
-      const space = await diskSpace(this.dataDir)
-      // A write has failed since, so this reading is out of date.
-      if (this.level !== before) return
-      this.space = space
-      this.enter(diskLevel(space, before))
-      await this.keepBallast()
-    } catch (error) {
-      this.logger.warn({ err: error }, `the free space of ${this.dataDir} cannot be read`)
-    }
+    const before = this.level
+    const space = await diskSpace(this.dataDir)
+    // A write has failed since, so this reading is out of date.
+    if (this.level !== before) return
+    this.space = space
+    this.enter(diskLevel(space, before))
+    await this.keepBallast()
   }
 
   private enter(level: DiskLevel): void {

@@ -1,36 +1,30 @@
 import { expect, test } from 'vitest'
 import { Alerts } from '../platform/alerts.ts'
-import type { Logger } from '../platform/logger.ts'
+import { startJobs } from '../platform/jobs/jobs-fixture.ts'
+import { createLogger } from '../platform/logger.ts'
 import { CertificateRenewal } from './certificate-renewal.ts'
 import { TestClock } from './clock-fixture.ts'
 
 function renewal(renew: () => Promise<boolean>, use = () => {}, foreign: string[] = []) {
   const clock = new TestClock()
   const alerts = new Alerts(clock)
-  const errors: string[] = []
-  const logger = {
-    info: () => {},
-    error: ({ err }: { err: Error }) => errors.push(err.message),
-  } as unknown as Logger
-  return {
-    it: new CertificateRenewal({ renew, use, clock, alerts, logger, foreignNames: () => foreign }),
-    alerts,
-    errors,
-  }
+  const logger = createLogger({ level: 'silent' })
+  const it = new CertificateRenewal({ renew, use, clock, alerts, logger, foreignNames: () => foreign })
+  return { it, ...startJobs(it, { alerts }) }
 }
 
-test('regression: a failure is logged once for each reason, and its alert ends with it', async () => {
+test('a failure is listed and raises only the certificate alert, until it ends', async () => {
   let problem: string | null = 'EACCES'
-  const { it, alerts, errors } = renewal(async () => {
+  const { clock, alerts, runner } = renewal(async () => {
     if (problem !== null) throw new Error(problem)
     return false
   })
   for (const next of ['EACCES', 'EACCES', 'ENOSPC', 'ENOSPC', null, 'ENOSPC']) {
     problem = next
-    await it.look()
+    await clock.advance(60_000)
+    expect(runner.list()[0]?.error).toBe(next)
     expect(alerts.list().map(({ code }) => code)).toEqual(next === null ? [] : ['certificate'])
   }
-  expect(errors).toEqual(['EACCES', 'ENOSPC', 'ENOSPC'])
 })
 
 test('what was made and could not be used is used at the next look', async () => {
@@ -63,13 +57,12 @@ test('regression: a look that is under way ends before the part does', async () 
 
 test('regression: hundreds of edge nodes that come back at once cost one look, and what came during one another one', async () => {
   let looks = 0
-  const { it } = renewal(async () => {
+  const { it, clock } = renewal(async () => {
     looks += 1
     if (looks === 1) for (let i = 0; i < 500; i += 1) it.committed.edge()
     return false
   })
   for (let i = 0; i < 500; i += 1) it.committed.edge()
-  await it.look()
-  await it.stop()
+  await clock.advance(0)
   expect(looks).toBe(2)
 })

@@ -1,5 +1,6 @@
 import type { Alerts } from '../platform/alerts.ts'
 import type { Clock } from '../platform/clock.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 
 const lookEveryMs = 60_000
@@ -17,46 +18,40 @@ export interface CertificateRenewalOptions {
   logger: Logger
 }
 
-/** Renews this node's certificates before they end, and when the facility has another domain. A failure raises an alert, and is logged once for each reason. */
+/** Renews this node's certificates before they end, and when the facility has another domain. A failure raises an alert. */
 export class CertificateRenewal {
   readonly name = 'certificates'
   private readonly o: CertificateRenewalOptions
   readonly committed = {
     setting: (keys: readonly string[]) => {
-      if (keys.includes('domain') || keys.includes('ca')) void this.look()
+      if (keys.includes('domain') || keys.includes('ca')) this.job.retry()
     },
     // It may be a relay, whose names belong into the certificate.
-    edge: () => void this.look(),
+    edge: () => this.job.retry(),
   }
   readonly hears = { setUp: () => this.look(), addresses: () => this.look() }
-  private timer: NodeJS.Timeout | null = null
+  private readonly job = new Job({
+    name: 'certificate-renewal',
+    everyMs: lookEveryMs,
+    // Commits before the start, such as an edge node's initial sync, may have changed the names.
+    runsAtStart: true,
+    alertAfterMs: Infinity,
+    run: () => this.lookOnce(),
+  })
+  readonly jobs = [this.job]
   private isUnused = false
-  private problem: string | null = null
-  private looking = Promise.resolve()
-  /** The next look, which has not begun. */
-  private next: Promise<void> | null = null
 
   constructor(options: CertificateRenewalOptions) {
     this.o = options
   }
 
-  start(): void {
-    this.timer = setInterval(() => void this.look(), lookEveryMs)
-  }
-
   /** A look that is under way still needs the data folder. */
   async stop(): Promise<void> {
-    if (this.timer) clearInterval(this.timer)
-    await this.looking
+    await this.job.stop()
   }
 
-  /** One look after the other: two at once would each write a certificate. */
   look(): Promise<void> {
-    this.next ??= this.looking = this.looking.then(() => {
-      this.next = null
-      return this.lookOnce()
-    })
-    return this.next
+    return this.job.runNow()
   }
 
   private async lookOnce(): Promise<void> {
@@ -68,15 +63,11 @@ export class CertificateRenewal {
         this.isUnused = false
         logger.info('the node has a new certificate')
       }
-      this.problem = null
       alerts.clear('certificate')
       this.tellForeignNames()
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error)
       alerts.raise('warning', 'certificate', "The node's certificate could not be renewed. See the node log.")
-      if (problem === this.problem) return
-      this.problem = problem
-      logger.error({ err: error }, 'the certificate could not be renewed')
+      throw error
     }
   }
 

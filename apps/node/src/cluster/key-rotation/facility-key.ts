@@ -2,6 +2,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
 import type { Part } from '../../data/part.ts'
+import { Job } from '../../platform/jobs/job.ts'
 import { caChangeOf } from '../../state/ca-change.ts'
 import { keyHash } from '../../trust/certificates.ts'
 import { authorityKey, keepAuthority } from '../../trust/files.ts'
@@ -19,11 +20,10 @@ const answerSchema = z.object({ key: z.string().max(8000) })
  */
 export class FacilityKey implements Part {
   readonly name = 'facility-key'
+  readonly jobs = [new Job({ name: 'ca-key-transfer', everyMs: lookMs, run: () => this.#look() })]
   readonly #core: Authority
   readonly #cluster: ClusterNode
   readonly #taken: () => Promise<void>
-  #timer: NodeJS.Timeout | null = null
-  #isAsking = false
 
   /** @param taken this node can issue certificates now, its own first */
   constructor(core: Authority, cluster: ClusterNode, taken: () => Promise<void>) {
@@ -33,38 +33,22 @@ export class FacilityKey implements Part {
     cluster.calls[takeCall] = async (asked, from) => this.#give(askSchema.parse(asked).id, from.nodeId)
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.#look(), lookMs)
-  }
-
-  stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer)
-    this.#timer = null
-  }
-
   async #look(): Promise<void> {
     const { folder, logger } = this.#core
-    if (this.#isAsking || !this.#votes(folder.identity.nodeId)) return
+    if (!this.#votes(folder.identity.nodeId)) return
     const certificate = this.#lacking()
     if (certificate === null) return
-    this.#isAsking = true
-    try {
-      const id = keyHash(certificate)
-      for (const peer of authorityKey(folder.path, id) === null ? this.#cluster.peers() : []) {
-        using client = this.#cluster.clientOf(peer)
-        const answer = await client.call(takeCall, { id }).catch(() => null)
-        const given = answerSchema.safeParse(answer)
-        if (!given.success) continue
-        await keepAuthority(folder.path, { certificate, key: given.data.key })
-        logger.info({ authority: id }, "received the facility's CA key")
-        break
-      }
-      if (authorityKey(folder.path, id) !== null) await this.#taken()
-    } catch (error) {
-      logger.warn({ err: error }, "could not fetch the facility's CA key; retrying")
-    } finally {
-      this.#isAsking = false
+    const id = keyHash(certificate)
+    for (const peer of authorityKey(folder.path, id) === null ? this.#cluster.peers() : []) {
+      using client = this.#cluster.clientOf(peer)
+      const answer = await client.call(takeCall, { id }).catch(() => null)
+      const given = answerSchema.safeParse(answer)
+      if (!given.success) continue
+      await keepAuthority(folder.path, { certificate, key: given.data.key })
+      logger.info({ authority: id }, "received the facility's CA key")
+      break
     }
+    if (authorityKey(folder.path, id) !== null) await this.#taken()
   }
 
   /** The authority that this node should have with its key, and has not. */

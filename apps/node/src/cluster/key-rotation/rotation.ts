@@ -1,7 +1,9 @@
 import { formerKeysText } from '@holdfast/api/contract/former-keys'
 import type { Authority } from '../../data/authority.ts'
 import type { Part } from '../../data/part.ts'
+import type { Job } from '../../platform/jobs/job.ts'
 import type { ClusterNode } from '../cluster-node.ts'
+import { quorumJob } from '../quorum-job.ts'
 import { acceptFormerKeys } from './former-keys.ts'
 import { RotationLeader } from './rotation-leader.ts'
 import { RotationMember } from './rotation-member.ts'
@@ -12,41 +14,28 @@ export const hurryCall = 'interconnect.hurry'
 /** Replaces the authority between the nodes after a removal: looks once a second what is to be done next. */
 export class InterconnectRotation implements Part {
   readonly name = 'interconnect'
+  readonly jobs: Job[]
   readonly #core: Authority
   readonly #cluster: ClusterNode
   readonly #member: RotationMember
   readonly #leader: RotationLeader
-  #timer: NodeJS.Timeout | null = null
-  #isBusy = false
 
   constructor(core: Authority, cluster: ClusterNode) {
     this.#core = core
     this.#cluster = cluster
     this.#member = new RotationMember(core, cluster)
     this.#leader = new RotationLeader(core, cluster)
+    this.jobs = [
+      quorumJob(cluster.log, { name: 'cluster-key-rotation', everyMs: lookMs, run: () => this.#look() }),
+    ]
     cluster.calls[hurryCall] = () => this.#leader.hurry()
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.#look(), lookMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-  }
-
   async #look(): Promise<void> {
-    if (this.#isBusy || this.#cluster.unfitBecause !== null) return
-    this.#isBusy = true
-    try {
-      await this.#member.look()
-      if (this.#cluster.log.leads) await this.#leader.look()
-      this.#tell()
-    } catch (error) {
-      this.#core.logger.debug({ err: error }, 'a key rotation step failed; retrying')
-    } finally {
-      this.#isBusy = false
-    }
+    if (this.#cluster.unfitBecause !== null) return
+    await this.#member.look()
+    if (this.#cluster.log.leads) await this.#leader.look()
+    this.#tell()
   }
 
   #tell(): void {

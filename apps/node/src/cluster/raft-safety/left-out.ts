@@ -7,9 +7,11 @@ import type { Authority } from '../../data/authority.ts'
 import { readLeftEntries, removeLeftEntries } from '../../data/left-messages.ts'
 import type { Part } from '../../data/part.ts'
 import { fileSteps } from '../../peer/file-steps.ts'
+import { Job } from '../../platform/jobs/job.ts'
 import { randomToken } from '../../platform/random.ts'
 import { leftOutAction } from '../../state/apply/cluster.ts'
 import { systemActor } from '../../state/commands.ts'
+import { coreSupports } from '../../state/feature-gates.ts'
 
 /** How long the alert stands: long enough to be seen after a week-end. */
 const alertMs = 7 * 86_400_000
@@ -26,8 +28,9 @@ interface LeftOutDetail {
 export class LeftOut implements Part {
   readonly name = 'left-out'
   readonly committed = { branch: () => this.#alert() }
+  readonly jobs = [new Job({ name: 'lost-entry-report', everyMs: againMs, run: () => this.#tell() })]
   readonly #core: Authority
-  #timer: NodeJS.Timeout | null = null
+  #isPending = false
 
   constructor(core: Authority) {
     this.#core = core
@@ -35,29 +38,18 @@ export class LeftOut implements Part {
 
   start(): void {
     this.#alert()
-    if (Object.keys(readLeftEntries(this.#core.folder.path)).length > 0) this.#tellSoon()
-  }
-
-  stop(): void {
-    if (this.#timer) clearTimeout(this.#timer)
-  }
-
-  #tellSoon(): void {
-    this.#timer = setTimeout(() => void this.#tell(), againMs)
+    this.#isPending = Object.keys(readLeftEntries(this.#core.folder.path)).length > 0
   }
 
   /** Tells of what was kept here: once the log accepts changes, and every member knows this command. */
   async #tell(): Promise<void> {
-    const { folder, proposer, logger } = this.#core
+    const { folder, proposer, directory } = this.#core
+    if (!this.#isPending || !coreSupports(directory, 'rollbackRecords')) return
     const node = folder.identity.nodeId
     const lost = readLeftEntries(folder.path)
-    try {
-      await proposer.propose('cluster.leftOut', systemActor, { id: `f-${randomToken(6)}`, node, lost })
-      await removeLeftEntries(folder.path, fileSteps)
-    } catch (error) {
-      logger.debug({ err: error }, 'could not yet report the missing entries to the cluster')
-      this.#tellSoon()
-    }
+    await proposer.propose('cluster.leftOut', systemActor, { id: `f-${randomToken(6)}`, node, lost })
+    await removeLeftEntries(folder.path, fileSteps)
+    this.#isPending = false
   }
 
   #alert(): void {

@@ -7,6 +7,7 @@
  * 4. Disarm the alarm, including those raised by absent members. A member that is still full raises it again.
  */
 import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
+import { Job } from '../../platform/jobs/job.ts'
 import type { Logger } from '../../platform/logger.ts'
 
 const waitTicks = 3
@@ -14,6 +15,13 @@ const waitTicks = 3
 type Log = Pick<EtcdLog, 'client' | 'status' | 'durableRevision'>
 
 export class SpaceRecovery {
+  readonly job = new Job({
+    name: 'raft-space-recovery',
+    everyMs: 1000,
+    backoff: { firstMs: 4000, maxMs: 30_000 },
+    stalledAfterMs: Infinity,
+    run: () => this.#tick(),
+  })
   readonly #log: Log
   readonly #logger: Logger
   /** Ticks since the alarm was seen. It keeps counting when a faster member disarms the alarm. */
@@ -24,20 +32,15 @@ export class SpaceRecovery {
     this.#logger = logger
   }
 
-  /** Called once a second. */
-  async tick(): Promise<void> {
+  async #tick(): Promise<void> {
     const { client, status, durableRevision } = this.#log
     if (this.#ticks === 0 && !status?.errors.some((error) => /NOSPACE/i.test(error))) return
     this.#ticks += 1
     if (this.#ticks <= waitTicks) return
+    if (durableRevision > 0) await client.compact(durableRevision, { physical: true })
+    await client.defragment()
+    await client.disarmNoSpace()
+    this.#logger.warn('etcd reached its space quota; the log was compacted and defragmented')
     this.#ticks = 0
-    try {
-      if (durableRevision > 0) await client.compact(durableRevision, { physical: true })
-      await client.defragment()
-      await client.disarmNoSpace()
-      this.#logger.warn('etcd reached its space quota; the log was compacted and defragmented')
-    } catch (error) {
-      this.#logger.error({ err: error }, 'etcd reached its space quota; recovery failed and will be retried')
-    }
   }
 }

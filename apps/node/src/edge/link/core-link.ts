@@ -5,6 +5,7 @@ import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
+import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
 import { LinkSilence } from './link-silence.ts'
@@ -22,8 +23,7 @@ export const lineBounds = {
   pingMs: 5_000,
   connectMs: 10_000,
   /** Between two tries: the first, doubled up to the longest. */
-  firstWaitMs: 250,
-  longestWaitMs: 10_000,
+  backoff: { firstMs: 250, maxMs: 10_000 },
   /** An edge that was removed asks again so often: it may have been a mistake at home. */
   refusedWaitMs: 60_000,
   /** One frame of home: a page of the largest texts, each character escaped. */
@@ -163,10 +163,7 @@ export class CoreLink {
       if (isRefused) this.#o.onRefused(String(reason))
       this.#o.logger.debug({ url: this.url, code, problem }, 'no link to the core')
       this.#o.onCut()
-      const { firstWaitMs, longestWaitMs, refusedWaitMs } = lineBounds
-      const waitMs = isRefused
-        ? refusedWaitMs
-        : Math.min(longestWaitMs, firstWaitMs * 2 ** Math.min(this.#tries, 10))
+      const waitMs = isRefused ? lineBounds.refusedWaitMs : backoffMs(lineBounds.backoff, this.#tries + 1)
       // Who is sent away goes on at the next node.
       if (code === closeCodes.shuttingDown && this.#tries === 0) this.#first = urls.indexOf(url)
       this.#tries += 1

@@ -35,7 +35,6 @@ export class TrpcSockets {
   readonly #watchers = new Set<Watcher>()
   /** Sockets that are open or being upgraded. */
   #places = 0
-  #timer: NodeJS.Timeout | null = null
 
   constructor(dependencies: HttpDependencies, server: WebSocketServer) {
     this.#dependencies = dependencies
@@ -57,16 +56,6 @@ export class TrpcSockets {
       release()
       this.#places -= 1
     }
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => void this.checkSessions(), httpBounds.sessionCheckMs)
-    this.#timer.unref()
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-    this.#timer = null
   }
 
   /** Takes over a socket whose upgrade was accepted for `caller`. */

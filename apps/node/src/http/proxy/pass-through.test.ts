@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { httpsCaller } from '../../../test/https-caller.ts'
+import { startJobs } from '../../platform/jobs/jobs-fixture.ts'
 import { proofBytes } from '../../trust/relay-proof.ts'
 import { makeTls } from '../http-fixture.ts'
 import { ReadyNodes } from '../server/ready-nodes.ts'
@@ -39,7 +40,7 @@ test('a relay spreads clients over the nodes that take them, and each stays with
     prove: () => Buffer.alloc(proofBytes),
   })
   await relay.start()
-  ready.start()
+  const { clock } = startJobs(ready)
   onTestFinished(() => {
     relay.stop()
     ready.stop()
@@ -53,7 +54,10 @@ test('a relay spreads clients over the nodes that take them, and each stays with
   }
   const clients = Array.from({ length: 30 }, (_, i) => i + 1)
   const all = () => Promise.all(clients.map(nodeOf))
-  const inUse = async () => new Set(await all()).size
+  const inUse = async () => {
+    await clock.advance(3000)
+    return new Set(await all()).size
+  }
   await expect.poll(inUse).toBe(3)
   const before = await all()
   expect(await all()).toEqual(before)

@@ -17,19 +17,9 @@ interface Exchange {
 export class Exchanges {
   readonly #clock: Pick<Clock, 'monotonic'>
   readonly #byHolder = new Map<string, Set<Exchange>>()
-  #timer: NodeJS.Timeout | null = null
 
   constructor(clock: Pick<Clock, 'monotonic'>) {
     this.#clock = clock
-  }
-
-  start(): void {
-    this.#timer = setInterval(() => this.sweep(), httpBounds.answerCheckMs)
-    this.#timer.unref()
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
   }
 
   /** Notes that `response` is for this holder; `closed` is told how many bytes it had when it is over. */

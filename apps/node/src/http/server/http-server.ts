@@ -7,6 +7,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
+import { Job } from '../../platform/jobs/job.ts'
 import { apiPrefix, handleApi } from '../api/api.ts'
 import { HookRefusals } from '../api/hook-refusals.ts'
 import { HookRetries } from '../api/hook-retries.ts'
@@ -47,6 +48,18 @@ import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
 
 /** The node's one public port; docs/reference/http.md says what it answers. */
 export class HttpServer implements AsyncDisposable {
+  readonly jobs = [
+    new Job({
+      name: 'subscription-sessions',
+      everyMs: httpBounds.sessionCheckMs,
+      run: () => this.#upgrades.trpc.checkSessions(),
+    }),
+    new Job({
+      name: 'response-timeouts',
+      everyMs: httpBounds.answerCheckMs,
+      run: () => this.#admission.exchanges.sweep(),
+    }),
+  ]
   readonly #dependencies: HttpDependencies
   readonly #connections: Connections
   readonly #open: OpenConnections
@@ -112,8 +125,6 @@ export class HttpServer implements AsyncDisposable {
     const { socketPath } = this.#dependencies
     if (socketPath !== undefined) this.#local = await takeRequests(socketPath, server)
     server.on('error', (error) => this.#dependencies.logger.error({ err: error }, 'the HTTP server failed'))
-    this.#upgrades.trpc.start()
-    this.#admission.exchanges.start()
     return { port: (server.address() as AddressInfo).port, managedPort: this.#managed.port }
   }
 
@@ -153,11 +164,6 @@ export class HttpServer implements AsyncDisposable {
     this.#pagers?.closeStreams()
   }
 
-  /** Looks at every subscriber's session now; it also happens at an interval. */
-  async checkSessions(): Promise<void> {
-    await this.#upgrades.trpc.checkSessions()
-  }
-
   /** Stops to listen, tells WebSockets to go, waits a bounded time for what is under way, cuts the rest. */
   async [Symbol.asyncDispose](): Promise<void> {
     const server = this.#server
@@ -167,7 +173,6 @@ export class HttpServer implements AsyncDisposable {
     const closed = new Promise<void>((resolve) => server.close(() => resolve()))
     this.#managed?.close()
     this.#local?.close()
-    this.#admission.exchanges.stop()
     this.#pagers?.stop()
     this.#upgrades.goAway(closeCodes.shuttingDown)
     const { clock } = this.#dependencies

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto'
 import { Agent, request } from 'node:https'
 import type { Part } from '../../data/part.ts'
+import { Job } from '../../platform/jobs/job.ts'
+import { within } from '../../platform/within.ts'
 
 /** Clients of a node that goes away are at another one so soon. Over a connection that stays open a question takes some 200 bytes. */
 const everyMs = 3_000
@@ -16,25 +18,24 @@ export interface ReadyNodesOptions {
 /** Which nodes at home take clients now, as they say themselves. */
 export class ReadyNodes implements Part {
   readonly name = 'ready-nodes'
+  readonly jobs = [
+    new Job({
+      name: 'core-readiness',
+      everyMs,
+      runsAtStart: true,
+      // A node that times out must not delay the next check of the others.
+      run: () => within(everyMs / 2, Promise.all(this.#o.urls().map((url) => this.#ask(url)))),
+    }),
+  ]
   readonly #o: ReadyNodesOptions
   readonly #agent = new Agent({ keepAlive: true })
   readonly #ready = new Set<string>()
-  #timer: NodeJS.Timeout | null = null
 
   constructor(options: ReadyNodesOptions) {
     this.#o = options
   }
 
-  start(): void {
-    const look = () => {
-      for (const url of this.#o.urls()) void this.#ask(url)
-    }
-    this.#timer = setInterval(look, everyMs)
-    look()
-  }
-
   stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
     this.#agent.destroy()
   }
 

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { shares } from '@holdfast/api/contract/budgets'
 import { afterEach, expect, test } from 'vitest'
 import type { WebSocket } from 'ws'
+import { startJobs } from '../../platform/jobs/jobs-fixture.ts'
 import {
   browser,
   closeCode,
@@ -12,6 +13,7 @@ import {
   testToken,
   upgradeStatus,
 } from '../http-fixture.ts'
+import { httpBounds } from '../limits/bounds.ts'
 
 let open: WebSocket[] = []
 afterEach(() => {
@@ -201,17 +203,18 @@ test('a session that ends takes its subscriptions with it', async () => {
 test('sessions are looked at again: an ended one and a changed role close, others stay', async () => {
   await using server = await startHttp()
   const { socket } = await subscriber(server)
-  await server.http.checkSessions()
+  const jobs = startJobs(server.http)
+  await jobs.clock.advance(httpBounds.sessionCheckMs)
   expect(socket.readyState).toBe(socket.OPEN)
   const closed = closeCode(socket)
   server.sessions.set(testToken, testCaller('member'))
-  await server.http.checkSessions()
+  await jobs.clock.advance(httpBounds.sessionCheckMs)
   expect(await closed).toBe(4401)
 
   const again = await subscriber(server)
   const ended = closeCode(again.socket)
   server.sessions.clear()
-  await server.http.checkSessions()
+  await jobs.clock.advance(httpBounds.sessionCheckMs)
   expect(await ended).toBe(4401)
 })
 

@@ -119,7 +119,6 @@ export class Upgrades {
   /** Tells every WebSocket that the node stops, and takes no more of them. */
   goAway(code: number): void {
     this.#stopping = true
-    this.trpc.stop()
     for (const server of [this.#clients, this.#watchers, this.#edges]) {
       for (const socket of server.clients) socket.close(code, 'the node is stopping')
     }

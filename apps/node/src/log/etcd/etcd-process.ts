@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { ErrorOutput } from './error-output.ts'
 
@@ -25,8 +26,7 @@ const etcdBounds = {
 } as const
 
 /** A restart waits so long, doubled with each that fails soon, ms. */
-const firstRestartMs = 200
-const lastRestartMs = 10_000
+const restartBackoff = { firstMs: 200, maxMs: 10_000 }
 /** One that ran for so long did not fail soon. */
 const settledMs = 30_000
 /** How long it may take to hand on what it has and end. */
@@ -79,7 +79,7 @@ export class EtcdProcess {
   private readonly o: EtcdProcessOptions
   private child: ChildProcess | null = null
   private stopping = false
-  private restartMs = firstRestartMs
+  private restarts = 0
   private restarter: NodeJS.Timeout | null = null
   private forceNew: boolean
   private readonly words = new ErrorOutput()
@@ -181,7 +181,7 @@ export class EtcdProcess {
   async restart(): Promise<void> {
     if (this.child === null || this.stopping) return
     this.isAsked = true
-    this.restartMs = firstRestartMs
+    this.restarts = 0
     await this.end(this.child)
   }
 
@@ -204,18 +204,19 @@ export class EtcdProcess {
 
   private again(why: string, ranMs: number): void {
     if (ranMs > settledMs) {
-      this.restartMs = firstRestartMs
+      this.restarts = 0
       this.ends = 0
     }
+    this.restarts += 1
+    const restartMs = backoffMs(restartBackoff, this.restarts)
     if (!this.isAsked) {
       this.exit = why
       this.ends += 1
-      this.o.logger.warn({ restartMs: this.restartMs }, why)
+      this.o.logger.warn({ restartMs }, why)
     }
     this.isAsked = false
     this.o.onExit(why)
-    this.restarter = setTimeout(() => this.start(), this.restartMs)
-    this.restartMs = Math.min(this.restartMs * 2, lastRestartMs)
+    this.restarter = setTimeout(() => this.start(), restartMs)
   }
 
   private get authorityFile(): string {

@@ -1,4 +1,5 @@
 import { connect } from 'node:tls'
+import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { EtcdCredentials, EtcdMember, EtcdStatus } from './etcd-client.ts'
 
 /** Election timeouts without a leader before etcd is restarted; no election takes so long. */
@@ -9,8 +10,7 @@ const patienceForEach = 2
 const againMs = 300
 const reachMs = 1000
 /** No restart in this time after one; doubled each time, ms. */
-const firstPeaceMs = 10_000
-const lastPeaceMs = 160_000
+const restartBackoff = { firstMs: 10_000, maxMs: 160_000 }
 /** After so long with a leader, the pauses are short again. */
 const settledMs = 60_000
 
@@ -41,7 +41,7 @@ export class HangingLinks {
   private asking = false
   private askAt = 0
   private peaceUntil = 0
-  private peaceMs = firstPeaceMs
+  private restarts = 0
 
   constructor(options: HangingLinksOptions) {
     this.o = options
@@ -54,7 +54,7 @@ export class HangingLinks {
       this.since = null
       this.spell += 1
       this.ledSince = status === null ? null : (this.ledSince ?? now)
-      if (this.ledSince !== null && now - this.ledSince > settledMs) this.peaceMs = firstPeaceMs
+      if (this.ledSince !== null && now - this.ledSince > settledMs) this.restarts = 0
       return
     }
     this.ledSince = null
@@ -78,8 +78,8 @@ export class HangingLinks {
     else if (now - this.since >= (patience + first * patienceForEach) * this.o.electionMs) {
       const leaderlessMs = now - this.since
       this.since = null
-      this.peaceUntil = now + this.peaceMs
-      this.peaceMs = Math.min(this.peaceMs * 2, lastPeaceMs)
+      this.restarts += 1
+      this.peaceUntil = now + backoffMs(restartBackoff, this.restarts)
       this.o.restart(leaderlessMs)
     }
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { invitationMinutes } from '@holdfast/api/contract/cluster'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import { type Backoff, backoffMs } from '../../platform/jobs/backoff.ts'
 import { sentence } from '../../platform/sentence.ts'
 import type { LocalNode } from '../local-node.ts'
 import { LocalNodeError } from '../local-node.ts'
@@ -13,7 +14,7 @@ import type { JoinSetup } from './setup-file.ts'
 
 /** No code is valid for longer. */
 const patienceMs = invitationMinutes.most * 60_000
-const stepMs = { first: 2_000, most: 60_000 } as const
+const stepMs = { firstMs: 2_000, maxMs: 60_000 } as const
 /** The cluster answers late while it elects a leader or takes another node in (`admission.ts`). */
 const joinMs = 5 * 60_000
 
@@ -28,7 +29,7 @@ export interface JoinUnattendedOptions {
   say: (line: string) => void
   /** For tests. */
   patienceMs?: number
-  stepMs?: { first: number; most: number }
+  stepMs?: Backoff
 }
 
 /**
@@ -39,10 +40,10 @@ export async function joinUnattended(options: JoinUnattendedOptions): Promise<bo
   const { paths, say } = options
   const offer = readJoinOffer(paths)
   if (offer === null) return null
-  const steps = options.stepMs ?? stepMs
   const deadline = performance.now() + (options.patienceMs ?? patienceMs)
   let told = ''
-  for (let waitMs = steps.first; ; waitMs = Math.min(waitMs * 2, steps.most)) {
+  for (let attempt = 1; ; attempt += 1) {
+    const waitMs = backoffMs(options.stepMs ?? stepMs, attempt)
     const outcome = await tryOnce(offer, options)
     if (outcome.kind === 'waits' && performance.now() + waitMs < deadline) {
       if (outcome.reason !== told) {

@@ -68,7 +68,7 @@ const attempt = (node: ReturnType<typeof daemon>, patienceMs = 10_000) =>
     addresses: () => ['10.0.0.6'],
     say,
     patienceMs,
-    stepMs: { first: 1, most: 2 },
+    stepMs: { firstMs: 1, maxMs: 2 },
   })
 
 test('a code of an invitation is left for the daemon, for nobody else to read', async () => {
