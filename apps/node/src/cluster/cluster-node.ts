@@ -30,6 +30,7 @@ import { knownMembers } from './membership/known-members.ts'
 import { OwnAddress } from './membership/own-address.ts'
 import { OwnRow } from './membership/own-row.ts'
 import { Roster, removedText } from './membership/roster.ts'
+import { quorumJob } from './quorum-job.ts'
 import { noteDivergence } from './raft-safety/divergence-note.ts'
 import { DivergenceWatch } from './raft-safety/divergence-watch.ts'
 import { compareCall, RaftCheck } from './raft-safety/raft-check.ts'
@@ -95,7 +96,7 @@ export class ClusterNode {
   private core: Authority | null = null
   private hooks: ClusterHooks = { writable: () => {}, unfit: () => {} }
   private readonly monitor = new Job({ name: 'member-monitor', everyMs: tickMs, run: () => this.tick() })
-  private readonly record = new Job({ name: 'member-record', everyMs: tickMs, run: () => this.announce() })
+  private readonly record: Job
   private recoveryWritten = false
   private divergenceNoted = false
   private fenced: string | null
@@ -154,6 +155,7 @@ export class ClusterNode {
         folder.membership.tookPart(membership.generation)
       },
     })
+    this.record = quorumJob(this.log, { name: 'member-record', everyMs: tickMs, run: () => this.announce() })
     this.roster = new Roster({
       nodeId,
       directory: () => this.core?.directory ?? null,

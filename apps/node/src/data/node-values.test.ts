@@ -13,12 +13,13 @@ function fullDatabase() {
   migrate(db, nodeMigrations)
   db.pragma('max_page_count = 1')
   const values = new NodeValues(db, clock)
-  const jobs = startJobs({ jobs: [values.job] })
+  const jobs = startJobs({ jobs: [new NodeValues(db, clock).job] })
   return {
     db,
     values,
     retry: () => jobs.clock.advance(5000),
-    stored: (key: string) => new NodeValues(db, clock).read(key)?.value,
+    stored: (key: string) =>
+      db.prepare("SELECT value ->> '$' FROM node_setting WHERE key = ?").pluck().get(key),
     makeRoom: () => db.pragma('max_page_count = 10000'),
   }
 }

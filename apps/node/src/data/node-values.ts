@@ -11,6 +11,9 @@ interface Row {
   updatedAt: number
 }
 
+/** The instances of a connection share their deferred writes, so the job of `Host.values` retries all of them. */
+const unwrittenByDb = new WeakMap<Database.Database, Map<string, Row | null>>()
+
 /**
  * Values of this node alone, as JSON in node.db: settings, and what it must remember over a restart.
  *
@@ -18,15 +21,16 @@ interface Row {
  * itself, where nobody could be told: they count at once, and reach the disk when it has room.
  */
 export class NodeValues {
-  /** It runs for `Host.values`, so `note` and `forget` must use that instance. */
   readonly job = new Job({ name: 'deferred-writes', everyMs: againMs, run: () => this.#tryAgain() })
   readonly #db: Database.Database
   readonly #clock: Pick<Clock, 'now'>
   /** What waits for room, by key; null: its removal does. */
-  readonly #unwritten = new Map<string, Row | null>()
+  readonly #unwritten: Map<string, Row | null>
 
   constructor(db: Database.Database, clock: Pick<Clock, 'now'>) {
     this.#db = db
+    this.#unwritten = unwrittenByDb.get(db) ?? new Map()
+    unwrittenByDb.set(db, this.#unwritten)
     this.#clock = clock
   }
 

@@ -131,9 +131,13 @@ export class Parts {
     )
   }
 
-  /** Starts one after another. When one fails, `stop` ends those that had started. */
-  async start(): Promise<void> {
-    for (const part of this.#list) {
+  /**
+   * Starts one after another. When one fails, `stop` ends those that had started.
+   * @param jobs of the storage below the parts, which start first and stop last
+   */
+  async start(jobs: readonly Job[] = []): Promise<void> {
+    const storage: Part = { name: 'storage', jobs }
+    for (const part of [storage, ...this.#list]) {
       this.#started.push(part)
       await part.start?.()
       this.#runner.start(part.jobs)

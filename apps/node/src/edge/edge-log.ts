@@ -4,6 +4,8 @@ import { LinkPeers } from '../log/link-peers.ts'
 import type { Commit, Log, Settle } from '../log/log.ts'
 import { noChanges, shuttingDown } from '../log/settle.ts'
 import { StageTimes } from '../log/stage-times.ts'
+import { walPurgeJob } from '../log/wal-purge.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import { ThreadCalls } from '../platform/thread-calls.ts'
 import { threadUrl } from '../platform/thread-url.ts'
@@ -74,13 +76,18 @@ export class EdgeLog implements Log {
   readonly #receipts: Receipts
   readonly #initialSync = Promise.withResolvers<void>()
   #isServing = false
-  #watch: NodeJS.Timeout | null = null
   #isStopping = false
   readonly #credentials = new DelegatedCredentials()
   readonly #waiting: QueuedWrites
   readonly #new: WriteRouter
   /** Frames of a state that is not whole yet. */
   #parts: StateFrame[] = []
+  readonly jobs = [
+    walPurgeJob(() => this.#store.ask('purge', null)),
+    new Job({ name: 'offline-lease', everyMs: watchMs, run: () => this.offline.checkLease() }),
+    // Entries that waited for the hourly cap or their author's quota.
+    new Job({ name: 'outbox-replay', everyMs: watchMs, stalledAfterMs: Infinity, run: () => this.#drain() }),
+  ]
 
   constructor(options: EdgeLogOptions) {
     this.#o = options
@@ -178,11 +185,6 @@ export class EdgeLog implements Log {
     for (const voice of voices) this.#credentials.add(voice)
     await this.offline.load()
     this.#line.start()
-    this.#watch = setInterval(() => {
-      void this.offline.checkLease()
-      // Entries that waited for the hourly cap or their author's quota.
-      if (this.#status.isLive()) void this.replay()
-    }, watchMs)
     // The index is 0 also while all records come again.
     if (at === 0) {
       this.#o.logger.info('waiting for the initial sync from the core')
@@ -193,7 +195,6 @@ export class EdgeLog implements Log {
 
   async stop(): Promise<void> {
     this.#isStopping = true
-    if (this.#watch) clearInterval(this.#watch)
     this.#line.stop()
     this.#initialSync.resolve()
     this.#cut()
@@ -338,7 +339,12 @@ export class EdgeLog implements Log {
   }
 
   async replay(): Promise<void> {
-    await this.#waiting.replay()
+    // The job retries, and reports a lasting failure.
+    await this.#drain().catch(() => {})
+  }
+
+  async #drain(): Promise<void> {
+    await this.#waiting.drain()
     if (this.#status.isLive()) await this.offline.forwardSignOuts(this.#waiting.putOff)
   }
 

@@ -27,6 +27,7 @@ export interface KeptState {
 export type EdgeThreadCalls = SessionCalls & {
   open: { question: null; answer: KeptState }
   place: { question: null; answer: Place }
+  purge: { question: null; answer: null }
   refuse: { question: string | null; answer: null }
   /** When home had the state that is here. */
   at: { question: null; answer: number }

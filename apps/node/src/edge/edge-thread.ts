@@ -82,6 +82,10 @@ answerCalls<EdgeThreadCalls>({
       return null
     },
     store,
+    purge: () => {
+      for (const purge of purges) purge()
+      return null
+    },
     at: () => state.at,
     keep: ({ entries, voices }) =>
       outbox.keep(
@@ -135,7 +139,6 @@ answerCalls<EdgeThreadCalls>({
     takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),
   },
   close: () => {
-    for (const stop of purges) stop()
     stateDb.close()
     outboxDb.close()
   },

@@ -13,6 +13,7 @@ import type { Listeners } from '../data/changes.ts'
 import type { Part, Status } from '../data/part.ts'
 import type { Home } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Metrics } from '../platform/metrics.ts'
 import { randomToken } from '../platform/random.ts'
@@ -74,8 +75,8 @@ export class Gateway implements Part {
   private readonly presenceFeed: PresenceFeed
   /** Entries that wait for home, as the clients know. */
   private toldWaiting = 0
-  private sweeper: NodeJS.Timeout | null = null
   private isStopped = false
+  readonly jobs = [new Job({ name: 'client-timeouts', everyMs: sweepMs, run: () => this.sweep() })]
 
   constructor(options: GatewayOptions) {
     this.options = options
@@ -113,13 +114,11 @@ export class Gateway implements Part {
   }
 
   start(): void {
-    this.sweeper = setInterval(() => this.sweep(), sweepMs)
     this.options.presence.onChange((people) => this.presenceFeed.changed(people, this.connections))
   }
 
   stop(): void {
     this.isStopped = true
-    if (this.sweeper) clearInterval(this.sweeper)
     this.pace.stop()
     this.fanOut.stop()
     for (const connection of this.connections)

@@ -61,6 +61,10 @@ export class LocalLog implements Log {
     )
   }
 
+  get jobs() {
+    return [this.writer.purgeJob]
+  }
+
   onCommit(listener: (commit: Commit) => void): void {
     this.listener = listener
   }

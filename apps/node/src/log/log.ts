@@ -1,4 +1,5 @@
 import type { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Job } from '../platform/jobs/job.ts'
 import type { Effect } from '../state/effects.ts'
 import type { StageTimes } from './stage-times.ts'
 
@@ -37,6 +38,8 @@ export interface Log {
   holdCheckpoints(held: boolean): void
   /** Registers the one listener for commits; called before start. */
   onCommit(listener: (commit: Commit) => void): void
+  /** The engine's maintenance, which runs between `start` and `stop`. */
+  readonly jobs?: readonly Job[]
   start(): Promise<void>
   /** Refuses new commands, waits for those accepted, and closes the state machine. */
   stop(): Promise<void>

@@ -1,5 +1,6 @@
 import { databaseLimits } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { Job } from '../platform/jobs/job.ts'
 
 const intervalMs = 10_000
 /** The writer waits this long for readers. After that, the next interval tries again. */
@@ -8,18 +9,17 @@ const busyTimeoutMs = 50
 /** The tables of cluster.db that hold message text in the column `body`. */
 export const textTables = { message: 'body', set_aside: 'body' }
 
+/** @param run asks the thread that writes the databases */
+export const walPurgeJob = (run: () => Promise<unknown>): Job =>
+  new Job({ name: 'wal-purge', everyMs: intervalMs, run })
+
 /**
  * Empties a database's write-ahead log soon after text was deleted or replaced, because the log keeps earlier versions of
  * each page. Temporary triggers notice every such statement and cost inserts nothing.
  * @param tables the text column of each table
- * @param isHeld whether checkpoints must wait
- * @returns the function that stops it
+ * @returns the function that purges the log if that is due
  */
-export function purgeWal(
-  db: Database.Database,
-  tables: Record<string, string>,
-  isHeld = () => false,
-): () => void {
+export function purgeWal(db: Database.Database, tables: Record<string, string>): () => void {
   // The previous process may have been killed before its purge.
   let isDue = true
   db.function('text_removed', () => {
@@ -33,19 +33,15 @@ export function purgeWal(
       CREATE TEMP TRIGGER ${table}_deleted AFTER DELETE ON main.${table} BEGIN SELECT text_removed(); END;
       CREATE TEMP TRIGGER ${table}_replaced AFTER UPDATE OF ${column} ON main.${table} BEGIN SELECT text_removed(); END;
     `)
-  const timer = setInterval(() => {
-    if (isDue && !isHeld()) isDue = !truncate(db)
-  }, intervalMs).unref()
-  return () => clearInterval(timer)
+  return () => {
+    if (isDue) isDue = !truncate(db)
+  }
 }
 
 function truncate(db: Database.Database): boolean {
   db.pragma(`busy_timeout = ${busyTimeoutMs}`)
   try {
     return db.pragma('wal_checkpoint(TRUNCATE)', { simple: true }) === 0
-  } catch {
-    // A failed checkpoint loses nothing, and the next commit reports a full or failing disk.
-    return false
   } finally {
     db.pragma(`busy_timeout = ${databaseLimits.busyTimeoutMs}`)
   }

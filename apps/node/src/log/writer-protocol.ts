@@ -18,6 +18,9 @@ export interface EncodedEntry extends Omit<LogEntry, 'text'> {
   value: Uint8Array<ArrayBuffer>
 }
 
+/** `flush` puts everything applied so far on the disk; for `purge`, see wal-purge.ts. */
+export type Maintenance = 'flush' | 'purge'
+
 export type ToWriter =
   /** The encoding of a batch: applied at once, and the transaction is its durable record. */
   | string
@@ -25,8 +28,7 @@ export type ToWriter =
   | { t: 'entries'; watch: number; entries: EncodedEntry[] }
   /** Takes up a cluster's log at this place. */
   | { t: 'adopt'; generation: string; revision: number; survivor: boolean }
-  /** Asks for everything applied so far to be put on the disk. */
-  | { t: 'flush' }
+  | { t: 'maintain'; task: Maintenance }
   /** Stops checkpoints of the write-ahead log while the database is copied, or allows them again. */
   | { t: 'hold-checkpoints'; held: boolean }
   | { t: 'close' }
@@ -59,4 +61,5 @@ export type FromWriter =
   | { t: 'failed'; watch: number; code: 'disk-full' | 'internal'; message: string }
   /** Everything up to here survives a power cut. */
   | { t: 'flushed'; index: number; revision: number }
+  | { t: 'maintained'; error?: { code: 'disk-full' | 'internal'; message: string } }
   | { t: 'closed' }

@@ -7,7 +7,14 @@ import { type Applied, StateMachine } from '../state/machine.ts'
 import { type LogEntry, LogGapError } from '../state/sequencer.ts'
 import { decodeEntry } from './etcd/batch-codec.ts'
 import { purgeWal, textTables } from './wal-purge.ts'
-import type { AppliedBatch, EncodedEntry, FromWriter, ToWriter, WriterData } from './writer-protocol.ts'
+import type {
+  AppliedBatch,
+  EncodedEntry,
+  FromWriter,
+  Maintenance,
+  ToWriter,
+  WriterData,
+} from './writer-protocol.ts'
 
 const port = parentPort
 if (port === null) throw new Error('writer-thread.ts must run as a worker thread')
@@ -23,7 +30,7 @@ const machine = new StateMachine(db, (commit) => {
 machine.load()
 if (run !== undefined) machine.startRun(run)
 let areCheckpointsHeld = false
-const stopPurging = purgeWal(db, textTables, () => areCheckpointsHeld || shrinking !== null)
+const purge = purgeWal(db, textTables)
 const tell = (message: FromWriter): void => port.postMessage(message)
 tell({
   t: 'ready',
@@ -48,11 +55,10 @@ port.on('message', (message: ToWriter) => {
       machine.adopt(generation, { revision, versions: machine.position?.versions ?? {}, survivor })
       if (machine.position !== null) tell({ t: 'adopted', position: machine.position })
     })
-  } else if (message.t === 'flush') attempt(0, flush)
+  } else if (message.t === 'maintain') maintain(message.task)
   else if (message.t === 'hold-checkpoints') holdCheckpoints(message.held)
   else {
     if (shrinking) clearInterval(shrinking)
-    stopPurging()
     if (run !== undefined) attempt(0, () => machine.endRun())
     db.pragma('wal_checkpoint(TRUNCATE)')
     db.close()
@@ -121,6 +127,19 @@ function holdCheckpoints(held: boolean): void {
   }, shrinkMs)
 }
 
+function maintain(task: Maintenance): void {
+  try {
+    if (task === 'flush') flush()
+    else if (!areCheckpointsHeld && shrinking === null) purge()
+    tell({ t: 'maintained' })
+  } catch (error) {
+    tell({ t: 'maintained', error: failure(error) })
+  }
+}
+
+const failure = (error: unknown) =>
+  ({ code: isDiskFull(error) ? 'disk-full' : 'internal', message: (error as Error).message }) as const
+
 function attempt(watch: number, work: () => void): void {
   try {
     work()
@@ -130,7 +149,6 @@ function attempt(watch: number, work: () => void): void {
       tell({ t: 'gap', watch, message: error.message })
       return
     }
-    const code = isDiskFull(error) ? 'disk-full' : 'internal'
-    tell({ t: 'failed', watch, code, message: (error as Error).message })
+    tell({ t: 'failed', watch, ...failure(error) })
   }
 }

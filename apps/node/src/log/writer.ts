@@ -1,9 +1,13 @@
 import { basename } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { OpenError } from '@holdfast/db'
 import { threadUrl } from '../platform/thread-url.ts'
 import type { LogPosition } from '../state/sequencer.ts'
-import type { FromWriter, ToWriter, WriterData } from './writer-protocol.ts'
+import { walPurgeJob } from './wal-purge.ts'
+import type { FromWriter, Maintenance, ToWriter, WriterData } from './writer-protocol.ts'
+
+type Maintained = Extract<FromWriter, { t: 'maintained' }>
 
 /** What the writer found in the database. */
 export interface WriterState {
@@ -16,6 +20,8 @@ export interface WriterState {
 
 /** The log engines' hold of the writer thread: messages are answered in the order in which they were posted. */
 export class Writer {
+  readonly purgeJob = walPurgeJob(() => this.maintain('purge'))
+  private readonly maintaining: ((reply: Maintained) => void)[] = []
   private readonly data: WriterData
   private readonly onMessage: (message: FromWriter) => void
   private readonly onCrash: (error: Error) => void
@@ -64,6 +70,13 @@ export class Writer {
     this.worker?.postMessage(message, given)
   }
 
+  /** @throws HoldfastError `disk-full` or `internal` */
+  async maintain(task: Maintenance): Promise<void> {
+    this.post({ t: 'maintain', task })
+    const { error } = await new Promise<Maintained>((resolve) => this.maintaining.push(resolve))
+    if (error) throw new HoldfastError(error.code, error.message)
+  }
+
   /** Lets it finish what was posted and ends it. */
   async close(): Promise<void> {
     const { worker } = this
@@ -81,6 +94,7 @@ export class Writer {
   private receive(message: FromWriter): void {
     if (message.t === 'ready') this.starting?.resolve(message)
     else if (message.t === 'closed') this.onClosed?.()
+    else if (message.t === 'maintained') this.maintaining.shift()?.(message)
     else this.onMessage(message)
   }
 

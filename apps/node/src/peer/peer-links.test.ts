@@ -98,6 +98,7 @@ describe('links between members', () => {
     const [first, second] = [at(nodes.peers, 0), at(nodes.peers, 1)]
     await nodes.allUp()
     first.members.clear()
+    first.server.recheck()
     first.links.setPeers([])
     expect(first.links.state()).toEqual([])
     await until('the other one is cut off', () => second.disowned.length > 0)
@@ -111,6 +112,7 @@ describe('links between members', () => {
     const [first, second] = [at(nodes.peers, 0), at(nodes.peers, 1)]
     await nodes.allUp()
     first.generation = 'g_2'
+    first.server.recheck()
     await until('what was open is cut', () => second.links.state()[0]?.connected === false)
     first.links.setPeers([])
     first.links.setPeers([second.address])

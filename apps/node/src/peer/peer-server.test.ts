@@ -221,6 +221,7 @@ describe('who may ask', () => {
     const held = fault(client.call('hold', 1))
     await client.status()
     asked.members.clear()
+    asked.server.recheck()
     expect(await held).toBe('unreachable')
     expect(await fault(client.status())).toBe('not-member')
     await using other = await TestPeer.start(3)

@@ -201,7 +201,12 @@ describe('what is wrong with a snapshot is noticed, and nothing of it is left', 
     using sender = new TestFolder().fill({ mark: 'new', messages: 50_000 })
     const { source, state } = sourceOf(sender.databaseFile)
     await using peers = await pair(source)
-    const cut = peers.download({ onProgress: () => peers.asked.members.clear() })
+    const cut = peers.download({
+      onProgress: () => {
+        peers.asked.members.clear()
+        peers.asked.server.recheck()
+      },
+    })
     expect(await fault(cut)).toBe('cut')
     peers.asked.knows(peers.asking)
     const off = new AbortController()

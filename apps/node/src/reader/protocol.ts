@@ -85,6 +85,7 @@ export type ReaderCalls = {
   mentions: { question: MentionsQuestion; answer: MentionsAnswer }
   pagerMessages: { question: PagerMessagesQuestion; answer: string[] }
   stats: { question: null; answer: StatsAnswer }
+  maintainIndex: { question: null; answer: null }
   pauseIndex: { question: boolean; answer: null }
 }
 

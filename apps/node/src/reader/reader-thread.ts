@@ -11,12 +11,8 @@ import { Pages } from './pages.ts'
 import type { Dirty, ReaderCalls, ReaderData, StatsAnswer } from './protocol.ts'
 import { OutdatedIndexError, SearchIndex } from './search-index.ts'
 
-/** Wait before the index is written again after the disk had no room for it. */
-const retryMs = 5000
 /** A checkpoint flushes all that the index wrote since the last one, and messages wait for the same disk: 1 MB at a time. */
 const checkpointPages = 256
-/** How often an idle index is checked for a purge whose pause has ended. */
-const purgeCheckMs = 10_000
 
 const { databaseFile, searchFile } = workerData as ReaderData
 const cluster = openDatabase(databaseFile, { role: 'reader' })
@@ -84,18 +80,21 @@ function stepSoon(afterMs = 0): void {
   else setImmediate(stepNow)
 }
 
-function stepNow(): void {
-  stepping = false
+function step(): void {
   if (closing || paused) return
   const startedAt = performance.now()
+  if (busy && indexPauseMs(index.lag(), 0) === null) return
+  if (!withRepair(() => index.step())) return
+  stepSoon(busy ? (indexPauseMs(index.lag(), performance.now() - startedAt) ?? 0) : 0)
+}
+
+function stepNow(): void {
+  stepping = false
   try {
-    if (busy && indexPauseMs(index.lag(), 0) === null) return
-    if (!withRepair(() => index.step())) return
-    stepSoon(busy ? (indexPauseMs(index.lag(), performance.now() - startedAt) ?? 0) : 0)
+    step()
   } catch (error) {
     // Reads go on without the newest entries in the index; what it lacks is shown as its lag.
     if (!isFull(error)) throw error
-    setTimeout(() => stepSoon(), retryMs).unref()
   }
 }
 
@@ -115,6 +114,10 @@ answerCalls<ReaderCalls>({
       databaseBytes: pageCount.get() as number,
       searchLag: index.lag(),
     }),
+    maintainIndex: () => {
+      if (!stepping) step()
+      return null
+    },
     pauseIndex: (wanted) => {
       paused = wanted
       stepSoon()
@@ -132,4 +135,3 @@ answerCalls<ReaderCalls>({
   },
 })
 stepSoon()
-setInterval(() => stepSoon(), purgeCheckMs).unref()

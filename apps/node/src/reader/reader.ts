@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { FairQueue } from '../platform/fair-queue.ts'
+import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import { ThreadCalls } from '../platform/thread-calls.ts'
 import { threadUrl } from '../platform/thread-url.ts'
@@ -17,6 +18,10 @@ const mostWaiting = 20_000
 
 /** The main thread's side of the reader thread. */
 export class Reader extends ThreadCalls<ReaderCalls> {
+  /** Resumes indexing after a full disk or a crash of the thread, and starts a purge that is due. */
+  readonly jobs = [
+    new Job({ name: 'search-index', everyMs: 5000, run: () => this.ask('maintainIndex', null) }),
+  ]
   private entries = 0
   private timer: NodeJS.Timeout | null = null
   private asked = 0

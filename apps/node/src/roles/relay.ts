@@ -46,7 +46,7 @@ export async function relay(
   return {
     role: {
       core: { folder },
-      start: () => parts.start(),
+      start: () => parts.start([host.values.job]),
       stop: async () => {
         await parts.stop()
         folder.close()

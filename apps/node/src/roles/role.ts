@@ -13,14 +13,14 @@ export class Role {
   }
 
   async start(): Promise<void> {
-    const { log, directory } = this.core
+    const { log, directory, values } = this.core
     log.onCommit((commit) => {
       follow(this.core, commit)
       this.parts.committed(commit)
     })
     await log.start()
     directory.load()
-    await this.parts.start()
+    await this.parts.start([values.job, ...(log.jobs ?? [])])
   }
 
   async stop(): Promise<void> {

@@ -193,7 +193,12 @@ export class QueuedWrites {
 
   /** Forwards the queued entries in order, urgent ones first. A channel waits while the author of its next entry is over quota. */
   async replay(): Promise<void> {
-    const { store, isLive, isTextUsedUp, logger, clock } = this.#o
+    // The entries are on the disk. The job `outbox-replay` retries, and reports a lasting failure.
+    await this.drain().catch(() => {})
+  }
+
+  async drain(): Promise<void> {
+    const { store, isLive, isTextUsedUp, clock } = this.#o
     this.#isDueAgain = true
     if (this.#isReplaying) return
     this.#isReplaying = true
@@ -224,9 +229,6 @@ export class QueuedWrites {
         await this.decide(answers.filter((answer) => answer !== null))
         if (answers.length === this.#atOnce) this.#learn(clock.monotonic() - startedAt)
       }
-    } catch (error) {
-      // The thread has ended, or is started again; the entries are on the disk.
-      logger.debug({ err: error }, 'queued entries will be sent to the core later')
     } finally {
       this.#isReplaying = false
     }

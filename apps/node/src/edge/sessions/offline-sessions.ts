@@ -102,8 +102,7 @@ export class OfflineSessions {
   async checkLease(): Promise<void> {
     if (this.#o.isLive()) this.renewLease()
     if (!this.isLeaseOver) return
-    await this.#o.store.ask('forgetPasswords', null).catch(() => {})
-    await this.endAll()
+    await this.#o.store.ask('forgetPasswords', null).finally(() => this.endAll())
   }
 
   /** The link was up until now. The time is stored, so that a restart does not change the lease. */

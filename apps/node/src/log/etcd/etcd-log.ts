@@ -1,3 +1,4 @@
+import { Job } from '../../platform/jobs/job.ts'
 import type { LogPosition } from '../../state/sequencer.ts'
 import type { Commit, Log, Settle } from '../log.ts'
 import { lostWriter, noChanges, nodeItself, shuttingDown } from '../settle.ts'
@@ -10,7 +11,7 @@ import { EtcdClient, type EtcdStatus, type Watch } from './etcd-client.ts'
 import type { EtcdLogOptions, OwnState } from './etcd-log-options.ts'
 import { calmProbeMs, EtcdProbe } from './etcd-probe.ts'
 import { EtcdProcess, type EtcdTrouble } from './etcd-process.ts'
-import { FlushTimes } from './flush-times.ts'
+import { FlushTimes, flushSampleMs } from './flush-times.ts'
 import { HangingLinks, reachesMajority } from './hanging-links.ts'
 import { middleClock } from './middle-clock.ts'
 import { type HeardReport, NodeReports } from './node-reports.ts'
@@ -40,6 +41,7 @@ export class EtcdLog implements Log {
   readonly client: EtcdClient
   readonly reports: NodeReports
   readonly chains = new ChainHistory()
+  readonly jobs: Job[]
   private readonly o: EtcdLogOptions
   private readonly writer: Writer
   private readonly process: EtcdProcess
@@ -131,6 +133,15 @@ export class EtcdLog implements Log {
       // An idle node knows by this how fast the log is.
       onWritten: (ms) => this.stages.batch({ log: ms }),
     })
+    this.jobs = [
+      this.writer.purgeJob,
+      new Job({ name: 'database-flush', everyMs: flushMs, alertLevel: 'alert', run: () => this.flush() }),
+      new Job({
+        name: 'raft-metrics',
+        everyMs: flushSampleMs,
+        run: () => this.takesPart && !this.isRetired && this.flushTimes.sample(),
+      }),
+    ]
     time.readFrom(() => middleClock(this.reports, nodeId))
   }
 
@@ -216,7 +227,6 @@ export class EtcdLog implements Log {
     this.chains.extend(index, chain)
     this.position = position
     if (this.o.retired) return
-    this.every(flushMs, () => this.flush())
     await this.takeOver()
     if (!this.o.waits) this.takePart()
   }
@@ -228,7 +238,6 @@ export class EtcdLog implements Log {
     this.process.start()
     this.probe.start()
     this.reports.start()
-    this.flushTimes.start()
     if (this.restoreAsked) return
     this.follow()
     void this.begin()
@@ -291,9 +300,8 @@ export class EtcdLog implements Log {
     this.waiters.end(reason)
     this.block(reason)
     this.proposals.stop()
-    for (const timer of this.timers) clearInterval(timer)
+    for (const timer of this.timers) clearTimeout(timer)
     this.reports.stop()
-    this.flushTimes.stop()
     this.probe.stop()
     this.probe.latest = null
     await this.process.letEnd(votesMs)
@@ -305,11 +313,10 @@ export class EtcdLog implements Log {
     while (!this.proposals.idle && this.writable && this.o.clock.monotonic() < until)
       await new Promise((resolve) => setTimeout(resolve, 10))
     this.proposals.stop()
-    for (const timer of this.timers) clearInterval(timer)
+    for (const timer of this.timers) clearTimeout(timer)
     this.probe.stop()
     this.taking.stop()
     this.reports.stop()
-    this.flushTimes.stop()
     this.watch?.close()
     this.waiters.end(shuttingDown().message)
     this.client.close()
@@ -465,9 +472,9 @@ export class EtcdLog implements Log {
     if ((before === null) !== (reason === null)) this.o.onWritable(reason === null, reason)
   }
 
-  private flush(): void {
+  private async flush(): Promise<void> {
     if (this.durable.revision < this.revision || this.durable.index < this.index)
-      this.writer.post({ t: 'flush' })
+      await this.writer.maintain('flush')
   }
 
   private heard(report: HeardReport): void {
@@ -483,9 +490,5 @@ export class EtcdLog implements Log {
     this.o.onFailure('internal', `${lostWriter().message} ${error.message}`)
     process.exitCode = 1
     process.kill(process.pid, 'SIGTERM')
-  }
-
-  private every(periodMs: number, work: () => void | Promise<void>): void {
-    this.timers.add(setInterval(() => void work(), periodMs))
   }
 }

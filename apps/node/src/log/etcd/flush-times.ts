@@ -3,7 +3,7 @@ import { request } from 'node:https'
 import type { EtcdCredentials } from './etcd-client.ts'
 
 /** The text is some 70 KB, so it is not asked for more often. */
-const everyMs = 5000
+export const flushSampleMs = 5000
 const patienceMs = 3000
 /** More than etcd ever says; what is beyond is not read. */
 const maxCharacters = 1_000_000
@@ -14,7 +14,6 @@ export class FlushTimes {
   latestMs: number | null = null
   readonly #port: number
   readonly #credentials: () => EtcdCredentials
-  #timer: NodeJS.Timeout | null = null
   #before = { sum: 0, count: 0 }
 
   constructor(port: number, credentials: () => EtcdCredentials) {
@@ -22,15 +21,7 @@ export class FlushTimes {
     this.#credentials = credentials
   }
 
-  start(): void {
-    this.#timer = setInterval(() => void this.#look(), everyMs)
-  }
-
-  stop(): void {
-    if (this.#timer) clearInterval(this.#timer)
-  }
-
-  async #look(): Promise<void> {
+  async sample(): Promise<void> {
     const text = await metrics(this.#port, this.#credentials()).catch(() => '')
     const now = { sum: 0, count: 0 }
     for (const [, name, value] of text.matchAll(wanted)) now[name as 'sum' | 'count'] = Number(value)

@@ -8,6 +8,7 @@ export function indexPart({ reader, disk }: Pick<StateView, 'reader' | 'disk'>):
   return {
     name: 'index',
     start: () => reader.start(),
+    jobs: reader.jobs,
     committed: {
       entries: (all) => reader.entriesStored(all.reduce((sum, { count }) => sum + count, 0)),
       messages: (all) => reader.entriesStored(all.length),
