@@ -13,7 +13,7 @@ import { RaftProbe } from '../log/etcd/raft-probe.ts'
 import type { FacilityTime } from '../log/facility-time.ts'
 import { type PeerAddress, PeerClient } from '../peer/peer-client.ts'
 import { PeerLinks } from '../peer/peer-links.ts'
-import { type PeerCall, PeerServer, type PeerStream } from '../peer/peer-server.ts'
+import { PeerServer, type PeerStream } from '../peer/peer-server.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { downloadSnapshot } from '../peer/snapshot-receiver.ts'
 import { raftUrl } from '../platform/addresses.ts'
@@ -76,8 +76,6 @@ export class ClusterNode {
   readonly probe: RaftProbe
   readonly attendance: Attendance
   readonly ownAddress: OwnAddress
-  /** Operations that other members may ask of this one; filled before start. */
-  readonly calls: Record<string, PeerCall> = {}
   /** Streams of bytes that other members may read. */
   readonly streams: Record<string, PeerStream> = {}
   private readonly o: ClusterNodeOptions
@@ -212,7 +210,7 @@ export class ClusterNode {
       places: this.places,
       peers: () => this.peers(),
       leader: () => this.leaderAddress(),
-      clientOf: (peer) => this.clientOf(peer),
+      call: (...args) => this.core?.nodeCalls.call(...args) ?? Promise.reject(new Error('not started')),
       isNeeded: () => this.log.writable && !this.attendance.isSpare,
       decided: membership.forceNew || membership.peers.length === 0,
       tookPart: () => this.log.revision > 0 && this.core?.directory.nodes.get(nodeId)?.fingerprint !== '',
@@ -226,7 +224,6 @@ export class ClusterNode {
       },
       restart: options.restart,
     })
-    this.calls[compareCall] = this.check.answer
     this.links.onStale(() => void this.check.meet().catch(ignore))
   }
 
@@ -283,6 +280,8 @@ export class ClusterNode {
     const { config, logger } = this.o
     this.core = core
     this.hooks = hooks
+    core.nodeCalls.useCluster(this)
+    core.nodeCalls.handle(compareCall, this.check.answer)
     this.row = new OwnRow({
       core,
       log: this.log,
@@ -301,7 +300,7 @@ export class ClusterNode {
       memberOf: (nodeId) => this.roster.member(nodeId),
       index: () => this.log.index,
       status: () => this.ownStatus(),
-      calls: this.calls,
+      calls: core.nodeCalls.forMembers,
       streams: this.streams,
       snapshots: this.snapshots,
       unfit: () => this.unfitBecause,

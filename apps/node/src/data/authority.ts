@@ -4,6 +4,7 @@ import { Proposer } from '../log/proposer.ts'
 import { handlers } from '../state/handlers.ts'
 import { Passwords } from '../trust/passwords.ts'
 import { SetupCode } from '../trust/setup-code.ts'
+import { NodeCalls } from './calls/node-calls.ts'
 import type { Host } from './host.ts'
 import { commonVersion, type StateView, viewState } from './state-view.ts'
 
@@ -11,6 +12,7 @@ import { commonVersion, type StateView, viewState } from './state-view.ts'
 export interface Authority extends StateView {
   log: Log
   proposer: Proposer
+  nodeCalls: NodeCalls
   passwords: Passwords
   setupCode: SetupCode
 }
@@ -22,6 +24,7 @@ export function makeAuthority(host: Host, log: Log): Authority {
     ...view,
     log,
     proposer: new Proposer(log, { common, feature: (command) => handlers[command]?.feature }),
+    nodeCalls: new NodeCalls(view),
     passwords: new Passwords(host.logger),
     setupCode: new SetupCode(host.folder.path, host.clock),
   }

@@ -3,7 +3,6 @@ import type { Config, ConfigInput } from '../config/config.ts'
 import { readEnvironment } from '../config/env.ts'
 import { SettingsFile } from '../config/settings-file.ts'
 import type { Authority } from '../data/authority.ts'
-import { NodeCalls } from '../data/calls/node-calls.ts'
 import { Parts } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
 import { AlarmFrames } from '../gateway/alarm-frames.ts'
@@ -124,7 +123,6 @@ export function sharedServices(
     alarmFrames: new AlarmFrames({ board: liveAlarms, fanOut: gateway.fanOut, directory, clock }),
     /** The `AlarmFeed` of this process. */
     alarmFeed: new AlarmRinger(machineClock),
-    nodeCalls: new NodeCalls(core),
     edgeCalls: new EdgeCalls(),
     snmpUsers: new SnmpUsers(core),
     typing: new TypingPeers(peers),

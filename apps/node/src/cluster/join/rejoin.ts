@@ -17,8 +17,8 @@ export const newPlaceSchema = z.object({
 export type NewPlace = z.output<typeof newPlaceSchema>
 
 /** Takes effect at the next start. Cut off in between, the node asks again and is given the same id. */
-export function takeNewPlace(folder: DataFolder, places: RaftPlaces, answer: unknown): void {
-  const { memberId, initialCluster, peers } = newPlaceSchema.parse(answer)
+export function takeNewPlace(folder: DataFolder, places: RaftPlaces, place: NewPlace): void {
+  const { memberId, initialCluster, peers } = place
   rmSync(folder.etcdFolder, { recursive: true, force: true })
   folder.nodeDb.transaction(() => {
     places.begin(folder.identity.nodeId, memberId)

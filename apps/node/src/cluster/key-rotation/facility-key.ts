@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
+import { memberCall } from '../../data/calls/definition.ts'
 import type { Part } from '../../data/part.ts'
 import { Job } from '../../platform/jobs/job.ts'
 import { caChangeOf } from '../../state/ca-change.ts'
@@ -9,9 +10,11 @@ import { authorityKey, keepAuthority } from '../../trust/files.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 
 const lookMs = 1000
-const takeCall = 'facility.key'
-const askSchema = z.object({ id: z.string().max(64) })
-const answerSchema = z.object({ key: z.string().max(8000) })
+const takeCall = memberCall(
+  'facility.key',
+  z.object({ id: z.string().max(64) }),
+  z.object({ key: z.string().max(8000) }),
+)
 
 /**
  * The key of the facility's authority is with the nodes that vote, and goes from one to the other over the peer link alone.
@@ -30,7 +33,7 @@ export class FacilityKey implements Part {
     this.#core = core
     this.#cluster = cluster
     this.#taken = taken
-    cluster.calls[takeCall] = async (asked, from) => this.#give(askSchema.parse(asked).id, from.nodeId)
+    core.nodeCalls.handle(takeCall, ({ id }, from) => this.#give(id, from.nodeId))
   }
 
   async #look(): Promise<void> {
@@ -40,11 +43,9 @@ export class FacilityKey implements Part {
     if (certificate === null) return
     const id = keyHash(certificate)
     for (const peer of authorityKey(folder.path, id) === null ? this.#cluster.peers() : []) {
-      using client = this.#cluster.clientOf(peer)
-      const answer = await client.call(takeCall, { id }).catch(() => null)
-      const given = answerSchema.safeParse(answer)
-      if (!given.success) continue
-      await keepAuthority(folder.path, { certificate, key: given.data.key })
+      const given = await this.#core.nodeCalls.call(takeCall, peer, { id }).catch(() => null)
+      if (given === null) continue
+      await keepAuthority(folder.path, { certificate, key: given.key })
       logger.info({ authority: id }, "received the facility's CA key")
       break
     }

@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
+import { memberCall } from '../../data/calls/definition.ts'
 import { systemActor } from '../../state/commands.ts'
 import { rotationOf, stateIn } from '../../state/rotation.ts'
 import { publicKeyHash, publicKeyText, readPublicKey } from '../../trust/certificates.ts'
@@ -18,11 +19,11 @@ import type { ClusterNode } from '../cluster-node.ts'
 import { grantSchema, grantTo } from './interconnect-grant.ts'
 import { memberStep } from './rotation-steps.ts'
 
-const takeCall = 'interconnect.take'
 /** Without a leader for so long, a node looks whether the others have replaced the authority meanwhile. */
 const leaderlessMs = 5000
 
 const takeSchema = z.object({ publicKey: z.string().max(200) })
+const takeCall = memberCall('interconnect.take', takeSchema, grantSchema)
 const statusSchema = z.object({ rotation: z.object({ id: z.string(), no: z.int() }).nullable() })
 
 /** This node's part in replacing the authority between the nodes (rotation-steps.ts). */
@@ -37,7 +38,7 @@ export class RotationMember {
     this.#core = core
     this.#cluster = cluster
     this.#leaderSeenMs = core.clock.monotonic()
-    cluster.calls[takeCall] = (payload, from) => this.#give(takeSchema.parse(payload), from.nodeId)
+    core.nodeCalls.handle(takeCall, (input, from) => this.#give(input, from.nodeId))
   }
 
   get #own(): Interconnect {
@@ -80,12 +81,8 @@ export class RotationMember {
     const next = readNextAuthority(folder.path)
     if (next !== null && authorityId(next) === id) return this.#adopt({ ...next, issued: null })
     for (const peer of this.#cluster.peers()) {
-      using client = this.#cluster.clientOf(peer)
       const publicKey = publicKeyText(this.#own.node.certificate)
-      const grant = await client.call(takeCall, { publicKey }).then(
-        (answer) => grantSchema.parse(answer),
-        () => null,
-      )
+      const grant = await this.#core.nodeCalls.call(takeCall, peer, { publicKey }).catch(() => null)
       if (grant === null || (id !== null && authorityId(grant) !== id)) continue
       return this.#adopt(grant)
     }

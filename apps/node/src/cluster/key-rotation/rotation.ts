@@ -1,5 +1,7 @@
 import { formerKeysText } from '@holdfast/api/contract/former-keys'
+import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
+import { leaderCall, noResult } from '../../data/calls/definition.ts'
 import type { Part } from '../../data/part.ts'
 import type { Job } from '../../platform/jobs/job.ts'
 import type { ClusterNode } from '../cluster-node.ts'
@@ -9,7 +11,7 @@ import { RotationLeader } from './rotation-leader.ts'
 import { RotationMember } from './rotation-member.ts'
 
 const lookMs = 1000
-export const hurryCall = 'interconnect.hurry'
+export const hurryCall = leaderCall('interconnect.hurry', z.null(), noResult)
 
 /** Replaces the authority between the nodes after a removal: looks once a second what is to be done next. */
 export class InterconnectRotation implements Part {
@@ -28,7 +30,7 @@ export class InterconnectRotation implements Part {
     this.jobs = [
       quorumJob(cluster.log, { name: 'cluster-key-rotation', everyMs: lookMs, run: () => this.#look() }),
     ]
-    cluster.calls[hurryCall] = () => this.#leader.hurry()
+    core.nodeCalls.handle(hurryCall, () => this.#leader.hurry())
   }
 
   async #look(): Promise<void> {

@@ -27,7 +27,7 @@ test('regression: what another member proved still counts when it does not answe
     log: { takePart, wait: () => {}, raftIndex: 0 },
     places,
     peers: () => [witness],
-    clientOf: () => ({ call, [Symbol.dispose]: () => {} }),
+    call,
     decided: false,
     tookPart: () => false,
     clock,

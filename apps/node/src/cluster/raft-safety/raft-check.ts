@@ -7,15 +7,17 @@
  * compare once more, because nobody may have been there to know better at the start.
  */
 import * as z from 'zod'
+import { leaderCall, memberCall } from '../../data/calls/definition.ts'
+import type { NodeCalls } from '../../data/calls/node-calls.ts'
 import { copyHold, type Holds } from '../../data/holds.ts'
 import type { KnownPeer } from '../../data/membership.ts'
 import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
 import { type RaftLog, RaftLogReader, sumOf } from '../../log/etcd/raft-log.ts'
 import { peerBounds } from '../../peer/bounds.ts'
-import type { PeerClient } from '../../peer/peer-client.ts'
-import type { PeerCall } from '../../peer/peer-server.ts'
+import type { PeerCaller } from '../../peer/peer-server.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { type NewPlace, newPlaceSchema } from '../join/rejoin.ts'
 import { placeSchema, type RaftPlaces } from './raft-places.ts'
 import {
   comparable,
@@ -29,8 +31,6 @@ import {
   type Witness,
 } from './raft-start.ts'
 
-export const compareCall = 'raft.compare'
-export const rejoinCall = 'raft.rejoin'
 const holdCode = 'raft-log'
 
 const againMs = 500
@@ -70,6 +70,12 @@ type Answer = z.output<typeof answerSchema>
 type PeerAddress = NonNullable<Answer['leader']>
 type Awake = Witness & Pick<Answer, 'leader'>
 
+/** It has no version gate, because the caller's state may be out of date. */
+export const compareCall = memberCall('raft.compare', questionSchema, answerSchema, { timeoutMs: askMs })
+export const rejoinCall = leaderCall('raft.rejoin', z.null(), newPlaceSchema, {
+  timeoutMs: peerBounds.operationMs,
+})
+
 export interface RaftCheckOptions {
   nodeId: string
   etcdFolder: string
@@ -77,7 +83,7 @@ export interface RaftCheckOptions {
   places: RaftPlaces
   peers: () => readonly KnownPeer[]
   leader: () => PeerAddress | null
-  clientOf: (peer: PeerAddress) => PeerClient
+  call: NodeCalls['call']
   /** Whether the cluster writes, and could not without this node. */
   isNeeded: () => boolean
   /** An operator has decided that this node continues alone. */
@@ -88,7 +94,7 @@ export interface RaftCheckOptions {
   logger: Logger
   holds: Holds
   /** The leader gave this node a new id. */
-  onRejoined: (answer: unknown) => void
+  onRejoined: (place: NewPlace) => void
   onLeftOut: () => void
   restart: (reason: string) => void
 }
@@ -130,9 +136,11 @@ export class RaftCheck {
   }
 
   /** Answers another member, and hears what it knows of this one. */
-  readonly answer: PeerCall = async (payload, from): Promise<Answer> => {
+  readonly answer = async (
+    { heard, ends }: z.output<typeof questionSchema>,
+    from: PeerCaller,
+  ): Promise<Answer> => {
     const { places, leader } = this.#o
-    const { heard, ends } = questionSchema.parse(payload)
     if (this.#runs && heard !== null && heard.index > this.#furthest) await this.#examine(heard, from.name)
     const log = await this.#readLog(freshMs)
     return {
@@ -249,8 +257,7 @@ export class RaftCheck {
 
   /** Null when it does not answer. */
   async #ask(peer: KnownPeer): Promise<Awake | null> {
-    const { clientOf, places, logger } = this.#o
-    using client = clientOf(peer)
+    const { call, places, logger } = this.#o
     const known = places.of(peer.nodeId)
     try {
       const log = await this.#readLog(freshMs)
@@ -258,7 +265,7 @@ export class RaftCheck {
         heard: known && { memberId: known.memberId, index: known.index },
         ends: log === null ? [] : lastOfTerms(factsOf(log)),
       }
-      const answer = answerSchema.parse(await client.call(compareCall, question, { timeoutMs: askMs }))
+      const answer = await call(compareCall, peer, question)
       return { name: peer.name, writes: answer.leader !== null, known, ...answer }
     } catch (error) {
       // One of an earlier version is there, and knows nothing.
@@ -283,12 +290,12 @@ export class RaftCheck {
 
   /** Becomes a new member; false when the others cannot do that now. */
   async #rejoin(asked: readonly Awake[]): Promise<boolean> {
-    const { clientOf, onRejoined, logger } = this.#o
+    const { call, onRejoined, logger } = this.#o
     const leader = asked.find(({ leader }) => leader !== null)?.leader
     if (!leader) return false
-    using client = clientOf(leader)
     try {
-      onRejoined(await client.call(rejoinCall, null, { timeoutMs: peerBounds.operationMs }))
+      // Without its Raft log, this node knows the leader only from the other members.
+      onRejoined(await call({ ...rejoinCall, target: 'member' }, leader, null))
       return true
     } catch (error) {
       const why = (error as Error).message

@@ -17,8 +17,10 @@ import type {
   StoredFileDetail,
   StoredFilesApi,
 } from '@holdfast/api/contract/stored-files'
+import { filesAtNodeSchema } from '@holdfast/api/contract/stored-files'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
+import { memberCall, type NodeCall, noInput } from '../../data/calls/definition.ts'
 import { isReadable, usesSql } from '../../state/apply/files.ts'
 import { callerActor } from '../../state/commands.ts'
 import type { ChannelRecord } from '../../state/directory.ts'
@@ -40,11 +42,11 @@ const aboutSchema = z.object({
 /** What one node knows of one file. */
 export type FileAtNode = z.output<typeof aboutSchema>
 
-/** Asks every other node. */
-export type AskNodes = (
-  call: 'files.state' | 'files.about',
-  payload: unknown,
-) => Promise<{ node: string; answer: unknown }[]>
+export const aboutCall = memberCall('files.about', z.object({ id: z.string().max(64) }), aboutSchema)
+export const stateCall = memberCall('files.state', noInput, filesAtNodeSchema)
+
+/** Asks every other node; null: it gave no answer. */
+export type AskNodes = <I, R>(call: NodeCall<I, R>, input: I) => Promise<{ node: string; answer: R | null }[]>
 
 export interface StoredFilesOptions {
   core: Authority
@@ -78,10 +80,8 @@ export class StoredFiles implements StoredFilesApi {
     if (row === undefined) throw new HoldfastError('not-found', 'This file no longer exists.')
     const uses = this.#usesOf(id)
     const { identity } = this.#o.core.folder
-    const others = await this.#o.askNodes('files.about', { id })
-    const nodes = [{ node: identity.nodeName, answer: this.about(id) as unknown }, ...others].map(
-      ({ node, answer }) => ({ node, about: aboutSchema.safeParse(answer).data ?? null }),
-    )
+    const others = await this.#o.askNodes(aboutCall, { id })
+    const nodes = [{ node: identity.nodeName, answer: this.about(id) }, ...others]
     return {
       ...this.#view(row, uses, caller),
       messages: uses.length,
@@ -89,8 +89,8 @@ export class StoredFiles implements StoredFilesApi {
         .toSorted((a, b) => b - a)
         .slice(0, shownRows)
         .map((key) => this.#use(key, caller)),
-      copies: nodes.map(({ node, about }) => ({ node, isHere: about?.isHere ?? null })),
-      fetched: firstFetches(nodes.flatMap(({ about }) => about?.fetched ?? [])).map((fetch) => ({
+      copies: nodes.map(({ node, answer }) => ({ node, isHere: answer?.isHere ?? null })),
+      fetched: firstFetches(nodes.flatMap(({ answer }) => answer?.fetched ?? [])).map((fetch) => ({
         ...fetch,
         personName: this.#nameOf(fetch.personId),
       })),
@@ -138,11 +138,10 @@ export class StoredFiles implements StoredFilesApi {
 
   async nodes(): Promise<{ node: string; state: FilesAtNode | null }[]> {
     const { identity } = this.#o.core.folder
-    const [here, others] = await Promise.all([this.state(), this.#o.askNodes('files.state', {})])
+    const [here, others] = await Promise.all([this.state(), this.#o.askNodes(stateCall, {})])
     return [
       { node: identity.nodeName, state: here },
-      // The members of a cluster have proven who they are, and speak the same contract.
-      ...others.map(({ node, answer }) => ({ node, state: answer as FilesAtNode | null })),
+      ...others.map(({ node, answer }) => ({ node, state: answer })),
     ]
   }
 

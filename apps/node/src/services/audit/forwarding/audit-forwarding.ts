@@ -5,10 +5,12 @@ import {
   type AuditForwardingStatus,
   type LogServer,
   logServer,
+  logServerTestSchema,
 } from '@holdfast/api/contract/audit-forwarding'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { AuditRow } from '../../../data/audit-files/segment-format.ts'
 import type { Authority } from '../../../data/authority.ts'
+import { nodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
@@ -29,9 +31,11 @@ const chunkEvents = 100
 
 export interface AuditForwardingOptions
   extends Pick<Authority, 'alerts' | 'clock' | 'db' | 'directory' | 'folder' | 'logger' | 'proposer'> {
-  nodeCalls: Pick<NodeCalls, 'define'>
+  nodeCalls: Pick<NodeCalls, 'handle'>
   standing: Pick<Standing, 'leads' | 'leader'>
 }
+
+const testCall = nodeCall('auditForwarding.test', logServer, logServerTestSchema)
 
 /** Forwards audit events to the site's log server while this node is the leader. */
 export class AuditForwarding implements Part {
@@ -60,7 +64,7 @@ export class AuditForwarding implements Part {
       send: (server, fromSeq, toSeq) =>
         deliver(server, this.#chunks(fromSeq, toSeq), { ...delivery, timeoutMs: sendTimeoutMs }),
     })
-    const testOn = nodeCalls.define('auditForwarding.test', logServer, async (server) => ({
+    const testOn = nodeCalls.handle(testCall, async (server) => ({
       node: folder.identity.nodeName,
       problem: await deliver(server, [], { ...delivery, timeoutMs: testTimeoutMs }),
     }))

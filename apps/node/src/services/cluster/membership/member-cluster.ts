@@ -13,8 +13,16 @@ import type {
   ClusterView,
   RecoveryPlan,
 } from '@holdfast/api/contract/cluster'
+import {
+  admissionSchema,
+  clusterAddress,
+  clusterAdmit,
+  clusterInvite,
+  clusterRemove,
+} from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Pace } from '@holdfast/api/contract/overview'
+import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
 import { encodeJoinCode } from '../../../cluster/join/join-code.ts'
 import { beginAgain } from '../../../cluster/join/rejoin.ts'
@@ -26,9 +34,8 @@ import { clusterView, whyNotInvited } from '../../../cluster/membership/view.ts'
 import { rejoinCall } from '../../../cluster/raft-safety/raft-check.ts'
 import { type PendingRecovery, writePendingRecovery } from '../../../cluster/recovery/pending-recovery.ts'
 import { recoveryPlan } from '../../../cluster/recovery/recovery.ts'
-import { leaderOperation } from '../../../data/calls/leader-operation.ts'
+import { actorSchema, leaderCall, noResult } from '../../../data/calls/definition.ts'
 import { nextGeneration } from '../../../data/membership.ts'
-import type { PeerCall } from '../../../peer/peer-server.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
@@ -39,13 +46,21 @@ import { Newcomer, type NewcomerOptions, reached } from './newcomer.ts'
 
 /** Life of the invitation that a found node gets with the offer. */
 const offerMinutes = 10
-/** An operation at the leader, with the seconds that etcd may need for a new member. */
-const forwardMs = 40_000
 /** Time for another leader to become known here, and how often that is checked. */
 const handOverMs = 10_000
 const leaderAgainMs = 100
 /** Time for a removal that the leader has applied to be applied here. */
 const outMs = 5000
+
+const byActor = z.object({ actor: actorSchema })
+const onMember = byActor.extend({ nodeId: z.string() })
+const invitation = z.object({ id: z.string(), secret: z.string(), expiresAt: z.number() })
+const application = z.object({ value: clusterAdmit, remote: z.string() })
+const inviteCall = leaderCall('cluster.invite', byActor.extend(clusterInvite.shape), invitation)
+const admitCall = leaderCall('cluster.admit', application, admissionSchema)
+const handOverCall = leaderCall('cluster.handOver', z.null(), noResult)
+const removeCall = leaderCall('cluster.remove', byActor.extend(clusterRemove.shape), noResult)
+const addressCall = leaderCall('cluster.setAddress', onMember.extend(clusterAddress.shape), noResult)
 
 export interface MemberClusterOptions extends NewcomerOptions {
   cluster: ClusterNode
@@ -60,34 +75,13 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     super(options)
     const { core, cluster } = options
     const members = new Members(core, cluster)
-    const operations: Record<string, PeerCall> = {
-      'cluster.invite': (payload) => {
-        const { minutes, actor } = payload as { minutes: number; actor: Actor }
-        return members.invite(minutes, actor)
-      },
-      'cluster.admit': (payload) => {
-        const { value, remote } = payload as { value: ClusterAdmit; remote: string }
-        return members.admit(value, remote)
-      },
-      'cluster.handOver': async () => {
-        await members.handOver()
-        return null
-      },
-      'cluster.remove': async (payload) => {
-        const { nodeId, stolen, actor } = payload as { nodeId: string; stolen?: boolean; actor: Actor }
-        await members.remove(nodeId, actor, stolen)
-        return null
-      },
-      [rejoinCall]: (_, from) => members.rejoin(from.nodeId),
-      'cluster.setAddress': async (payload) => {
-        const { nodeId, address, actor } = payload as { nodeId: string; address: string; actor: Actor }
-        await members.setAddress(nodeId, address, actor)
-        return null
-      },
-    }
-    for (const [op, operation] of Object.entries(operations))
-      cluster.calls[op] = (payload, from) =>
-        leaderOperation(core.folder.identity.nodeName, async () => operation(payload, from))
+    const { nodeCalls } = core
+    nodeCalls.handle(inviteCall, ({ minutes, actor }) => members.invite(minutes, actor))
+    nodeCalls.handle(admitCall, ({ value, remote }) => members.admit(value, remote))
+    nodeCalls.handle(handOverCall, () => members.handOver())
+    nodeCalls.handle(removeCall, ({ nodeId, actor, stolen }) => members.remove(nodeId, actor, stolen))
+    nodeCalls.handle(rejoinCall, (_, from) => members.rejoin(from.nodeId))
+    nodeCalls.handle(addressCall, ({ nodeId, address, actor }) => members.setAddress(nodeId, address, actor))
   }
 
   status(): Promise<ClusterView> {
@@ -119,8 +113,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     // A wrong code is refused from memory: guessing writes nothing into the log.
     const whyNot = whyNotInvited(this.o.core, value)
     if (whyNot !== null) throw new HoldfastError('wrong-code', whyNot)
-    const { result } = await this.atLeader('cluster.admit', { value, remote: origin.remote })
-    return result as Admission
+    return (await this.o.core.nodeCalls.callLeader(admitCall, { value, remote: origin.remote })).result
   }
 
   async add(value: ClusterAdd, caller: Caller): Promise<{ nodeName: string; by: CarriedOut }> {
@@ -160,11 +153,11 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
   }
 
   async remove({ nodeId, stolen }: ClusterRemove, caller: Caller): Promise<CarriedOut> {
-    const { cluster } = this.o
+    const { core, cluster } = this.o
     await this.leadByAnother(nodeId)
     const leader = cluster.leader()
     try {
-      return (await this.atLeader('cluster.remove', { nodeId, stolen, actor: callerActor(caller) })).by
+      return (await core.nodeCalls.callLeader(removeCall, { nodeId, stolen, actor: callerActor(caller) })).by
     } catch (error) {
       // A node that leaves is cut off before it is answered, as soon as the leader has applied that it is out.
       if (leader === null || nodeId !== cluster.nodeId || !(await this.isOut())) throw error
@@ -182,13 +175,17 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
   }
 
   async renewKeys(_: Caller): Promise<CarriedOut> {
-    return (await this.atLeader(hurryCall, null)).by
+    return (await this.o.core.nodeCalls.callLeader(hurryCall, null)).by
   }
 
   async setAddress({ address }: ClusterAddress, caller: Caller): Promise<CarriedOut> {
     const { core, cluster, restart } = this.o
     const { nodeId } = cluster
-    const { by } = await this.atLeader('cluster.setAddress', { nodeId, address, actor: callerActor(caller) })
+    const { by } = await core.nodeCalls.callLeader(addressCall, {
+      nodeId,
+      address,
+      actor: callerActor(caller),
+    })
     core.folder.membership.update({ address })
     restart("the node's address changed")
     return by
@@ -237,57 +234,22 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const { core, cluster } = this.o
     const { clock } = core
     if (cluster.leader()?.id !== nodeId) return
-    await this.atLeader('cluster.handOver', null)
+    await core.nodeCalls.callLeader(handOverCall, null)
     const until = clock.monotonic() + handOverMs
     while ((cluster.leader()?.id ?? nodeId) === nodeId && clock.monotonic() < until)
       await new Promise((resolve) => setTimeout(resolve, leaderAgainMs))
   }
 
   private async newInvitation(minutes: number, actor: Actor) {
-    const { result, by } = await this.atLeader('cluster.invite', { minutes, actor })
+    const { result, by } = await this.o.core.nodeCalls.callLeader(inviteCall, { minutes, actor })
     // The new node asks here first, and is refused if this node does not know the code yet. The invitation is made in any case.
     if (by.forwarded) await this.o.cluster.log.readIndex().catch(() => {})
-    const { id, secret, expiresAt } = result as { id: string; secret: string; expiresAt: number }
-    return { id, secret, expiresAt, by }
+    return { ...result, by }
   }
 
   private joinCode(secret: string): string {
     const { directory, folder } = this.o.core
     const members = codeMembers(directory, folder.identity.nodeId)
     return encodeJoinCode({ members, caFingerprint: folder.caFingerprint.hex, secret })
-  }
-
-  /** Carries an operation out at the leader, wherever that is. */
-  private async atLeader(op: string, payload: unknown): Promise<{ result: unknown; by: CarriedOut }> {
-    const { core, cluster } = this.o
-    const leader = cluster.leader()
-    if (leader === null)
-      throw new HoldfastError(
-        'no-quorum',
-        cluster.log.reason ?? 'The cluster has no leader now; try again in a moment.',
-        {
-          retryAfterMs: 1000,
-        },
-      )
-    const by = { nodeId: leader.id, nodeName: leader.name, forwarded: leader.id !== cluster.nodeId }
-    if (!by.forwarded) {
-      const from = { nodeId: cluster.nodeId, name: core.folder.identity.nodeName }
-      return {
-        result: await leaderOperation(leader.name, async () => cluster.calls[op]?.(payload, from)),
-        by,
-      }
-    }
-    const { address, peerPort, peerKey } = leader
-    if (address === null || peerPort === null)
-      throw new HoldfastError(
-        'no-quorum',
-        `The address of ${leader.name} is not known yet; try again in a moment.`,
-        { retryAfterMs: 1000 },
-      )
-    using client = cluster.clientOf({ nodeId: leader.id, address, peerPort, peerKey })
-    const result = await leaderOperation(leader.name, () =>
-      client.call(op, payload, { timeoutMs: forwardMs }),
-    )
-    return { result, by }
   }
 }

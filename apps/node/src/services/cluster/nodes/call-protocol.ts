@@ -1,11 +1,9 @@
 /** The format, limits and errors of a call between nodes; the same on the peer link and on an edge link. */
 import { isErrorCode } from '@holdfast/api/client/errors'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import * as z from 'zod'
 import type { NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import { supports } from '../../../state/feature-gates.ts'
 
 /** The peer call, and the kind of `tell` frame in both directions of an edge link. */
 export const callKind = 'node.call'
@@ -81,15 +79,6 @@ export function valueIn(reply: unknown, node: NodeRef): unknown {
     message,
     retryAfterMs === null ? {} : { retryAfterMs },
   )
-}
-
-/** An unknown version passes. @throws HoldfastError `conflict` for a version before 0.3.0 */
-export function demandVersion({ name, version }: { name: string; version: string }): void {
-  if (!supports(version, 'nodeManagement'))
-    throw new HoldfastError(
-      'conflict',
-      `The node ${name} runs version ${version}. Update it to ${features.nodeManagement} or later to manage it from another node.`,
-    )
 }
 
 export const unreachable = ({ name }: NodeRef, reason: string) =>

@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
+import { memberCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
@@ -13,7 +14,6 @@ import {
   callLimits,
   callSchema,
   demandSize,
-  demandVersion,
   notRunning,
   replyTo,
   unanswered,
@@ -30,11 +30,14 @@ interface Options {
   logger: Logger
 }
 
-type Cluster = Pick<ClusterNode, 'calls' | 'peers' | 'clientOf'>
+type Cluster = Pick<ClusterNode, 'peers'>
 
-const peerCallSchema = callSchema.extend({ node: z.string().max(40) })
+/** `valueIn` validates the reply. */
+const envelopeCall = memberCall(callKind, callSchema.extend({ node: z.string().max(40) }), z.unknown(), {
+  feature: 'nodeManagement',
+})
 
-/** Carries operations from a core node to members and edge nodes. List it after the parts that define operations. */
+/** Carries node calls from a core node to members and edge nodes. List it after the parts that handle node calls. */
 export class CoreTransport implements Part {
   readonly name = 'node-calls'
   readonly #o: Options
@@ -46,8 +49,7 @@ export class CoreTransport implements Part {
     this.#o = options
     this.#cluster = cluster
     options.nodeCalls.use((node, operation, input) => this.#send(node, { operation, input }))
-    if (cluster !== null)
-      cluster.calls[callKind] = (payload) => replyTo(() => this.#answer(payload), options.logger)
+    options.nodeCalls.handle(envelopeCall, (call) => replyTo(() => this.#answer(call), options.logger))
   }
 
   start(): void {
@@ -79,13 +81,12 @@ export class CoreTransport implements Part {
     const member = this.#o.directory.nodes.get(memberId)
     const isForwarded = memberId !== target.id
     const peer = this.#cluster?.peers().find(({ nodeId }) => nodeId === memberId)
-    if (this.#cluster === null || member === undefined || peer === undefined)
+    if (member === undefined || peer === undefined)
       throw unreachable(target, isForwarded ? 'its link is down' : 'its address is not known')
-    demandVersion(member)
-    using client = this.#cluster.clientOf(peer)
     const timeoutMs = callLimits.timeoutMs + (isForwarded ? callLimits.forwardMs : 0)
     try {
-      return valueIn(await client.call(callKind, { node: target.id, ...call }, { timeoutMs }), target)
+      const envelope = { node: target.id, ...call }
+      return valueIn(await this.#o.nodeCalls.call({ ...envelopeCall, timeoutMs }, peer, envelope), target)
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
       const subject = isForwarded ? `it follows ${member.name}, which` : 'it'
@@ -100,10 +101,9 @@ export class CoreTransport implements Part {
   }
 
   /** Another member's call. It is never forwarded to a third member, so it cannot loop. */
-  async #answer(payload: unknown): Promise<unknown> {
+  async #answer({ node, ...call }: Call & { node: string }): Promise<unknown> {
     const { nodeCalls, edgeCalls, folder } = this.#o
     if (!this.#isRunning) throw notRunning()
-    const { node, ...call } = peerCallSchema.parse(payload)
     if (node === folder.identity.nodeId) return await nodeCalls.answer(call.operation, call.input)
     return await edgeCalls.call(nodeCalls.find(node), call)
   }

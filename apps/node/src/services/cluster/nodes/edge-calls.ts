@@ -1,6 +1,7 @@
 /** Calls over an edge link. They go in one direction only: the core calls, and the edge node replies. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import { demandFeature } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
@@ -11,7 +12,6 @@ import {
   callLimits,
   callSchema,
   demandSize,
-  demandVersion,
   notRunning,
   replyTo,
   unanswered,
@@ -55,7 +55,7 @@ export class EdgeCalls {
   async call(node: NodeRef, call: Call): Promise<unknown> {
     const link = this.#links.get(node.id)
     if (link === undefined) throw unreachable(node, 'its link is down')
-    demandVersion({ name: node.name, version: link.version })
+    demandFeature({ name: node.name, version: link.version }, 'nodeManagement')
     if (link.pending.size >= callLimits.pendingPerEdge)
       throw new HoldfastError(
         'busy',
@@ -87,7 +87,7 @@ export class EdgeCalls {
   }
 }
 
-/** The edge node's end. List it after the parts that define operations. */
+/** The edge node's end. List it after the parts that handle node calls. */
 export function edgeCallsPart(
   { nodeCalls, logger }: { nodeCalls: Pick<NodeCalls, 'answer'>; logger: Logger },
   log: Pick<EdgeLog, 'peers' | 'replier'>,

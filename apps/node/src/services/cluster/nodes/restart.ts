@@ -4,7 +4,8 @@ import type { NodesApi, NodeTarget, RestartInput, RestartPlan } from '@holdfast/
 import { quorumOf } from '@holdfast/api/contract/quorum'
 import * as z from 'zod'
 import { ConfigError } from '../../../config/errors.ts'
-import type { NodeCalls, NodeOperation, NodeRef } from '../../../data/calls/node-calls.ts'
+import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
+import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -29,32 +30,24 @@ export interface Restartable {
   checkSettings?: () => Promise<unknown>
 }
 
-const noInput = z.object({})
 const planSchema = z.object({ startedAt: z.number(), warning: z.string().max(500).nullable() })
+const planCall = nodeCall('restart.plan', noInput, planSchema)
+const restartCall = nodeCall('restart', noInput, noResult)
 
 /** Restarts the Holdfast service of a chosen node. */
 export class NodeRestart implements Part, NodesApi {
   readonly name = 'restart'
   readonly api = { nodes: this }
   readonly #o: Options
-  readonly #plan: NodeOperation<object, Omit<RestartPlan, 'node'>>
-  readonly #restart: NodeOperation<object, null>
 
   constructor(options: Options, { restart, checkSettings }: Restartable) {
     this.#o = options
     const startedAt = Date.now()
-    this.#plan = options.nodeCalls.define<object, Omit<RestartPlan, 'node'>>(
-      'restart.plan',
-      noInput,
-      async () => {
-        await checkSettings?.().catch(refuseInvalidSettings)
-        return { startedAt, warning: quorumWarning(options.standing.voters()) }
-      },
-    )
-    this.#restart = options.nodeCalls.define<object, null>('restart', noInput, () => {
-      restart('an administrator requested a restart')
-      return null
+    options.nodeCalls.handle(planCall, async () => {
+      await checkSettings?.().catch(refuseInvalidSettings)
+      return { startedAt, warning: quorumWarning(options.standing.voters()) }
     })
+    options.nodeCalls.handle(restartCall, () => restart('an administrator requested a restart'))
   }
 
   edgeOf(remote: string): string | null {
@@ -65,7 +58,7 @@ export class NodeRestart implements Part, NodesApi {
 
   async restartPlan(target: NodeTarget): Promise<RestartPlan> {
     const { id, name } = this.#o.nodeCalls.find(target.node)
-    return { node: name, ...planSchema.parse(await this.#plan(id, {})) }
+    return { node: name, ...(await this.#o.nodeCalls.call(planCall, id, {})) }
   }
 
   async restart({ force = false, ...target }: RestartInput, caller: Caller): Promise<RestartPlan> {
@@ -83,7 +76,7 @@ export class NodeRestart implements Part, NodesApi {
         'restarting a node without an audit event, because there is no quorum',
       )
     }
-    await this.#restart(node.id, {})
+    await this.#o.nodeCalls.call(restartCall, node.id, {})
     return plan
   }
 

@@ -8,8 +8,8 @@ test('regression: a folder that cannot be listed is logged, and does not end the
   const failure = new Error('too many open files')
   const warned = Promise.withResolvers<unknown>()
   const copies = new MemberFiles(
-    { logger: { warn: warned.resolve } } as unknown as Authority,
-    { calls: {}, streams: {} } as unknown as ClusterNode,
+    { nodeCalls: { handle: () => {} }, logger: { warn: warned.resolve } } as unknown as Authority,
+    { streams: {} } as unknown as ClusterNode,
     { api: {}, store: { ask: () => Promise.reject(failure) } } as unknown as Files,
   )
   copies.start()

@@ -13,16 +13,21 @@ import { quorumOf } from '@holdfast/api/contract/quorum'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
 import type { Authority } from '../../../data/authority.ts'
+import { memberCall } from '../../../data/calls/definition.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Files } from '../files.ts'
 import { sizeOnDisk } from '../store/age-format.ts'
-import type { AskNodes } from '../stored-files.ts'
+import { type AskNodes, aboutCall, stateCall } from '../stored-files.ts'
 import { demandRoom } from '../upload/room.ts'
 import type { FileCopies } from './file-copies.ts'
 import { receiveFile } from './receive-file.ts'
 import { spread } from './spread.ts'
 
-const haveCall = 'files.have'
+const haveCall = memberCall(
+  'files.have',
+  z.object({ ids: z.array(z.string().max(64)).max(100) }),
+  z.boolean(),
+)
 /** A file as it lies on the disk, from a byte on. */
 const storedStream = 'file'
 /** Content, from one byte up to another. */
@@ -37,11 +42,6 @@ const copyingMs = 10_000
 /** A file that is still unknown to the log here after so long is not waited for. */
 const knownMs = 10_000
 
-/** A node that does not answer in this time is shown as away. */
-const askMs = 5000
-
-const idsSchema = z.object({ ids: z.array(z.string().max(64)).max(100) })
-const idSchema = z.object({ id: z.string().max(64) })
 const placeSchema = z.object({
   id: z.string(),
   start: z.coerce.number().int().min(0),
@@ -69,10 +69,10 @@ export class MemberFiles implements Part, FileCopies {
     this.#cluster = cluster
     this.#files = files
     files.copies = this
-    cluster.calls[haveCall] = (payload, { nodeId }) => this.#have(idsSchema.parse(payload).ids, nodeId)
+    core.nodeCalls.handle(haveCall, ({ ids }, { nodeId }) => this.#have(ids, nodeId))
     const { storedFiles } = files.api
-    cluster.calls['files.state'] = () => storedFiles.state()
-    cluster.calls['files.about'] = async (payload) => storedFiles.about(idSchema.parse(payload).id)
+    core.nodeCalls.handle(stateCall, () => storedFiles.state())
+    core.nodeCalls.handle(aboutCall, ({ id }) => storedFiles.about(id))
     cluster.streams[storedStream] = async (question) => {
       const { id, start } = placeSchema.parse(Object.fromEntries(question))
       return (await this.isHere(id)) ? createReadStream(this.#path(id), { start }) : null
@@ -118,7 +118,7 @@ export class MemberFiles implements Part, FileCopies {
       needed: quorumOf(Math.max(1, voters.length)) - (isHere ? 1 : 0),
       takers: others.map(({ nodeId }) => ({
         name: this.#nameOf(nodeId),
-        take: (timeoutMs) => this.#give(nodeId, ids, timeoutMs),
+        take: (timeoutMs) => this.#core.nodeCalls.call({ ...haveCall, timeoutMs }, nodeId, { ids: [...ids] }),
       })),
       // What a message names of files that are gone is for the state machine to judge: it may be stored already.
       isWanted: areKnown,
@@ -137,8 +137,7 @@ export class MemberFiles implements Part, FileCopies {
   readonly ask: AskNodes = (call, payload) =>
     Promise.all(
       this.#cluster.peers().map(async (peer) => {
-        using client = this.#cluster.clientOf(peer)
-        const answer = await client.call(call, payload, { timeoutMs: askMs }).catch(() => null)
+        const answer = await this.#core.nodeCalls.call(call, peer, payload).catch(() => null)
         return { node: this.#nameOf(peer.nodeId), answer }
       }),
     )
@@ -159,14 +158,6 @@ export class MemberFiles implements Part, FileCopies {
       }
     }
     throw new HoldfastError('not-found', 'No reachable node has the content of this file.')
-  }
-
-  /** Has a member fetch files. @returns as its `#have` */
-  async #give(nodeId: string, ids: readonly string[], timeoutMs: number): Promise<boolean> {
-    const peer = this.#cluster.peers().find((each) => each.nodeId === nodeId)
-    if (peer === undefined) throw new Error('the node is no longer a cluster member')
-    using client = this.#cluster.clientOf(peer)
-    return (await client.call(haveCall, { ids }, { timeoutMs })) === true
   }
 
   /** @returns true: they are here; false: not yet, but more of them has come. @throws when they cannot be got */

@@ -4,12 +4,15 @@ import {
   importCreate,
   importRef,
   importReportQuery,
+  importReportRowSchema,
   importStart,
   importUpload,
+  importViewSchema,
   isImportRunning,
 } from '@holdfast/api/contract/imports'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
+import { actorSchema, nodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import { callerActor } from '../../../state/commands.ts'
@@ -18,26 +21,30 @@ import { alreadyRunning, NodeImports, type NodeImportsOptions, noSuchImport } fr
 
 export interface ImportsOptions extends Omit<NodeImportsOptions, 'stageExport' | 'storesFiles'> {
   config: Pick<Config, 'services'>
-  nodeCalls: Pick<NodeCalls, 'define'>
+  nodeCalls: Pick<NodeCalls, 'handle'>
 }
 
-const byActor = { actor: z.object({ id: z.string(), name: z.string(), remote: z.string() }) }
+const byActor = { actor: actorSchema }
+const reportPage = z.object({ rows: z.array(importReportRowSchema), total: z.number() })
+const listCall = nodeCall('imports.list', z.null(), z.array(importViewSchema))
+const holdingCall = nodeCall('imports.holding', importCreate, importViewSchema.nullable())
+const uploadCall = nodeCall('imports.upload', importUpload, z.object({ bytes: z.number() }))
+const startCall = nodeCall('imports.start', importStart.extend(byActor), importViewSchema)
+const statusCall = nodeCall('imports.status', importRef, importViewSchema)
+const reportCall = nodeCall('imports.report', importReportQuery, reportPage)
+const cancelCall = nodeCall('imports.cancel', importRef.extend(byActor), importViewSchema)
 
 export function importsPart(options: ImportsOptions): Part {
   const { config, directory, nodeCalls } = options
   const local = new NodeImports({ ...options, stageExport, storesFiles: config.services.includes('files') })
   const on = {
-    list: nodeCalls.define('imports.list', z.null(), () => local.list()),
-    holding: nodeCalls.define('imports.holding', importCreate, (input) => local.holding(input)),
-    upload: nodeCalls.define('imports.upload', importUpload, (input) => local.upload(input)),
-    start: nodeCalls.define('imports.start', importStart.extend(byActor), (input) =>
-      local.start(input, input.actor),
-    ),
-    status: nodeCalls.define('imports.status', importRef, ({ id }) => local.status(id)),
-    report: nodeCalls.define('imports.report', importReportQuery, (query) => local.report(query)),
-    cancel: nodeCalls.define('imports.cancel', importRef.extend(byActor), ({ id, actor }) =>
-      local.cancel(id, actor),
-    ),
+    list: nodeCalls.handle(listCall, () => local.list()),
+    holding: nodeCalls.handle(holdingCall, (input) => local.holding(input)),
+    upload: nodeCalls.handle(uploadCall, (input) => local.upload(input)),
+    start: nodeCalls.handle(startCall, (input) => local.start(input, input.actor)),
+    status: nodeCalls.handle(statusCall, ({ id }) => local.status(id)),
+    report: nodeCalls.handle(reportCall, (query) => local.report(query)),
+    cancel: nodeCalls.handle(cancelCall, ({ id, actor }) => local.cancel(id, actor)),
   }
   const nodeOf = ({ id }: { id: string }): string | undefined => {
     if (local.list().some((view) => view.id === id)) return undefined

@@ -23,7 +23,7 @@ const stopWaitMs = 2000
 export interface AlertsOptions
   extends DeliveryOptions,
     Pick<Authority, 'alerts' | 'clock' | 'db' | 'logger' | 'values'> {
-  nodeCalls: Pick<NodeCalls, 'define'>
+  nodeCalls: Pick<NodeCalls, 'handle'>
   standing: Pick<Standing, 'leads' | 'readOnly'>
   edges: Pick<EdgesApi, 'list'>
   isReachable: (nodeId: string) => boolean

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { AlertCollector, type CollectorOptions, collectorLimits } from './collector.ts'
+import { AlertCollector, type CollectorOptions, collectorLimits, reported } from './collector.ts'
 import { AlertHistory } from './history.ts'
 
 const disk = { level: 'warning', code: 'disk', message: 'Low on space.', since: 1 } as const
@@ -36,7 +36,7 @@ function facility() {
     edges: () => [edge('pier'), edge('gateway', { isGateway: true }), edge('new', { state: 'invited' })],
     fetch: async (id) => {
       world.asked.push(id)
-      return answers[id] ?? Promise.reject(new Error('unsupported'))
+      return reported.parse(answers[id])
     },
   }
   const collector = new AlertCollector(options)

@@ -29,7 +29,7 @@ export const collectorLimits = {
 /** Alerts that are derived here, and that no node reports about itself. */
 const absenceCodes: ReadonlySet<string> = new Set(['node-unreachable', 'site-disconnected'])
 
-const reported = z.array(
+export const reported = z.array(
   z.object({
     level: z.enum(alertLevels),
     code: alertCodeSchema,
@@ -60,7 +60,7 @@ export interface CollectorOptions {
   /** The other cluster members. */
   members: () => { id: string; name: string; isReachable: boolean }[]
   edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'isRelay' | 'isGateway'>[]
-  fetch: (nodeId: string) => Promise<unknown>
+  fetch: (nodeId: string) => Promise<Alert[]>
 }
 
 interface Source {
@@ -170,7 +170,7 @@ export class AlertCollector {
     if (ageMs < maxAgeMs) return null
     entry.askedAt = clock.monotonic()
     entry.pending = fetch(id)
-      .then((answer) => reported.parse(answer).slice(0, maxAlerts))
+      .then((answer) => answer.slice(0, maxAlerts))
       .catch(() => null)
       .then((alerts) => {
         entry.alerts = alerts

@@ -1,20 +1,22 @@
 import type { Alert } from '@holdfast/api/contract/overview'
-import * as z from 'zod'
+import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeOperation } from '../../../data/calls/node-calls.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
-import { collectorLimits } from './collector.ts'
+import { collectorLimits, reported } from './collector.ts'
 
 export interface NodeAlertsOptions {
-  nodeCalls: Pick<NodeCalls, 'define'>
+  nodeCalls: Pick<NodeCalls, 'handle'>
   alerts: Pick<Alerts, 'list'>
 }
+
+const openCall = nodeCall('alerts.open', noInput, reported)
 
 /** Lets other nodes fetch this node's open alerts, and returns the function that fetches theirs. */
 export const shareAlerts = ({
   nodeCalls,
   alerts,
 }: NodeAlertsOptions): NodeOperation<Record<string, never>, Alert[]> =>
-  nodeCalls.define('alerts.open', z.object({}), () =>
+  nodeCalls.handle(openCall, () =>
     alerts
       .list()
       .slice(0, collectorLimits.alertsPerNode)

@@ -14,7 +14,7 @@ test('without a quorum, a shutdown is logged and proceeds, and a network change 
     proposer: { propose: () => Promise.reject(new HoldfastError('no-quorum', 'There is no quorum.')) },
     nodeCalls: {
       find: () => ({ id: 'n_1', name: 'node1' }),
-      define: (operation: string) => (operation === 'machine.submit' ? submit : vi.fn()),
+      handle: ({ name }: { name: string }) => (name === 'machine.submit' ? submit : vi.fn()),
     },
   } as unknown as Parameters<typeof machinePart>[0])
   const machine = part.api?.machine as MachineApi

@@ -1,10 +1,17 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { confirmWithinMs, type MachineApi } from '@holdfast/api/contract/machine'
+import {
+  confirmWithinMs,
+  type MachineApi,
+  machinePlatformSchema,
+  networkViewSchema,
+  timeServersViewSchema,
+} from '@holdfast/api/contract/machine'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Authority } from '../../../data/authority.ts'
+import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Part, Parts } from '../../../data/part.ts'
 import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../../machine/machine-request.ts'
@@ -21,12 +28,17 @@ interface MachineOptions
   parts: Pick<Parts, 'tell'>
 }
 
-const nothing = z.object({})
 const submission = z.object({ request: machineRequestSchema, client: z.string().max(64).nullable() })
 const idBytes = 9
 const tokenBytes = 24
 /** Covers the time that root needs to start. Root's own deadline decides whether a confirmation is in time. */
 const tokenLifeMs = 2 * confirmWithinMs
+
+const platformCall = nodeCall('machine.platform', noInput, machinePlatformSchema)
+const networkCall = nodeCall('machine.network', noInput, networkViewSchema)
+const timeServersCall = nodeCall('machine.timeServers', noInput, timeServersViewSchema)
+const checkCall = nodeCall('machine.check', submission, noResult)
+const submitCall = nodeCall('machine.submit', submission, noResult)
 
 function machineOperations({ folder, directory, machineClock, nodeCalls, parts }: MachineOptions) {
   const { machineRoot, inherited } = readEnvironment()
@@ -41,17 +53,11 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts }
   })
   return {
     stop: () => local.stop(),
-    platform: nodeCalls.define('machine.platform', nothing, () => local.platform()),
-    network: nodeCalls.define('machine.network', nothing, () => local.network()),
-    timeServers: nodeCalls.define('machine.timeServers', nothing, () => local.timeServers()),
-    check: nodeCalls.define('machine.check', submission, ({ request, client }) => {
-      local.check(request, client)
-      return null
-    }),
-    submit: nodeCalls.define('machine.submit', submission, async ({ request, client }) => {
-      await local.submit(request, client)
-      return null
-    }),
+    platform: nodeCalls.handle(platformCall, () => local.platform()),
+    network: nodeCalls.handle(networkCall, () => local.network()),
+    timeServers: nodeCalls.handle(timeServersCall, () => local.timeServers()),
+    check: nodeCalls.handle(checkCall, ({ request, client }) => local.check(request, client)),
+    submit: nodeCalls.handle(submitCall, ({ request, client }) => local.submit(request, client)),
   }
 }
 

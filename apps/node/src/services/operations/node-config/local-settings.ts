@@ -5,6 +5,7 @@ import {
   inputKinds,
   type NodeConfigView,
   type NodeSetting,
+  nodeSettingSchema,
   type SettingChange,
   type SettingValue,
   settingText,
@@ -40,10 +41,11 @@ export interface LocalSettingsOptions {
   connections: () => number
 }
 
-export interface AppliedChange {
-  setting: NodeSetting
-  before: Pick<NodeSetting, 'configured' | 'source'>
-}
+export const appliedChangeSchema = z.object({
+  setting: nodeSettingSchema,
+  before: nodeSettingSchema.pick({ configured: true, source: true }),
+})
+type AppliedChange = z.infer<typeof appliedChangeSchema>
 
 const isInput = (key: string): key is InputKey => Object.hasOwn(inputKinds, key)
 

@@ -7,8 +7,10 @@ import {
   type InputsView,
   inputKeys,
   inputKinds,
+  inputsViewSchema,
   type NodeConfigApi,
   type NodeConfigView,
+  nodeConfigViewSchema,
   type Platform,
   settingChange,
   settingText,
@@ -18,6 +20,7 @@ import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { SettingsFile } from '../../../config/settings-file.ts'
+import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
@@ -32,7 +35,7 @@ import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { Intake } from '../../alarms/intake/intake.ts'
-import { LocalSettings } from './local-settings.ts'
+import { appliedChangeSchema, LocalSettings } from './local-settings.ts'
 import {
   hashOfToken,
   readMetricsToken,
@@ -58,6 +61,17 @@ export interface NodeConfigOptions {
 }
 
 const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().max(253)).max(32), z.null()])
+
+const clientChange = settingChange.extend({ client: z.string().max(64).nullable() })
+const storedToken = storedTokenSchema.nullable()
+const getCall = nodeCall('config.get', noInput, nodeConfigViewSchema)
+const inputsCall = nodeCall('config.inputs', noInput, inputsViewSchema)
+const setCall = nodeCall('config.set', clientChange, appliedChangeSchema)
+const metricsTokenCall = nodeCall(
+  'config.metrics-token',
+  z.object({ token: storedToken }),
+  z.object({ previous: storedToken }),
+)
 
 type Inputs = Pick<Intake, 'ports' | 'activity'>
 
@@ -117,14 +131,12 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
         }),
     }
   }
-  const change = settingChange.extend({ client: z.string().max(64).nullable() })
-  const token = z.object({ token: storedTokenSchema.nullable() })
   return {
     effective: () => settings.effective(),
-    get: nodeCalls.define('config.get', z.object({}), get),
-    inputs: nodeCalls.define('config.inputs', z.object({}), inputs),
-    set: nodeCalls.define('config.set', change, ({ client, ...wanted }) => settings.set(wanted, client)),
-    setToken: nodeCalls.define('config.metrics-token', token, (input) => ({
+    get: nodeCalls.handle(getCall, get),
+    inputs: nodeCalls.handle(inputsCall, inputs),
+    set: nodeCalls.handle(setCall, ({ client, ...wanted }) => settings.set(wanted, client)),
+    setToken: nodeCalls.handle(metricsTokenCall, (input) => ({
       previous: replaceMetricsToken(values, input.token),
     })),
   }

@@ -1,9 +1,14 @@
 import { availableParallelism, loadavg, release, totalmem, type } from 'node:os'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { logQuery, type SupportReport } from '@holdfast/api/contract/node-logs'
-import * as z from 'zod'
+import {
+  logPageSchema,
+  logQuery,
+  type SupportReport,
+  supportReportSchema,
+} from '@holdfast/api/contract/node-logs'
 import type { Authority } from '../../../data/authority.ts'
+import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import { logsFolder } from '../../../platform/log-files.ts'
@@ -19,6 +24,9 @@ interface NodeLogsOptions extends Pick<Authority, 'folder' | 'logger' | 'propose
   nodeStatus: NodeStatus
 }
 
+const readCall = nodeCall('logs.read', logQuery, logPageSchema)
+const supportReportCall = nodeCall('logs.supportReport', noInput, supportReportSchema)
+
 /** The parts behind the Status and Logs tabs. */
 export function diagnosticsParts(options: NodeStatusOptions & Omit<NodeLogsOptions, 'nodeStatus'>): Part[] {
   const nodeStatus = new NodeStatus(options)
@@ -28,8 +36,8 @@ export function diagnosticsParts(options: NodeStatusOptions & Omit<NodeLogsOptio
 /** Serves the log and the support report of any node. */
 export function nodeLogsPart(options: NodeLogsOptions): Part {
   const { folder, logger, proposer, nodeCalls } = options
-  const read = nodeCalls.define('logs.read', logQuery, (query) => readLog(logsFolder(folder.path), query))
-  const report = nodeCalls.define('logs.supportReport', z.object({}), () => supportReport(options))
+  const read = nodeCalls.handle(readCall, (query) => readLog(logsFolder(folder.path), query))
+  const report = nodeCalls.handle(supportReportCall, () => supportReport(options))
 
   async function audit(caller: Caller, node: string): Promise<void> {
     try {

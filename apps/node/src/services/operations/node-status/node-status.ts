@@ -3,12 +3,14 @@ import {
   type ChartRange,
   type ChartsView,
   chartsQuery,
+  chartsViewSchema,
   type DiskHealth,
   type NodeStatusView,
+  nodeStatusViewSchema,
 } from '@holdfast/api/contract/node-status'
 import type { Services } from '@holdfast/api/contract/services'
-import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
+import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
@@ -27,6 +29,9 @@ export interface NodeStatusOptions extends Pick<Host, 'folder' | 'disk' | 'logge
   overview: Overview
   nodeCalls: NodeCalls
 }
+
+const getCall = nodeCall('status.get', noInput, nodeStatusViewSchema)
+const chartsCall = nodeCall('status.charts', chartsQuery, chartsViewSchema)
 
 /** Records this node's charts, and serves the status and charts of any node. It starts after the overview. */
 export class NodeStatus implements Part {
@@ -47,8 +52,8 @@ export class NodeStatus implements Part {
     this.#usage = new DiskUsageCache(() =>
       measureDiskUsage(folder.path, config.backupDir, this.#stopping.signal),
     )
-    const get = nodeCalls.define('status.get', z.object({}), () => this.view())
-    const charts = nodeCalls.define('status.charts', chartsQuery, ({ range }) => this.charts(range))
+    const get = nodeCalls.handle(getCall, () => this.view())
+    const charts = nodeCalls.handle(chartsCall, ({ range }) => this.charts(range))
     this.api = {
       nodeStatus: { get: ({ node }) => get(node, {}), charts: ({ node, range }) => charts(node, { range }) },
     }

@@ -26,12 +26,10 @@ export class ClusterRollout implements Part {
     updates: MachineUpdates
   }) {
     const { core, cluster, machines, updates } = options
-    const { folder, proposer, logger, directory, clock } = core
+    const { folder, proposer, logger, directory, clock, nodeCalls } = core
     const { paths, store } = updates
-    const { call } = machines
     this.#core = core
-    this.#member = new RolloutMember({ paths, store, call, isOpen: () => updates.closed === null })
-    Object.assign(cluster.calls, this.#member.calls)
+    this.#member = new RolloutMember({ paths, store, nodeCalls, isOpen: () => updates.closed === null })
     const members = new Members(core, cluster)
     this.#duty = new RolloutLeader({
       nodeId: folder.identity.nodeId,
@@ -39,7 +37,7 @@ export class ClusterRollout implements Part {
       proposer,
       leads: () => cluster.log.leads,
       handOver: () => members.handOver(),
-      call,
+      nodeCalls,
       whyNotSpare: (node, allowPause) =>
         whyNotSpare(
           machines.others().map(({ facts }) => facts),

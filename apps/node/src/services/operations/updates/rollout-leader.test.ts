@@ -130,7 +130,10 @@ class Cluster implements AsyncDisposable {
         if (this.staysLeader !== null) throw new Error(this.staysLeader)
         this.moveLeader()
       },
-      call: async (to, op, payload) => await this.#call(nodeId, to as Name, op, payload as { id: string }),
+      nodeCalls: {
+        call: async ({ name, result }, to, input) =>
+          result.parse(await this.#call(nodeId, to as Name, name, input as { id: string })),
+      },
       whyNotSpare: () => (names.some((name) => this.machines[name].down > 0) ? 'one is away' : null),
     })
   }

@@ -7,6 +7,7 @@
  * Each step is in the log before it is taken, and asking twice does nothing twice: another leader goes on from there.
  */
 import { rolloutPatienceMinutes } from '@holdfast/api/contract/updates'
+import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { systemActor } from '../../../state/commands.ts'
@@ -18,10 +19,9 @@ import {
   type RolloutNode,
   rolloutOf,
 } from '../../../state/rollout.ts'
-import { type MemberState, memberStateSchema } from './rollout-member.ts'
+import { askCall, fetchCall, type MemberState, stateCall } from './rollout-member.ts'
 
 const tickMs = 1_000
-const callMs = 5_000
 /** Time for one node to install, try and, if it must, roll back on a slow machine. A new leader starts counting again. */
 const nodePatienceMs = 45 * 60_000
 /** Until every node answers and the cluster can spare one, counted from the end of the bundle transfers. A new leader starts counting again. */
@@ -39,8 +39,7 @@ export interface RolloutLeaderOptions {
   leads: () => boolean
   /** Makes another node the leader. */
   handOver: () => Promise<void>
-  /** Asks a node, this one too. */
-  call: (nodeId: string, op: string, payload: unknown, timeoutMs: number) => Promise<unknown>
+  nodeCalls: Pick<NodeCalls, 'call'>
   /** Why the cluster cannot spare a node now; null: it can. */
   whyNotSpare: (nodeId: string, allowPause: boolean) => string | null
   monotonic: () => number
@@ -187,14 +186,14 @@ export class RolloutLeader {
 
   async #ask(rollout: Rollout, { id: nodeId }: RolloutNode): Promise<void> {
     const { id, bundle, by, again, allowPause } = rollout
-    await this.#o.call(nodeId, 'update.ask', { id, bundle, by, again, allowPause }, callMs)
+    await this.#o.nodeCalls.call(askCall, nodeId, { id, bundle, by, again, allowPause })
   }
 
   async #give(rollout: Rollout, node: RolloutNode, state: MemberState): Promise<void> {
     if (state.bundle.state === 'fetching') return
     const { id, bundle, bytes } = rollout
     const from = await this.#holder(rollout, node)
-    await this.#o.call(node.id, 'update.fetch', { id, bundle, bytes, from }, callMs)
+    await this.#o.nodeCalls.call(fetchCall, node.id, { id, bundle, bytes, from })
   }
 
   /** A node that has the bundle. The one it was uploaded to may only have to look at its disk, after a start. */
@@ -209,7 +208,7 @@ export class RolloutLeader {
 
   async #stateOf({ id, bundle }: Rollout, node: RolloutNode): Promise<MemberState | null> {
     try {
-      return memberStateSchema.parse(await this.#o.call(node.id, 'update.state', { id, bundle }, callMs))
+      return await this.#o.nodeCalls.call(stateCall, node.id, { id, bundle })
     } catch (error) {
       this.#o.logger.debug({ err: error, node: node.name }, 'a node did not report its update status')
       return null

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { NodeCalls } from '../../../data/calls/node-calls.ts'
 import { BundleWorkshop } from '../../../machine/bundle/bundle-fixture.ts'
 import { furnishMachine, setInstalled } from '../../../machine/machine-fixture.ts'
 import { UpdateJournal } from '../../../machine/update/update-state.ts'
@@ -24,6 +25,7 @@ class Node {
   readonly paths
   readonly store: BundleStore
   readonly member: RolloutMember
+  readonly #calls = new NodeCalls({} as never)
 
   constructor(name: string) {
     const vendor = workshop.path('vendor-ca.pem')
@@ -34,16 +36,19 @@ class Node {
       store: this.store,
       fetchAgainMs: 1,
       isOpen: () => isOpen,
-      call: async (_to, op, payload) => {
-        parts += 1
-        if (isLost(parts)) throw new Error('it does not answer')
-        return await source.call(op, payload)
+      nodeCalls: {
+        handle: this.#calls.handle.bind(this.#calls),
+        call: async ({ name, result }, _to, payload) => {
+          parts += 1
+          if (isLost(parts)) throw new Error('it does not answer')
+          return result.parse(await source.call(name, payload))
+        },
       },
     })
   }
 
   async call(op: string, payload: unknown): Promise<unknown> {
-    return await this.member.calls[op]?.(payload, { nodeId: 'n_other', name: 'other' })
+    return await this.#calls.forMembers[op]?.(payload, { nodeId: 'n_other', name: 'other' })
   }
 
   get journal() {

@@ -6,13 +6,14 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { maxBundleBytes } from '@holdfast/api/contract/updates'
 import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import * as z from 'zod'
+import { memberCall, noInput, noResult } from '../../../data/calls/definition.ts'
+import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import { BundleError } from '../../../machine/bundle/bundle-errors.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import { installs, readRelease } from '../../../machine/release.ts'
 import { ToolError } from '../../../machine/tools.ts'
 import { requestFile, requestUpdate } from '../../../machine/update/update-request.ts'
 import { UpdateJournal } from '../../../machine/update/update-state.ts'
-import type { PeerCall } from '../../../peer/peer-server.ts'
 import { atomicWriteFile } from '../../../platform/files.ts'
 import { type BundleStore, whyNotTaken } from './bundle-store.ts'
 
@@ -41,7 +42,7 @@ const partAnswer = z.object({ data: z.base64().max(Math.ceil(uploadChunkBytes / 
 const runSchema = z.object({ id, after: z.number() })
 
 /** What a node answers to `update.machine`. */
-export const machineStateSchema = z.object({
+const machineStateSchema = z.object({
   version: z.string().max(64),
   /** Whether it can install a bundle by itself. */
   installs: z.boolean(),
@@ -49,7 +50,7 @@ export const machineStateSchema = z.object({
 export type MachineState = z.infer<typeof machineStateSchema>
 
 /** What a node answers to `update.state`. */
-export const memberStateSchema = machineStateSchema.extend({
+const memberStateSchema = machineStateSchema.extend({
   bundle: z.object({
     state: z.enum(['none', 'fetching', 'ready', 'failed']),
     reason: z.string().max(2000).nullable(),
@@ -62,24 +63,22 @@ export const memberStateSchema = machineStateSchema.extend({
 })
 export type MemberState = z.infer<typeof memberStateSchema>
 
+export const machineCall = memberCall('update.machine', noInput, machineStateSchema)
+export const stateCall = memberCall('update.state', z.object({ id, bundle: bundleId }), memberStateSchema)
+export const fetchCall = memberCall('update.fetch', fetchSchema, noResult)
+export const askCall = memberCall('update.ask', askSchema, noResult)
+const partCall = memberCall('update.part', partSchema, partAnswer, { timeoutMs: partMs })
+
 export interface RolloutMemberOptions {
   paths: AppliancePaths
   store: BundleStore
-  /** Asks another node. */
-  call: (nodeId: string, op: string, payload: unknown, timeoutMs: number) => Promise<unknown>
+  nodeCalls: Pick<NodeCalls, 'handle' | 'call'>
   /** Whether clients are let in. */
   isOpen: () => boolean
   fetchAgainMs?: number
 }
 
 export class RolloutMember {
-  readonly calls: Readonly<Record<string, PeerCall>> = {
-    'update.machine': async () => this.#machine(),
-    'update.state': async (payload) => this.state(z.object({ id, bundle: bundleId }).parse(payload)),
-    'update.fetch': async (payload) => this.#fetch(fetchSchema.parse(payload)),
-    'update.part': async (payload) => this.#part(partSchema.parse(payload)),
-    'update.ask': async (payload) => await this.#ask(askSchema.parse(payload)),
-  }
   readonly #o: RolloutMemberOptions
   #fetching: string | null = null
   /** Of the fetch for this update of the cluster; the next update may fetch the same bundle. */
@@ -89,6 +88,12 @@ export class RolloutMember {
 
   constructor(options: RolloutMemberOptions) {
     this.#o = options
+    const { nodeCalls } = options
+    nodeCalls.handle(machineCall, () => this.#machine())
+    nodeCalls.handle(stateCall, (input) => this.state(input))
+    nodeCalls.handle(fetchCall, (input) => this.#fetch(input))
+    nodeCalls.handle(partCall, (input) => this.#part(input))
+    nodeCalls.handle(askCall, (input) => this.#ask(input))
   }
 
   stop(): void {
@@ -173,8 +178,7 @@ export class RolloutMember {
     for (let at = there(), failures = 0; at < whole; ) {
       if (this.#stopped) return
       try {
-        const payload = { bundle, offset: at }
-        const answer = partAnswer.parse(await this.#o.call(from, 'update.part', payload, partMs))
+        const answer = await this.#o.nodeCalls.call(partCall, from, { bundle, offset: at })
         const data = Buffer.from(answer.data, 'base64')
         if (data.length === 0)
           throw new HoldfastError('conflict', 'The bundle is shorter there than announced.')

@@ -1,5 +1,4 @@
 import { pagerPlatform } from '@holdfast/api/contract/pager-link'
-import * as z from 'zod'
 import type { Authority } from '../../../../data/authority.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { EdgeLog } from '../../../../edge/edge-log.ts'
@@ -7,7 +6,7 @@ import { isVersion } from '../../../../platform/versions.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { coreSupports, followedSetting, supports } from '../../../../state/feature-gates.ts'
 import { hashToken } from '../../../../trust/tokens.ts'
-import { digestOf, maxUsers, type Report, reportOperation } from './report.ts'
+import { digestOf, maxUsers, type Report, reportCall } from './report.ts'
 
 export interface SignedIn {
   personId: string
@@ -44,7 +43,7 @@ export function edgeSignIns(
     )
   }
 
-  nodeCalls.define(reportOperation, z.object({ known: z.string().max(64) }), async ({ known }) => {
+  nodeCalls.handle(reportCall, async ({ known }) => {
     // The request may overtake the change that prompted it.
     await Promise.all([log.readIndex(), ...caching])
     const report: Report = {

@@ -19,7 +19,7 @@ import type { EdgeRecord } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { coreSupports, supports } from '../../../../state/feature-gates.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
-import { digestOf, type Report, reportOperation, reportSchema } from './report.ts'
+import { digestOf, type Report, reportCall } from './report.ts'
 
 /** Changes within this time share one request. */
 const batchMs = 2000
@@ -142,9 +142,8 @@ export class SiteReports implements Part, OfflineSignInApi {
   async #refresh(id: string): Promise<Report | null> {
     const { nodeCalls, proposer } = this.#o
     const stored = this.#stored(id)
-    const answer = await nodeCalls.call(id, reportOperation, { known: stored ? digestOf(stored) : '' })
-    if (answer === null) return stored
-    const report = reportSchema.parse(answer)
+    const report = await nodeCalls.call(reportCall, id, { known: stored ? digestOf(stored) : '' })
+    if (report === null) return stored
     await proposer.propose('edge.offlineUsers', systemActor, { id, report })
     return report
   }

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { Config } from '../../../../config/config.ts'
+import { nodeCall } from '../../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import { diskLevel, diskSpace } from '../../../../platform/disk.ts'
 import { ensureDir, syncFolder } from '../../../../platform/files.ts'
@@ -23,6 +24,9 @@ const requestSchema = z.discriminatedUnion('do', [
 ])
 type Request = z.output<typeof requestSchema>
 
+const listing = z.array(z.object({ name: z.string(), bytes: z.number() }))
+const receiveCall = nodeCall('backups.receive', requestSchema, listing)
+
 interface NodeFoldersOptions {
   nodeCalls: NodeCalls
   folder: { readonly path: string }
@@ -36,9 +40,7 @@ export const backupFolderOf = ({ folder, config }: Omit<NodeFoldersOptions, 'nod
 export function defineNodeFolders(
   options: NodeFoldersOptions,
 ): (node: string, signal: AbortSignal) => RemoteFolder {
-  const call = options.nodeCalls.define('backups.receive', requestSchema, (request) =>
-    receive(backupFolderOf(options), request),
-  )
+  const call = options.nodeCalls.handle(receiveCall, (request) => receive(backupFolderOf(options), request))
   return (node, signal) => {
     const send = (request: Request) => {
       signal.throwIfAborted()

@@ -1,0 +1,56 @@
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { type Feature, features } from '@holdfast/api/contract/features'
+import * as z from 'zod'
+import type { Actor } from '../../state/commands.ts'
+import { supports } from '../../state/feature-gates.ts'
+
+type Target = 'node' | 'member' | 'leader'
+
+interface CallOptions {
+  /** Nothing is sent to a node whose version lacks it. */
+  feature?: Feature
+  /** Of a member or leader call; default: 5 s. */
+  timeoutMs?: number
+}
+
+/** A call between nodes. Its name, target and schemas are wire format; DESIGN.md says which changes are compatible. */
+export interface NodeCall<Input, Result, To extends Target = 'node' | 'member'> extends CallOptions {
+  name: string
+  target: To
+  input: z.ZodType<Input>
+  result: z.ZodType<Result>
+}
+
+const callTo =
+  <To extends Target>(target: To, defaults: CallOptions = {}) =>
+  <I, R>(
+    name: string,
+    input: z.ZodType<I>,
+    result: z.ZodType<R>,
+    options?: CallOptions,
+  ): NodeCall<I, R, To> => ({ name, target, input, result, ...defaults, ...options })
+
+/** From a core node to any running core or edge node. */
+export const nodeCall = callTo('node')
+/** Between cluster members, also while they start. */
+export const memberCall = callTo('member')
+/** From a cluster member to the leader. The timeout allows for etcd adding a member. */
+export const leaderCall = callTo('leader', { timeoutMs: 40_000 })
+
+export const noInput = z.object({})
+export const noResult = z.unknown()
+export const actorSchema: z.ZodType<Actor> = z.object({
+  id: z.string(),
+  name: z.string(),
+  remote: z.string(),
+  grant: z.string().exactOptional(),
+})
+
+/** @throws HoldfastError `conflict` */
+export function demandFeature({ name, version }: { name: string; version: string }, feature: Feature): void {
+  if (!supports(version, feature))
+    throw new HoldfastError(
+      'conflict',
+      `The node ${name} runs version ${version}. Update it to ${features[feature]} or later to manage it from another node.`,
+    )
+}
